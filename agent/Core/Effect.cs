@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// id. At most one is under way at a time. Exceptions, which never wait: <see cref="KillMysqld"/>, <see cref="ProbeMysqld"/>,
 /// <see cref="MeasureReach"/>, <see cref="WriteMarker"/>, <see cref="EnableEvents"/>, <see cref="ApplySettings"/>,
 /// <see cref="CheckSettings"/>, <see cref="PurgeLogs"/>, <see cref="DelayCommits"/>, <see cref="SeeToRequest"/>,
-/// <see cref="LookAtClients"/>, <see cref="FreeApplier"/>, and those about errant transactions.
+/// <see cref="LookAtClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, and those about errant transactions.
 /// </summary>
 public abstract record Effect(long Id);
 
@@ -100,6 +100,17 @@ public sealed record RequireAcks(long Id, long Epoch, int Count) : Effect(Id);
 /// <summary>Delay each group of commits by this many microseconds before it is synced.</summary>
 /// <param name="Usual">The delay in the cluster's configuration, which is the minimum.</param>
 public sealed record DelayCommits(long Id, int Microseconds, int Usual) : Effect(Id);
+
+/// <summary>What happens to CREATE USER, GRANT and similar statements of clients.</summary>
+public enum AccountStatementMode
+{
+    Run,
+    Wait,
+    Fail,
+}
+
+/// <summary>The mode lasts until the next effect of this kind, or until mysqld or the agent ends.</summary>
+public sealed record HoldAccountStatements(long Id, AccountStatementMode Mode) : Effect(Id);
 
 /// <summary>Purge the oldest binary logs whose transactions are all in <paramref name="Had"/>.</summary>
 /// <param name="Rotate">If the last log is long, begin a new one first, so that the long one can be purged next time.</param>

@@ -49,6 +49,7 @@ internal sealed class NodeContext
         Settings = new SettingsReconciler(this);
         Binlogs = new BinlogPurger(this);
         Throttle = new CommitThrottle(this);
+        AccountHold = new AccountStatementHold(this);
         Errants = new ErrantReconciler(this);
         Reach = new ReplicationReachability(this);
         Host = new HostConditions(this);
@@ -118,6 +119,7 @@ internal sealed class NodeContext
     public SettingsReconciler Settings { get; }
     public BinlogPurger Binlogs { get; }
     public CommitThrottle Throttle { get; }
+    public AccountStatementHold AccountHold { get; }
     public ErrantReconciler Errants { get; }
     public ReplicationReachability Reach { get; }
     public HostConditions Host { get; }

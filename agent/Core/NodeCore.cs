@@ -319,6 +319,8 @@ public sealed class NodeCore
         _node.Mysql.ForgetNamedArchive();
         _node.Mysql.WatchDifference();
         _node.Clones.WatchAckers();
-        return _node.Mysql.Advance();
+        var changed = _node.Mysql.Advance();
+        _node.AccountHold.Advance();
+        return changed;
     }
 }

@@ -17,6 +17,12 @@ public sealed record NodeRules
     /// <summary>R15: an operator can have clients' statements ended before the leader stops.</summary>
     public bool EndClientsOnRequest { get; init; } = true;
 
+    /// <summary>Account statements wait while too few followers are connected, so that followers can still log in.</summary>
+    public bool HoldAccountStatements { get; init; } = true;
+
+    /// <summary>Account statements that wait for followers do not delay a change of ackers.</summary>
+    public bool EndHeldAccountStatements { get; init; } = true;
+
     /// <summary>A leader takes in the errant transactions of followers.</summary>
     public bool TakeInErrants { get; init; } = true;
 

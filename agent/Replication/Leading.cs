@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Diagnostics;
+using System.Globalization;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
@@ -270,11 +271,17 @@ internal static class Leading
         return default;
     }
 
-    public static async Task KillAsync(DbConnection connection, long id)
+    public static Task KillAsync(DbConnection connection, long id) => EndAsync(connection, Statements.Kill(id));
+
+    /// <summary>Ends the session's statement. The session stays.</summary>
+    public static Task InterruptAsync(DbConnection connection, long id) =>
+        EndAsync(connection, string.Create(CultureInfo.InvariantCulture, $"KILL QUERY {id}"));
+
+    private static async Task EndAsync(DbConnection connection, string kill)
     {
         try
         {
-            await connection.ExecuteAsync(Statements.Kill(id));
+            await connection.ExecuteAsync(kill);
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == UnknownThread)
         {

@@ -48,7 +48,10 @@ public sealed class LocalServer : IAsyncDisposable
         _markers = new Markers(access, readers);
         _cloning = new Cloning(access, _effects);
         _accounts = new AccountKeeper(access, readers);
+        AccountGate = new AccountGate(access);
     }
+
+    internal AccountGate AccountGate { get; }
 
     /// <summary>
     /// Takes the effects lock, killing the connection that holds it, and opens the connections that must be ready at once. Call it once
@@ -350,6 +353,7 @@ public sealed class LocalServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await AccountGate.DisposeAsync();
         await _effects.DisposeAsync();
         await _fence.DisposeAsync();
         await _demotion.DisposeAsync();

@@ -41,6 +41,7 @@ internal sealed class ServerEffects(
         RequireAcks require => await ThenLookAsync(server, await server.RearmAsync(require.Count, Within(Lease * 2, life)), life),
         DelayCommits delay => Of(await server.DelayCommitsAsync(
             Math.Max(delay.Microseconds, setup.OwnCommitDelay ?? delay.Usual), Within(Lease * 5, life))),
+        HoldAccountStatements hold => Hold(server, hold.Mode),
         PurgeLogs purge => await PurgeAsync(server, purge, life),
         SetAccess set => await SetAccessAsync(server, set.Access, life),
         WriteMarker marker => Of(await server.MarkerAsync(marker.Epoch, life)),
@@ -117,6 +118,23 @@ internal sealed class ServerEffects(
         var letIn = access.LetIn.Select(setup.Accounts.Replication).ToList();
         var lockedOut = access.LockedOut.Select(m => setup.Accounts.Replication(m).User).ToList();
         return await ThenLookAsync(server, await server.SetAccessAsync(letIn, lockedOut, Within(Lease * 2, life)), life);
+    }
+
+    private EffectResult Hold(LocalServer server, AccountStatementMode mode)
+    {
+        if (mode == AccountStatementMode.Run)
+        {
+            server.AccountGate.Open();
+        }
+        else
+        {
+            server.AccountGate.Hold(mode == AccountStatementMode.Fail, (id, account) => loop.PostSurely(new AccountsNoted(new Reason(
+                "statement-ended",
+                $"an account statement of session {id} of {PlainText.OneLine(account)} was ended before it changed anything: it waited for"
+                    + " followers, and was in the way of connecting them"))));
+        }
+
+        return new EffectResult();
     }
 
     private async Task<EffectResult> PurgeAsync(LocalServer server, PurgeLogs purge, CancellationToken life)

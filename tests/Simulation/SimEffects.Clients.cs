@@ -28,6 +28,7 @@ internal static partial class SimEffects
                 if (statement is not null && look.Ends && look.Grace.WaitsFor(statement))
                 {
                     mysqld.EndStatement();
+                    mysqld.AccountGate.Interrupt();
                 }
 
                 return new EffectResult { Sessions = statement is null ? [] : [statement] };
@@ -82,7 +83,7 @@ internal static partial class SimEffects
 
     /// <summary>Null: none has run for long.</summary>
     private static ClientSession? Statement(World world, SimNode node) =>
-        node.Mysqld.StatementSince is { } since && world.Now - since >= node.Timing.LongStatement
+        (node.Mysqld.StatementSince ?? node.Mysqld.AccountGate.WaitingSince) is { } since && world.Now - since >= node.Timing.LongStatement
             ? new ClientSession(18, "app@10.9.9.9", "UPDATE `orders` SET `n` = ?", (long)(world.Now - since).TotalMilliseconds) { KeepsWritable = true }
             : null;
 
@@ -99,9 +100,11 @@ internal static partial class SimEffects
         if (world.Now >= began + node.Timing.LongStatement && !world.Mutation.Effects.WaitsForStatements)
         {
             mysqld.EndStatement();
+            mysqld.AccountGate.Interrupt();
         }
 
-        if (world.Mutation.Effects.DemotedByVariable || (mysqld.WaitingSessions == 0 && mysqld.StatementSince is null))
+        if (world.Mutation.Effects.DemotedByVariable
+            || (mysqld.WaitingSessions == 0 && mysqld.StatementSince is null && mysqld.AccountGate.WaitingSince is null))
         {
             if (!world.Mutation.Effects.KeepsXaSessions)
             {

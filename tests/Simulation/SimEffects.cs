@@ -197,8 +197,13 @@ internal static partial class SimEffects
                 tell(mysqld.ForgetSource() ? Good(node) : Failed("received is not applied"));
                 break;
             case SetAccess set:
+                mysqld.AccountGate.Interrupt();
                 mysqld.SetAccess(set.Access.LetIn, set.Access.LockedOut);
                 tell(Good(node));
+                break;
+            case HoldAccountStatements hold:
+                mysqld.AccountGate.Set(life == node.AgentLife ? hold.Mode : mysqld.AccountGate.Mode);
+                tell(new EffectResult());
                 break;
             case StartApplier or FreeApplier or LookAtClients:
                 tell(Clients(world, node, effect));

@@ -51,6 +51,7 @@ internal sealed partial class SimMysqld
     {
         EndReaders();
         EndStatement();
+        AccountGate.Interrupt();
     }
 
     /// <summary>There is something here that a later row collides with.</summary>

@@ -6,6 +6,8 @@ internal sealed partial class SimMysqld
     private const int FolderExists = 3678;
     private long? _agentThatPasses;
 
+    public SimAccountGate AccountGate => field ??= new SimAccountGate(world);
+
     public HashSet<string> Schemas { get; private set; } = [];
 
     /// <summary>The empty folders of undone CREATE DATABASE statements. Such a schema can be neither created nor dropped.</summary>
@@ -26,8 +28,19 @@ internal sealed partial class SimMysqld
             return;
         }
 
-        _agentThatPasses = blocksAgent ? null : node.AgentLife;
-        Submit(Next(content), told, account: true);
+        AccountGate.Pass(Run, told);
+
+        void Run()
+        {
+            if (!TakesNewWriter)
+            {
+                told(false);
+                return;
+            }
+
+            _agentThatPasses = blocksAgent ? null : node.AgentLife;
+            Submit(Next(content), told, account: true);
+        }
     }
 
     /// <summary>A client logs in and sends DDL. It gives up if another statement holds the metadata lock.</summary>

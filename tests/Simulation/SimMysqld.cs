@@ -1,3 +1,4 @@
+using MySqlHa.Core;
 using MySqlHa.Model;
 using MySqlHa.Failover;
 
@@ -121,6 +122,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
 
         Running = false;
         EndClients();
+        AccountGate.Set(AccountStatementMode.Run);
         _life++;
         foreach (var commit in _waiting.Where(c => !c.Gone))
         {

@@ -139,6 +139,7 @@ internal sealed class SimNode
     {
         Core = null;
         AgentLife++;
+        Mysqld.AccountGate.Set(AccountStatementMode.Run); // the lock ends with the agent's connection
     }
 
     /// <summary>The power goes: agent, mysqld, page cache; the next boot has another id.</summary>

@@ -88,6 +88,12 @@ internal sealed class ServerRequests(NodeContext node)
             return OperatorRequestHandler.Refused("no-leader", "the leader is just changing; try again");
         }
 
+        if (request is not ListUsersRequest && node.AccountHold.IsOn)
+        {
+            return OperatorRequestHandler.Refused(
+                "too-few-followers", "too few followers are connected to acknowledge a change of accounts; see 'mysqlha status'");
+        }
+
         // The servers of older agents store the replication password, and an account for backups could read it.
         var older = request is not AddUserRequest { For: UserRules.Backup } ? []
             : node.State.Members.Keys.Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Users }).Select(node.NameOf).ToList();

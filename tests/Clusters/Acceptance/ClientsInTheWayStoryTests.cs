@@ -47,6 +47,24 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
+    public async Task An_account_statement_waits_for_followers_that_restart_and_the_leader_is_not_killed()
+    {
+        const string Held = "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_NAME = 'columns_priv'";
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        var epoch = await cluster.EpochAsync(leader);
+        await using var client = await cluster.ConnectAsync(leader, within: 10);
+        var followers = SandboxCluster.Numbers.Where(n => n != leader);
+        var kills = Task.WhenAll(followers.Select(n => SandboxCluster.RunAsync("kill", $"{n}", "--mysqld")));
+        await UntilAsync("account statements wait", async () => await Column.ReadAsync(client, Held, value => value) is [> 0L]);
+
+        _ = await SandboxCluster.DoAsync(client, "CREATE USER patient", within: 90);
+        _ = await kills;
+        _ = await cluster.WholeAsync(within: 60);
+        _ = await SandboxCluster.DoAsync(client, "DROP USER patient", within: 20);
+        Assert.Equal(epoch, await cluster.EpochAsync(leader));
+    }
+
+    [Fact]
     public async Task A_switchover_leaves_a_long_statement_alone_unless_it_is_forced()
     {
         var began = Stopwatch.GetTimestamp();

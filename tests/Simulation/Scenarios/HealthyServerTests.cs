@@ -48,6 +48,22 @@ public sealed class HealthyServerTests
         Settle(s);
     }
 
+    [Fact]
+    public void A_leader_that_crashes_in_a_pause_passes_its_tail_on_and_is_not_cloned()
+    {
+        var s = Founded();
+        s.Pause(true);
+        s.AllBut(0).ToList().ForEach(n => s.CutData(s[0], n));
+        var tail = s.Write(s[0]);
+        s[0].KillMysqld("killed");
+        s.For(0.1);
+        s.World.Network.Heal();
+        s.Until("the followers have the tail", () => s.AllBut(0).All(tail.IsOn));
+        s.Pause(false);
+        Settle(s);
+        Assert.Equal(0, s[0].Mysqld.Clones);
+    }
+
     private static void Note(string problem, params SimNode[] nodes)
     {
         foreach (var node in nodes)

@@ -1,0 +1,66 @@
+using MySqlHa.Model;
+using MySqlHa.Failover;
+
+namespace MySqlHa.Core;
+
+/// <summary>
+/// On a leader: makes account statements wait while too few followers are connected. A statement like CREATE USER blocks all logins until
+/// it is acknowledged, so no follower could connect any more, and only a kill of mysqld would end that.
+/// </summary>
+internal sealed class AccountStatementHold(NodeContext node)
+{
+    private long _life = -1; // of mysqld
+    private long _underWay;
+    private Instant _next = Instant.Zero;
+    private AccountStatementMode? _mode; // null: unknown
+
+    /// <summary>An account statement would have to wait now.</summary>
+    public bool IsOn => _mode is AccountStatementMode.Wait or AccountStatementMode.Fail && node.Mysqld.Stops == _life;
+
+    public void Advance()
+    {
+        if (node.Mysqld.Stops != _life)
+        {
+            (_life, _underWay, _mode) = (node.Mysqld.Stops, 0, AccountStatementMode.Run);
+        }
+
+        if (node.Mysqld.State == MysqldState.Running && _underWay == 0 && node.Now >= _next && Wanted() is var wanted && wanted != _mode)
+        {
+            (_underWay, _mode) = (node.Mysqld.NextId(), wanted);
+            node.Out.Begin(new HoldAccountStatements(_underWay, wanted));
+        }
+    }
+
+    /// <summary>Whether this result is that of <see cref="HoldAccountStatements"/>.</summary>
+    public bool Ended(EffectDone done)
+    {
+        if (done.Id != _underWay)
+        {
+            return false;
+        }
+
+        (_underWay, _mode, _next) = done.Result.Ok ? (0, _mode, _next) : (0, null, node.Now + node.Timing.Probe);
+        return true;
+    }
+
+    private AccountStatementMode Wanted()
+    {
+        // The steps of a new leader come first: they change accounts too, and clients wait for them.
+        if (node.Mysqld is not { Role: MysqldRole.Leading, Status: { } status } || !node.Options.Rules.HoldAccountStatements
+            || node.State.Current is not { } epoch || epoch.Number != node.Mysqld.RoleEpoch
+            || (!IsOn && (node.Mysqld.Busy || !status.Writable || status.OfflineMode))
+            || Math.Min(status.AttachedAckers, epoch.Ackers.Count(MayReceive)) >= epoch.AcksNeeded)
+        {
+            return AccountStatementMode.Run;
+        }
+
+        // A switchover would wait for a waiting statement, and it may be the one that makes other followers count.
+        return node.Switchover.Current is not null && node.Options.Rules.EndHeldAccountStatements
+            ? AccountStatementMode.Fail
+            : AccountStatementMode.Wait;
+    }
+
+    /// <summary>mysqld counts a follower until it fails to send to it. The follower's agent knows sooner.</summary>
+    private bool MayReceive(NodeId acker) =>
+        node.Reports.Fresh.GetValueOrDefault(acker) is null or { Mysqld: MysqldState.Running, Status.ReceiverRunning: true };
+}

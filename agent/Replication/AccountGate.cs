@@ -1,0 +1,110 @@
+using System.Data.Common;
+
+namespace MySqlHa.Replication;
+
+/// <summary>
+/// Makes account statements wait before they write anything. CREATE USER and similar statements first lock the grant tables, in the order
+/// of their names, and only then take the lock that each login needs. So a read lock on the first of these tables delays them, and delays
+/// no login.
+/// </summary>
+internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
+{
+    /// <summary>It releases the session's earlier lock first, so statements that wait for that one go ahead.</summary>
+    private const string Close = "LOCK TABLES mysql.columns_priv READ";
+
+    private const string Locks =
+        """
+        SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER <=> SUBSTRING_INDEX(USER(), '@', 1) AS own, l.LOCK_STATUS = 'PENDING' AS waits,
+            CONCAT_WS('@', t.PROCESSLIST_USER, t.PROCESSLIST_HOST) AS account
+          FROM performance_schema.metadata_locks l JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
+          WHERE l.OBJECT_TYPE = 'TABLE' AND l.OBJECT_SCHEMA = 'mysql' AND l.OBJECT_NAME = 'columns_priv'
+        """;
+
+    private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(500);
+    private readonly Lock _changing = new();
+    private CancellationTokenSource? _opens;
+    private volatile bool _interrupts;
+    private bool _disposed;
+
+    /// <summary>Returns at once. The lock is taken in the background, and again whenever its connection is lost.</summary>
+    /// <param name="interrupts">Statements of clients end with error 1317 in place of waiting.</param>
+    /// <param name="interrupted">Gets the id and the account of each session whose statement was ended.</param>
+    public void Hold(bool interrupts, Action<long, string> interrupted)
+    {
+        lock (_changing)
+        {
+            _interrupts = interrupts;
+            if (_opens is null && !_disposed)
+            {
+                _opens = new CancellationTokenSource();
+                _ = HoldAsync(interrupted, _opens.Token);
+            }
+        }
+    }
+
+    public void Open()
+    {
+        lock (_changing)
+        {
+            _opens?.Cancel();
+            _opens?.Dispose();
+            _opens = null;
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        lock (_changing)
+        {
+            _disposed = true;
+        }
+
+        Open();
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>The lock ends with its connection. A session with LOCK TABLES can read no other table, so a second one watches.</summary>
+    private async Task HoldAsync(Action<long, string> interrupted, CancellationToken opens)
+    {
+        while (!opens.IsCancellationRequested)
+        {
+            await using (MysqlSession holder = new(access), watcher = new(access))
+            {
+                _ = await LocalServer.RunAsync(holder, async holding =>
+                {
+                    await holding.ExecuteAsync(Close);
+                    return await watcher.UseAsync(watching => KeepClosedAsync(holding, watching, interrupted, opens), opens);
+                }, opens);
+            }
+
+            await Task.Delay(AfterFailure, opens).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>
+    /// The agent's own account statements have to pass, because a follower may need them to log in. MySQL serves waiting sessions in order,
+    /// so those of clients are interrupted first. Returns when the lock is not listed: it was lost, or performance_schema is off, and then
+    /// nobody could tell that the agent waits.
+    /// </summary>
+    private async Task<Nothing> KeepClosedAsync(
+        DbConnection holding, DbConnection watching, Action<long, string> interrupted, CancellationToken opens)
+    {
+        while (!opens.IsCancellationRequested && await watching.QueryAsync(Locks) is var locks
+            && locks.Any(l => l.Flag("own") && !l.Flag("waits")))
+        {
+            var waiting = locks.Where(l => l.Flag("waits")).ToLookup(l => l.Flag("own"));
+            var passes = waiting[true].Any();
+            foreach (var client in passes || _interrupts ? waiting[false] : [])
+            {
+                await Leading.InterruptAsync(watching, client.Number("id"));
+                interrupted(client.Number("id"), client.Text("account"));
+            }
+
+            // An interrupted statement must be gone before the lock is released, or it could still get it.
+            await (passes && !waiting[false].Any() ? holding.ExecuteAsync(Close) : Task.Delay(Every, opens));
+        }
+
+        return default;
+    }
+}

@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using MySqlHa.Replication;
+using Xunit;
+
+namespace MySqlHa.Tests.Servers.RealMysqld;
+
+/// <summary>Account statements on a leader that has no follower.</summary>
+[Collection(RealMysqld.Name)]
+public sealed class AccountGateTests(MysqldTemplate template)
+{
+    private const int Interrupted = 1317;
+    private readonly ConcurrentQueue<string> _interrupted = new();
+
+    [Fact]
+    public async Task Account_statements_wait_while_a_follower_logs_in()
+    {
+        await using var nodes = await TestNodes.StartAsync(template, 2);
+        var (leader, follower) = (nodes[0], nodes[1]);
+        await leader.LeadAsync(acknowledgements: 0);
+        await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE USER ann, bob, carl, dora", "CREATE ROLE staff");
+        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(20))).OrThrow();
+        await CloseAsync(leader);
+        string[] statements =
+        [
+            "CREATE USER later", "GRANT SELECT ON shop.* TO ann", "ALTER USER ann ACCOUNT LOCK", "DROP USER bob", "RENAME USER carl TO karl",
+            "GRANT staff TO dora", "REVOKE IF EXISTS INSERT ON shop.* FROM dora", "CREATE ROLE guests",
+        ];
+        var clients = Task.WhenAll(statements.Select(statement => leader.ClientDoesAsync(statement)));
+        await UntilLocksAsync(leader, "PENDING", statements.Length);
+
+        _ = await follower.FollowAsync(leader);
+        var attached = await leader.UntilAsync("the follower is attached", s => s.SemiSync.SourceClients == 1);
+        Assert.Equal((false, 0), (attached.LoginsWait, attached.SemiSync.WaitSessions));
+        leader.Server.AccountGate.Open();
+        await clients.WaitAsync(TestNode.Within(30));
+        Assert.Empty(_interrupted);
+    }
+
+    [Fact]
+    public async Task The_agents_own_statements_pass_and_those_of_clients_are_interrupted_for_them_or_on_request()
+    {
+        await using var leader = await TestNode.StartAsync(template, 1);
+        await leader.LeadAsync(acknowledgements: 1);
+        await CloseAsync(leader);
+        var before = leader.ClientDoesAsync("CREATE USER early");
+        await UntilLocksAsync(leader, "PENDING", 1);
+
+        _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(20))).OrThrow();
+        await IsInterruptedAsync(before);
+
+        var after = leader.ClientDoesAsync("CREATE USER late");
+        await UntilLocksAsync(leader, "PENDING", 1);
+        Hold(leader, interrupts: true);
+        await IsInterruptedAsync(after);
+        Assert.Equal("newcomer", await leader.ClientReadsAsync(
+            "(SELECT GROUP_CONCAT(user) FROM mysql.user WHERE user IN ('early', 'late', 'newcomer'))"));
+        Assert.Contains(_interrupted, account => account.StartsWith("app@", StringComparison.Ordinal));
+    }
+
+    private static async Task IsInterruptedAsync(Task statement)
+    {
+        var error = await Assert.ThrowsAnyAsync<DbException>(() => statement.WaitAsync(TestNode.Within(20)));
+        Assert.Equal(Interrupted, MysqlDriver.ErrorNumber(error));
+    }
+
+    private static async Task UntilLocksAsync(TestNode leader, string status, int count)
+    {
+        await using var agent = await leader.AgentAsync();
+        var query = "SELECT COUNT(*) AS n FROM performance_schema.metadata_locks"
+            + $" WHERE OBJECT_NAME = 'columns_priv' AND LOCK_STATUS = '{status}'";
+        _ = await leader.UntilAsync($"{count} locks are {status}", async _ => (await agent.RowAsync(query)).Number("n") == count);
+    }
+
+    private Task CloseAsync(TestNode leader)
+    {
+        Hold(leader, interrupts: false);
+        return UntilLocksAsync(leader, "GRANTED", 1);
+    }
+
+    private void Hold(TestNode leader, bool interrupts) =>
+        leader.Server.AccountGate.Hold(interrupts, (_, account) => _interrupted.Enqueue(account));
+}
