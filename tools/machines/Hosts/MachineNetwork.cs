@@ -107,7 +107,13 @@ public sealed class MachineNetwork(MachinePlace place)
     public async Task DownAsync()
     {
         _ = await Shell.RunAsync("nft", ["delete", "table", "ip", place.Name]);
-        _ = await Shell.RunAsync("ip", ["link", "delete", place.Name]);
+        // The kernel removes the link of a machine by itself, but on a busy host only seconds after the machine's end.
+        var links = Directory.EnumerateFileSystemEntries("/sys/class/net", $"{place.Name}-*").Select(link => Path.GetFileName(link));
+        foreach (var link in links.Append(place.Name).ToList())
+        {
+            _ = await Shell.RunAsync("ip", ["link", "delete", link]);
+        }
+
         if (File.Exists(ForwardingWasOff))
         {
             if (!Directory.EnumerateDirectories("/sys/class/net").Any(IsBridgeOfSomePlace))
