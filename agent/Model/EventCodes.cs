@@ -16,6 +16,6 @@ public static class EventCodes
         "member-suspect", "mysqld-exited", "other-cluster", "paused", "phases", "placement-abandoned", "plan-dropped", "promised",
         "promoted", "reader-ended", "relay-log-lost", "removed", "restart", "restart-pending", "resumed", "rewound",
         "rights-pending", "rights-renewed", "ring-key", "rolling-ended", "rolling-restart", "rolling-step", "rolling-stopped",
-        "session-ended", "suitability", "switchover-dropped", "switchover-planned", "switchover-started", "unguarded",
-        "vote-wished", "voters", "voters-target");
+        "session-ended", "statement-ended", "suitability", "switchover-dropped", "switchover-planned", "switchover-started",
+        "unguarded", "vote-wished", "voters", "voters-target");
 }
