@@ -96,7 +96,9 @@ internal static class Fencing
     {
         var running = led.Ackers.Select(a => seen.Reports.GetValueOrDefault(a)).OfType<MemberReport>()
             .Where(r => r is { Mysqld: MysqldState.Running, Status: not null }).ToList();
-        return running.Count >= led.AcksNeeded && running.Count(r => r.Status!.ReceiverRunning) < led.AcksNeeded;
+        var attached = running.Count(r =>
+            seen.Rules.CountOwnFollowers ? SwitchoverPreparation.ReceivesFromLeader(seen.State, r) : r.Status!.ReceiverRunning);
+        return running.Count >= led.AcksNeeded && attached < led.AcksNeeded;
     }
 
     /// <summary>

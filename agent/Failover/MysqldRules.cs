@@ -116,6 +116,9 @@ public sealed record MysqldRules
     /// <summary>R10: a crashed leader promises with its mysqld down.</summary>
     public bool PromiseAtRest { get; init; } = true;
 
+    /// <summary>A follower that has moved to the next leader does not count as attached to the present one.</summary>
+    public bool CountOwnFollowers { get; init; } = true;
+
     /// <summary>R13: mysqld is not started in maintenance.</summary>
     public bool StayDownInMaintenance { get; init; } = true;
 

@@ -45,6 +45,12 @@ internal static class SwitchoverPreparation
         return behind.Count == needed ? plain with { Target = next, Chosen = target is null, Behind = behind } : plain;
     }
 
+    /// <summary>A follower that has moved to the next leader is connected too, but acknowledges nothing for the present one.</summary>
+    public static bool ReceivesFromLeader(ClusterState state, MemberReport report) =>
+        report is { Mysqld: MysqldState.Running, Status: { ReceiverRunning: true } status }
+        && !(state.Switchover is { Target: { } next } switchover && switchover.Epoch == state.Current?.Number
+            && switchover.Behind.Contains(report.Node) && state.Members.GetValueOrDefault(next)?.Address.Host == status.SourceHost);
+
     /// <summary>An agent that cannot read the log entry would stop.</summary>
     private static bool AllKnow(ControllerInput seen) =>
         seen.State.Members.Keys.All(m => seen.Reports.GetValueOrDefault(m)?.Understands >= MemberReport.HandOvers);

@@ -62,5 +62,5 @@ internal sealed class AccountStatementHold(NodeContext node)
 
     /// <summary>mysqld counts a follower until it fails to send to it. The follower's agent knows sooner.</summary>
     private bool MayReceive(NodeId acker) =>
-        node.Reports.Fresh.GetValueOrDefault(acker) is null or { Mysqld: MysqldState.Running, Status.ReceiverRunning: true };
+        node.Reports.Fresh.GetValueOrDefault(acker) is not { } report || SwitchoverPreparation.ReceivesFromLeader(node.State, report);
 }

@@ -49,7 +49,8 @@ internal sealed class LeaderClients(NodeContext node)
     {
         var before = (_watch.ClearFor, _watch.Sessions);
         var commitsEnd = node.State.Current is { } open
-            && open.Ackers.Count(a => node.Reports.Fresh.GetValueOrDefault(a)?.Status is { ReceiverRunning: true }) >= open.AcksNeeded;
+            && open.Ackers.Select(node.Reports.Fresh.GetValueOrDefault).OfType<MemberReport>()
+                .Count(r => SwitchoverPreparation.ReceivesFromLeader(node.State, r)) >= open.AcksNeeded;
         if (_watch.Ended(done.Id, done.Result, commitsEnd) is not { } asked)
         {
             return false;

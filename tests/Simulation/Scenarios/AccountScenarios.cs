@@ -18,6 +18,23 @@ internal static class AccountScenarios
         s.Demand("TheHealthyLive", statement.Told == true && s[0].Mysqld.Life == life, "the leader was killed for an account statement");
     });
 
+    /// <summary>n2 has moved to n1, so only n1 can acknowledge. It loses its connection just when the statement begins.</summary>
+    public static readonly Scenario DuringSwitchover = new("a commit that keeps the next leader out does not stop all writes", 3, s =>
+    {
+        s[0].Mysqld.BeginStatement();
+        s.For(1);
+        s.AskSwitchover(to: s[1]);
+        s.Until("n2 follows n1", () => Script.Follows(s[2], s[1]));
+        s.For(0.5);
+        s.CutData(s[0], s[1]);
+        _ = s.ChangeAccount(s[0]);
+        s.Until("nobody is attached", () => s[0].Mysqld.Dumps.Count == 0);
+        s.MendData(s[0], s[1]);
+        _ = s.Within("the next epoch is open", () => s.Opened(2), seconds: 4);
+        s.Demand("MajorityLeads", s.Opened(2), "no follower can log in, and n0 still leads");
+        s.DemandLeader(10, s[0], s[1], s[2]);
+    });
+
     /// <summary>The client sends its statement again whenever it fails, as a deployment does.</summary>
     public static readonly Scenario FollowerReplaced = new("a waiting account statement does not keep a new machine from counting", 3, s =>
     {

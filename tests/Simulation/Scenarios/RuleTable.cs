@@ -325,6 +325,8 @@ internal static class RuleTable
             new() { Core = new NodeRules { HoldAccountStatements = false } }, "TheHealthyLive"),
         new("Fence", AccountScenarios.FollowerReplaced, "a change of ackers waits for an account statement that waits for it",
             new() { Core = new NodeRules { EndHeldAccountStatements = false } }, "MajorityLeads"),
+        new("Fence", AccountScenarios.DuringSwitchover, "a follower of the next leader counts as attached to the present one",
+            new() { Mysqld = new MysqldRules { CountOwnFollowers = false } }, "MajorityLeads"),
         new("Fence", LeaderScenarios.NobodyCanLogIn, "a commit that keeps its own ackers out is waited for",
             new() { Mysqld = new MysqldRules { FreeLogins = false } }, "MajorityLeads"),
         new("Fence", LeaderScenarios.AgentCannotLogIn, "an agent that cannot log in to its leader waits without end",
