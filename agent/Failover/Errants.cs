@@ -53,10 +53,10 @@ internal static class Errants
 
     /// <summary>
     /// A client was told that an XA transaction has ended here, and the leader is about to commit that too. False if the leader's commits
-    /// wait, because they may wait for this very node.
+    /// have waited for long, because they may wait for this very node.
     /// </summary>
     public static bool AreTakenInSoon(MysqldInput seen, EpochRecord open) =>
-        AreOnlyHere(seen, open) && TakingIn(seen.Reports, open) is not null;
+        AreOnlyHere(seen, open) && TakingIn(seen.Reports, open, seen.Rules.WaitForAttachingFollowers) is not null;
 
     /// <summary>
     /// A client was told that an XA transaction has ended here, and the leader, which is heard, has not committed that yet.
@@ -74,16 +74,17 @@ internal static class Errants
     /// </summary>
     public static bool AreTakenInSoon(ControllerInput seen, EpochRecord open, NodeId member) =>
         seen.Reports.GetValueOrDefault(member) is { Errants: { } errants } report && ToldOfEnds(report)
-        && TakingIn(seen.Reports, open) is { } leader
+        && TakingIn(seen.Reports, open, patient: true) is { } leader
         && (errants.Ends.Any(e => !leader.Executed.Contains(e.Source, e.Number)) || !leader.Executed.Contains(errants.Unread));
 
     private static bool ToldOfEnds(MemberReport? report) =>
         report?.Errants is { } errants && (errants.Ends.Length > 0 || (!errants.Unread.IsEmpty && !errants.Unreadable));
 
-    /// <summary>The leader's status, if it can commit now; otherwise null.</summary>
-    private static MysqldStatus? TakingIn(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open) =>
-        reports.GetValueOrDefault(open.Leader) is { Errants: not null, Leading: true, Status: { Writable: true } leader }
-        && leader.AttachedAckers >= open.AcksNeeded ? leader : null;
+    /// <summary>The leader's status, if it can commit; otherwise null.</summary>
+    /// <param name="patient">Followers that have not been missing for long count, as those of a new leader do that still connect.</param>
+    private static MysqldStatus? TakingIn(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open, bool patient) =>
+        reports.GetValueOrDefault(open.Leader) is { Errants: not null, Leading: true, Status: { Writable: true } leader } report
+        && (leader.AttachedAckers >= open.AcksNeeded || (patient && !report.AckersMissing)) ? leader : null;
 
     /// <summary>For the leader: the errant transactions of one member that it can commit now. Null: there are none.</summary>
     public static ErrantTransactions? ToTakeIn(IEnumerable<MemberReport> reports, GtidSet executed)

@@ -98,6 +98,9 @@ public sealed record MysqldRules
     /// <summary>A node is cloned only while the leader is heard, which may have to take in what this server wrote.</summary>
     public bool CloneOnlyBesideLeader { get; init; } = true;
 
+    /// <summary>R16: a clone waits for the end of an XA transaction also while the leader's followers are still connecting.</summary>
+    public bool WaitForAttachingFollowers { get; init; } = true;
+
     /// <summary>Clients whose locks hold up the applier are ended.</summary>
     public bool EndBlockingReaders { get; init; } = true;
 

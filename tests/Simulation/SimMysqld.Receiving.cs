@@ -108,7 +108,7 @@ internal sealed partial class SimMysqld
         _ = StopReceiver();
         PurgeRelay();
         Source = null;
-        _applies = false;
+        (_applies, ApplierErrorNumber) = (false, 0);
     }
 
     /// <summary>

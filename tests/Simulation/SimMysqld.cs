@@ -104,6 +104,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         BeginLog();
         _life++;
         _applying = _applies = false; // skip_replica_start
+        ApplierErrorNumber = 0;
 
         // Recovery commits what is in the binary log, acknowledged or not.
         foreach (var transaction in Binlog)

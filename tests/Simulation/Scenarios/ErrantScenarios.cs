@@ -185,5 +185,28 @@ internal static class ErrantScenarios
         s.Demand("Answered", follows, "n0 waits for an acknowledgement, and follows nobody");
     });
 
+    /// <summary>
+    /// n3 alone received a commit, so it has to be cloned, and a client ended an XA transaction there. The next leader takes long to become
+    /// writable, and has one of the two followers that it needs at that moment.
+    /// </summary>
+    public static readonly Scenario FollowersStillConnect = new("a clone waits for a leader whose followers still connect", 5, s =>
+    {
+        s.LetControl(s[2]);
+        var branch = ScriptedBranch.PreparedOn(s, s[0]);
+        s.AllBut(0, 3).ToList().ForEach(n => s.CutData(s[0], n));
+        var unacknowledged = s.Write(s[0]);
+        s.Until("n3 has the commit", () => unacknowledged.IsOn(s[3]));
+        s.CutData(s[1], s[4]);
+        s[3].Freeze(SimProcess.Agent, TimeSpan.FromSeconds(0.6));
+        Script.BreakMysqld(s[0]);
+        s.Until("n1 is chosen", () => s[1].Core!.State.Current is { Number: 2 } open && open.Leader == s[1].Id);
+        s[1].Freeze(SimProcess.Mysqld, TimeSpan.FromSeconds(1.7));
+        s.For(1);
+        var told = branch.End(s[3]);
+        s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
+        s.For(1.5);
+        s.MendData(s[1], s[4]);
+    });
+
     private static void Report(SimNode on) => on.Mysqld.Analyze(_ => { });
 }

@@ -264,6 +264,8 @@ internal static class RuleTable
             new() { Core = new NodeRules { KeepLateXaEnds = false } }, "EndsHold"),
         new("R16", ErrantScenarios.EndedBeforeRemoval, "a member is removed while it alone knows how an XA transaction ended",
             new() { Controller = new ControllerRules { KeepXaEndsBeforeRemoval = false } }, "EndsHold"),
+        new("R16", ErrantScenarios.FollowersStillConnect, "a node is cloned as soon as the leader lacks a follower",
+            new() { Mysqld = new MysqldRules { WaitForAttachingFollowers = false } }, "EndsHold"),
         new("R16", ErrantScenarios.EndedUnheard, "a node is cloned while the leader is not heard, whatever its server wrote",
             new() { Mysqld = new MysqldRules { CloneOnlyBesideLeader = false } }, "NothingSilent"),
         new("R16", ErrantScenarios.KnownEnd, "an applier stands before an end that is known",
