@@ -187,7 +187,7 @@ internal static class ErrantScenarios
 
     /// <summary>
     /// n3 alone received a commit, so it has to be cloned, and a client ended an XA transaction there. The next leader takes long to become
-    /// writable, and has one of the two followers that it needs at that moment.
+    /// writable, and has one of the two followers that it needs at that moment. The reports of n3 reach it late.
     /// </summary>
     public static readonly Scenario FollowersStillConnect = new("a clone waits for a leader whose followers still connect", 5, s =>
     {
@@ -202,10 +202,12 @@ internal static class ErrantScenarios
         s.Until("n1 is chosen", () => s[1].Core!.State.Current is { Number: 2 } open && open.Leader == s[1].Id);
         s[1].Freeze(SimProcess.Mysqld, TimeSpan.FromSeconds(1.7));
         s.For(1);
+        s.World.Network.Cut(s[3], s[1], control: true, data: false);
         var told = branch.End(s[3]);
         s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
-        s.For(1.5);
+        s.For(1);
         s.MendData(s[1], s[4]);
+        s.For(2);
     });
 
     private static void Report(SimNode on) => on.Mysqld.Analyze(_ => { });
