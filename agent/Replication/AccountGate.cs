@@ -74,7 +74,9 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
                 _ = await LocalServer.RunAsync(holder, async holding =>
                 {
                     await holding.ExecuteAsync(Close);
-                    return await watcher.UseAsync(watching => KeepClosedAsync(holding, watching, interrupted, opens), opens);
+                    // This is not abandoned, because the holder's connection must not be closed while it is in use.
+                    return await watcher.UseAsync(
+                        watching => KeepClosedAsync(holding, watching, interrupted, opens), CancellationToken.None);
                 }, opens);
             }
 
