@@ -23,8 +23,8 @@ public sealed class AccountGateTests(MysqldTemplate template)
         await CloseAsync(leader);
         string[] statements =
         [
-            "CREATE USER later", "GRANT SELECT ON shop.* TO ann", "ALTER USER ann ACCOUNT LOCK", "DROP USER bob", "RENAME USER carl TO karl",
-            "GRANT staff TO dora", "REVOKE IF EXISTS INSERT ON shop.* FROM dora", "CREATE ROLE guests",
+            "CREATE USER later", "GRANT SELECT ON shop.* TO ann", "ALTER USER ann ACCOUNT LOCK", "DROP USER bob",
+            "RENAME USER carl TO karl", "GRANT staff TO dora", "REVOKE IF EXISTS INSERT ON shop.* FROM dora", "CREATE ROLE guests",
         ];
         var clients = Task.WhenAll(statements.Select(statement => leader.ClientDoesAsync(statement)));
         await UntilLocksAsync(leader, "PENDING", statements.Length);
