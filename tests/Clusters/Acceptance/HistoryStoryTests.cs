@@ -17,6 +17,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputHelper output)
 {
     private const string Minutes = "MYSQLHA_HISTORIES_MINUTES";
+    private const int IsolateEvery = 6;
     private static readonly string? Log = Environment.GetEnvironmentVariable("MYSQLHA_HISTORIES_LOG");
 
     /// <summary>The machine has far more to do than it can: what is slow is not to be taken for dead.</summary>
@@ -123,11 +124,14 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         // One that is frozen is not well, and neither is one whose disk stands still.
         var able = Blow.All.Where(b => b.Refusal is null && !(Busy && (Frozen().IsMatch(b.Name) || b.Ends))).ToList();
         var began = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(began) < time)
+        for (var round = 0; Stopwatch.GetElapsedTime(began) < time; round++)
         {
             var leader = (await cluster.ReadyAsync(within: 90)).LeaderNumber;
             var before = clients.Committed;
-            var blow = random.Next(5) > 0 ? able[random.Next(able.Count)] : null;
+            // Clients still reach this leader, so it is where a wrong acknowledgement shows. Among the random blows it is too rare.
+            var isolates = round % IsolateEvery == 1;
+            var blow = isolates ? Blow.All.Single(b => b.Name == "the leader is cut off")
+                : random.Next(5) > 0 ? able[random.Next(able.Count)] : null;
             await TellAsync($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  {before} committed; next: {blow?.Name ?? "all processors are busy"}");
             if (blow is null)
             {
@@ -136,6 +140,11 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
             else
             {
                 await blow.Strike(cluster, leader, [.. SandboxCluster.Numbers.Where(n => n != leader).OrderBy(_ => random.Next())]);
+            }
+
+            if (isolates)
+            {
+                _ = await cluster.OtherLeaderAsync(than: leader, within: 90);
             }
 
             // For as long as it takes another to lead, and something to be written there.
