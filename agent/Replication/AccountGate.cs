@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
 
@@ -29,8 +30,8 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
 
     /// <summary>Returns at once. The lock is taken in the background, and again whenever its connection is lost.</summary>
     /// <param name="interrupts">Statements of clients end with error 1317 in place of waiting.</param>
-    /// <param name="interrupted">Gets the id and the account of each session whose statement was ended.</param>
-    public void Hold(bool interrupts, Action<long, string> interrupted)
+    /// <param name="interrupted">Is told of each statement that was ended.</param>
+    public void Hold(bool interrupts, Action<Reason> interrupted)
     {
         lock (_changing)
         {
@@ -65,7 +66,7 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
     }
 
     /// <summary>The lock ends with its connection. A session with LOCK TABLES can read no other table, so a second one watches.</summary>
-    private async Task HoldAsync(Action<long, string> interrupted, CancellationToken opens)
+    private async Task HoldAsync(Action<Reason> interrupted, CancellationToken opens)
     {
         while (!opens.IsCancellationRequested)
         {
@@ -90,7 +91,7 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
     /// nobody could tell that the agent waits.
     /// </summary>
     private async Task<Nothing> KeepClosedAsync(
-        DbConnection holding, DbConnection watching, Action<long, string> interrupted, CancellationToken opens)
+        DbConnection holding, DbConnection watching, Action<Reason> interrupted, CancellationToken opens)
     {
         while (!opens.IsCancellationRequested && await watching.QueryAsync(Locks) is var locks
             && locks.Any(l => l.Flag("own") && !l.Flag("waits")))
@@ -100,7 +101,9 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
             foreach (var client in passes || _interrupts ? waiting[false] : [])
             {
                 await Leading.InterruptAsync(watching, client.Number("id"));
-                interrupted(client.Number("id"), client.Text("account"));
+                interrupted(new Reason("statement-ended", $"an account statement of session {client.Number("id")} of"
+                    + $" {PlainText.OneLine(client.Text("account"))} was ended before it changed anything: it waited for followers, and was"
+                    + " in the way of connecting them"));
             }
 
             // An interrupted statement must be gone before the lock is released, or it could still get it.

@@ -128,10 +128,7 @@ internal sealed class ServerEffects(
         }
         else
         {
-            server.AccountGate.Hold(mode == AccountStatementMode.Fail, (id, account) => loop.PostSurely(new AccountsNoted(new Reason(
-                "statement-ended",
-                $"an account statement of session {id} of {PlainText.OneLine(account)} was ended before it changed anything: it waited for"
-                    + " followers, and was in the way of connecting them"))));
+            server.AccountGate.Hold(mode == AccountStatementMode.Fail, what => loop.PostSurely(new AccountsNoted(what)));
         }
 
         return new EffectResult();

@@ -55,7 +55,7 @@ public sealed class AccountGateTests(MysqldTemplate template)
         await IsInterruptedAsync(after);
         Assert.Equal("newcomer", await leader.ClientReadsAsync(
             "(SELECT GROUP_CONCAT(user) FROM mysql.user WHERE user IN ('early', 'late', 'newcomer'))"));
-        Assert.Contains(_interrupted, account => account.StartsWith("app@", StringComparison.Ordinal));
+        Assert.Contains(_interrupted, text => text.Contains(" of app@", StringComparison.Ordinal));
     }
 
     private static async Task IsInterruptedAsync(Task statement)
@@ -79,5 +79,5 @@ public sealed class AccountGateTests(MysqldTemplate template)
     }
 
     private void Hold(TestNode leader, bool interrupts) =>
-        leader.Server.AccountGate.Hold(interrupts, (_, account) => _interrupted.Enqueue(account));
+        leader.Server.AccountGate.Hold(interrupts, what => _interrupted.Enqueue(what.Text));
 }

@@ -26,7 +26,7 @@ public sealed partial class EventCodesTests
         [
             "agent/Replication/AccountKeeper.cs", "agent/Runtime/DataEffects.cs", "agent/Runtime/EngineUpkeep.cs",
             "agent/Runtime/BaseCopying.cs", "agent/Runtime/BackupProving.cs", "agent/Replication/ChangeReaders.cs",
-            "agent/Replication/ReadLockWatch.cs",
+            "agent/Replication/ReadLockWatch.cs", "agent/Replication/AccountGate.cs",
         ];
         var keeper = string.Join('\n', tellers.SelectMany(Repository.Lines));
         var accounts = Noted().Matches(keeper).Select(m => m.Groups[1].Value);
