@@ -20,6 +20,8 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
         var (leader, follower) = (nodes[0], nodes[1]);
         await leader.LeadAsync(acknowledgements: 1);
         _ = await follower.FollowAsync(leader);
+        // A receiver that has logged in still has to register, and an account statement would keep it from that.
+        _ = await leader.UntilAsync("attached", s => s.SemiSync.SourceClients == 1);
         await leader.ClientDoesAsync(statement);
         await using (var agent = await leader.AgentAsync())
         {

@@ -113,12 +113,18 @@ internal sealed class TestNode : IAsyncDisposable
         return connection;
     }
 
-    public async Task ClientDoesAsync(params string[] statements)
+    /// <summary>It has a deadline, because a commit that nobody acknowledges waits for ever.</summary>
+    public Task ClientDoesAsync(params string[] statements)
     {
-        await using var client = await ClientAsync();
-        foreach (var statement in statements)
+        return RunAsync().WaitAsync(TimeSpan.FromMinutes(4));
+
+        async Task RunAsync()
         {
-            await client.ExecuteAsync(statement);
+            await using var client = await ClientAsync();
+            foreach (var statement in statements)
+            {
+                await client.ExecuteAsync(statement);
+            }
         }
     }
 
