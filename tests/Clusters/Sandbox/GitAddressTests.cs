@@ -30,7 +30,7 @@ public sealed class GitAddressTests : IAsyncLifetime
     [Trait("Length", "long")]
     public async Task A_clone_makes_a_cluster_that_replaces_its_leader_and_keeps_its_rows()
     {
-        Assert.Contains("writable", await SandboxAsync("up"), StringComparison.Ordinal);
+        Assert.Contains("to write:", await SandboxAsync("up"), StringComparison.Ordinal);
         _ = await SqlAsync("CREATE DATABASE shop; CREATE TABLE shop.a (id INT PRIMARY KEY); INSERT shop.a VALUES (7)");
         _ = await SandboxAsync("kill", "leader", "--machine");
         Assert.Equal("7", (await SqlAsync("INSERT shop.a VALUES (8); SELECT MIN(id) FROM shop.a")).Trim());
