@@ -1,6 +1,7 @@
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Unit.Transport;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Sandbox;
@@ -33,6 +34,10 @@ public sealed class GitAddressTests : IAsyncLifetime
         Assert.Contains("to write:", await SandboxAsync("up"), StringComparison.Ordinal);
         _ = await SqlAsync("CREATE DATABASE shop; CREATE TABLE shop.a (id INT PRIMARY KEY); INSERT shop.a VALUES (7)");
         _ = await SandboxAsync("kill", "leader", "--machine");
+        // Until its lease is over, the others still name the lost node.
+        string[] ask = ["mysql", "--base-ip", BaseIp, "leader", "--", "-e", "DO 0"];
+        await Eventually.HoldsAsync(
+            "another node leads", async () => (await Shell.RunAsync(Path.Combine(Clone, "sandbox"), ask, folder: Clone)).Good, seconds: 60);
         Assert.Equal("7", (await SqlAsync("INSERT shop.a VALUES (8); SELECT MIN(id) FROM shop.a")).Trim());
     }
 
