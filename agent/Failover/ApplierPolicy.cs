@@ -10,11 +10,11 @@ internal static class ApplierPolicy
 
     /// <summary>
     /// Whether this node cannot apply what it receives. It lasts until something is applied again. A node like this could not lead, so it
-    /// should not be the only one that acknowledged a commit.
+    /// acknowledges no commit.
     /// </summary>
     /// <param name="starts">How often the applier was started since it last applied something.</param>
     /// <param name="error">The error number with which it ended before the last start.</param>
-    public static bool CannotApply(int starts, int error) => starts >= EnoughStarts && !Passes(error) && error != Errants.UnknownBranch;
+    public static bool CannotApply(int starts, int error) => starts >= EnoughStarts && Lasts(error);
 
     /// <summary>Starts the applier again. Null: it runs, has nothing to do, or waits before its next start.</summary>
     internal static MysqldAction.StartApplier? ApplyOn(MysqldInput seen) =>
@@ -24,22 +24,46 @@ internal static class ApplierPolicy
             : null;
 
     /// <summary>
-    /// For a follower. A node that cannot apply what it acknowledges could never lead, so it is cloned. But while commits need its
-    /// acknowledgement it continues to receive, because the relay log is kept. It is cloned when another follower acknowledges.
+    /// For a follower that receives. A node that cannot apply what it acknowledges could never lead, so its receiver is stopped, even if
+    /// commits then have to wait. A promise for the epoch before does that, and does not keep the node from following again.
     /// </summary>
-    internal static MysqldAction? MendApplier(MysqldInput seen, EpochRecord open, MysqldStatus status, MemberReport? leader)
-    {
-        if (seen.Mysqld.ApplierStarts < EnoughStarts || status is { ApplierRunning: true } or { AllApplied: true }
-            || Passes(status.ApplierErrorNumber) || status.ApplierErrorNumber == Errants.UnknownBranch || !seen.Rules.CloneBrokenFollower)
-        {
-            return ApplyOn(seen);
-        }
+    internal static MysqldAction? MendApplier(MysqldInput seen, EpochRecord open) =>
+        !HasFailedAgain(seen) || WaitsForOtherAckers(seen, open) ? ApplyOn(seen)
+        : seen.Rules.StopBrokenFollower ? new MysqldAction.MakePromise(open.Number - 1, AckHistoryPolicy.HistoryNow(seen), Failure(seen))
+        : Repair(seen, open);
 
-        var own = open.Ackers.Contains(seen.Self) && status.ReceiverRunning ? 1 : 0;
-        return leader is { Leading: true, Status: { } theirs } && leader.RoleEpoch == open.Number && (theirs.AttachedAckers - own >= open.AcksNeeded || !seen.Rules.KeepNeededFollower)
-            ? ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("applier-failed", $"what this node received cannot be applied: {status.ApplierError}"))
-            : ApplyOn(seen);
+    /// <summary>
+    /// For a follower whose receiver is off. Null: it may follow. If it cannot be cloned now, the applier is started again and again,
+    /// because a person may repair the data.
+    /// </summary>
+    internal static MysqldAction? RepairFirst(MysqldInput seen, EpochRecord open) =>
+        seen.Mysqld is { CannotApply: false } or { Status.AllApplied: true } || !seen.Rules.StopBrokenFollower ? null
+        : HasFailedAgain(seen) ? Repair(seen, open)
+        : ApplyOn(seen) ?? (MysqldAction)Decisions.Hold("applier-failed", "nothing is received until the applier has applied something");
+
+    private static MysqldAction Repair(MysqldInput seen, EpochRecord open)
+    {
+        var clone = seen.Rules.CloneBrokenFollower
+            ? ClonePolicy.Reseed(seen, open, GtidSet.Empty, Failure(seen))
+            : new MysqldAction.Hold(Failure(seen));
+        return clone is MysqldAction.Reseed ? clone : ApplyOn(seen) ?? clone;
     }
+
+    /// <summary>
+    /// Members tagged nosync are to acknowledge in place of this one. That needs a new epoch, which a waiting commit would delay until the
+    /// leader is killed. So the controller gets the time of three more starts.
+    /// </summary>
+    private static bool WaitsForOtherAckers(MysqldInput seen, EpochRecord open) => seen.Mysqld.ApplierStarts < 2 * EnoughStarts
+        && open.Ackers.Contains(seen.Self) && seen.Rules.WaitForOtherAckers
+        && seen.State.Members.Keys.Any(m => m != open.Leader && !open.Ackers.Contains(m) && OperatorPreferences.Tags(seen.State, m).NoSync);
+
+    private static bool HasFailedAgain(MysqldInput seen) =>
+        seen.Mysqld is { CannotApply: true, Status: { ApplierRunning: false, AllApplied: false } status } && Lasts(status.ApplierErrorNumber);
+
+    private static Reason Failure(MysqldInput seen) => new(
+        "applier-failed", $"this node acknowledges nothing, because it cannot apply what it received: {seen.Mysqld.Status!.ApplierError}");
+
+    private static bool Lasts(int error) => !Passes(error) && error != Errants.UnknownBranch;
 
     /// <summary>
     /// Errors that say nothing about the data: 1205 and 1213 (locks), 0 (the applier was stopped), 1317 and 1927 (killed), 3572 (NOWAIT on a

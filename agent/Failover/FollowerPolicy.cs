@@ -77,6 +77,11 @@ internal static class FollowerPolicy
             return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("purged", "the leader no longer has the binary logs that this node needs"));
         }
 
+        if (ApplierPolicy.RepairFirst(seen, open) is { } repair)
+        {
+            return repair;
+        }
+
         if (leader is null && seen.Reaches?.Contains(open.Leader) != true)
         {
             // A receiver that tries to connect to a dead host cannot be stopped at once, and the next leader would have to wait for this
@@ -120,7 +125,7 @@ internal static class FollowerPolicy
             return whole;
         }
 
-        if (ApplierPolicy.MendApplier(seen, open, status, leader) is { } mended)
+        if (ApplierPolicy.MendApplier(seen, open) is { } mended)
         {
             return mended;
         }

@@ -92,8 +92,11 @@ public sealed record MysqldRules
     /// <summary>A node that cannot apply what it receives is cloned.</summary>
     public bool CloneBrokenFollower { get; init; } = true;
 
-    /// <summary>But not while commits need its acknowledgement.</summary>
-    public bool KeepNeededFollower { get; init; } = true;
+    /// <summary>Until then it acknowledges nothing.</summary>
+    public bool StopBrokenFollower { get; init; } = true;
+
+    /// <summary>But first a member tagged nosync has a moment to become an acker.</summary>
+    public bool WaitForOtherAckers { get; init; } = true;
 
     /// <summary>A node is cloned only while the leader is heard, which may have to take in what this server wrote.</summary>
     public bool CloneOnlyBesideLeader { get; init; } = true;

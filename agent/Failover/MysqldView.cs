@@ -79,6 +79,9 @@ public sealed record MysqldView
     /// <summary>How often the applier was started since it last applied something.</summary>
     public int ApplierStarts { get; init; }
 
+    /// <summary>See <see cref="ApplierPolicy.CannotApply"/>.</summary>
+    public bool CannotApply { get; init; }
+
     /// <summary>The last start of the applier failed a moment ago.</summary>
     public bool ApplierHeldBack { get; init; }
 

@@ -40,8 +40,8 @@ internal static class OperatorPreferences
 
     /// <summary>
     /// The followers that are to acknowledge: all except those tagged nosync. If too few of the others are alive and can apply, the tagged
-    /// ones acknowledge too, because commits would wait for dead nodes for ever. A node that cannot apply is to be cloned, and cannot be
-    /// while commits need it.
+    /// ones acknowledge too, because commits would wait for dead nodes for ever. A node that cannot apply acknowledges nothing until it
+    /// is cloned.
     /// </summary>
     public static ImmutableSortedSet<NodeId> Acknowledging(ControllerInput seen, ImmutableSortedSet<NodeId> able)
     {

@@ -37,7 +37,7 @@ internal sealed partial class Checkers(World world)
         "ArchivedAsCommitted", "NothingLeftBehind",
 
         // Demands of scenarios.
-        "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Rewound", "Copied",
+        "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Applicable", "Rewound", "Copied",
         "WishesKept",
     };
 

@@ -57,6 +57,9 @@ internal sealed partial class SimMysqld
     /// <summary>There is something here that a later row collides with.</summary>
     public void PutInTheWayOf(long content) => _inTheWay.Add(content);
 
+    /// <summary>A person removes what rows would collide with.</summary>
+    public void ClearTheWay() => _inTheWay.Clear();
+
     /// <summary>True: the applier cannot go on with this now.</summary>
     private bool Collides(Transaction next)
     {

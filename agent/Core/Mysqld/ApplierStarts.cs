@@ -15,6 +15,8 @@ internal sealed class ApplierStarts
     /// <summary>The error number with which it had ended before the last start; 0: none.</summary>
     public int After { get; private set; }
 
+    public bool CannotApply => ApplierPolicy.CannotApply(Count, After);
+
     public bool HeldBack(Instant now) => now < _heldUntil;
 
     public void Begin(MysqldStatus? status) => After = status?.ApplierErrorNumber ?? 0;

@@ -92,6 +92,7 @@ internal sealed class MysqldTracker(Timing timing)
         FinalSet = FinalSet,
         ClonesFailed = _clonesFailed,
         ApplierStarts = Applier.Count,
+        CannotApply = Applier.CannotApply,
         ApplierHeldBack = Applier.HeldBack(now),
         Access = Access,
         AccessHeldBack = now < _accessHeldUntil,

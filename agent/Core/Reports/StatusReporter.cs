@@ -136,7 +136,7 @@ internal sealed class StatusReporter(NodeContext node)
             Problems = [.. Problems()],
             Archived = local.Archived,
             Errants = node.Errants.Report,
-            CannotApply = ApplierPolicy.CannotApply(mysqld.Applier.Count, mysqld.Applier.After),
+            CannotApply = mysqld.Applier.CannotApply,
             Unpacks = true,
             Datagrams = true,
             Run = node.Options.Run,

@@ -55,16 +55,34 @@ internal static class ReaderScenarios
         _ = s.Write(s[0]);
     });
 
-    /// <summary>The same with n2 away: clients' commits go on, and n1 is cloned when n2 is back.</summary>
-    public static readonly Scenario OnlyAcker = new("who cannot apply and is needed acknowledges on", 3, s =>
+    /// <summary>The same with n2 away. Commits wait until n1 has new data.</summary>
+    public static readonly Scenario OnlyAcker = new("a node that cannot apply acknowledges nothing, although commits need it", 3, s =>
     {
         s[2].LosePower();
+        s.For(2);
         s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
-        for (var i = 0; i < 40; i++)
-        {
-            var commit = s.Write(s[0]);
-            s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 0.25), "commits wait for a node that is cloned");
-            s.For(0.2);
-        }
+        _ = s.Write(s[0]);
+        s.Until("n1 stops to receive", () => !Script.Follows(s[1], s[0]));
+        _ = s.Write(s[0]);
+        s.Demand("Answered", s.Within("n1 follows", () => Script.Follows(s[1], s[0]), 30), "n1 never gets new data");
+        s.For(1);
+        var commit = s.Write(s[0]);
+        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 5), "commits wait for a node that was cloned");
+    });
+
+    /// <summary>The same in a paused cluster, where no node is cloned.</summary>
+    public static readonly Scenario PausedAcker = new("a node that cannot apply acknowledges nothing until it is repaired", 3, s =>
+    {
+        s.Pause(paused: true);
+        s[2].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        _ = s.Write(s[0]);
+        s.For(5);
+        var commit = s.Write(s[0]);
+        s.For(5);
+        s.Demand("Applicable", commit.Told is null, "a commit was acknowledged by a node that cannot apply it");
+        s[1].Mysqld.ClearTheWay();
+        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 30), "a repaired node does not follow again");
+        s.Pause(paused: false);
     });
 }

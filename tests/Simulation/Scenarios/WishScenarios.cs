@@ -71,7 +71,14 @@ internal static class WishScenarios
         Tag(s, s[1], new NodeTags(NoSync: true));
         s.Until("an epoch counts on n2 alone", () => Ackers(s) is [var only] && only == s[2].Id);
         s[2].Mysqld.PutInTheWayOf(s.World.ContentToCome);
-        _ = s.Write(s[0]);
+        for (var i = 0; i < 5000 && s[2].Mysqld.Clones == 0; i++)
+        {
+            s.Until("n0 is writable", () => Script.Writable(s[0]));
+            var commit = s.Write(s[0]);
+            s.Demand("Answered", s.Within("it is answered", () => commit.Told is not null, 0.5), "commits wait for a node that is cloned");
+            s.For(0.001);
+        }
+
         s.Demand("Converges", s.Within("n2 is cloned", () => s[2].Mysqld.Clones == 1, seconds: 30), "n2 can apply nothing, and is never cloned");
         s.Demand("WishesKept", s.Within("n2 alone is counted on again", () => Ackers(s) is [var only] && only == s[2].Id, seconds: 30), "n1 is counted on for good");
     });

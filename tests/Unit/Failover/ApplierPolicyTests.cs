@@ -23,9 +23,16 @@ public sealed class ApplierPolicyTests
     }
 
     [Fact]
-    public void A_follower_whose_data_differ_is_cloned() => Assert.IsType<MysqldAction.Reseed>(Decide(1062));
+    public void A_follower_whose_data_differ_stops_to_receive_and_is_then_cloned()
+    {
+        var seen = Seen(1062);
+        Assert.IsType<MysqldAction.MakePromise>(Decide(1062));
+        Assert.IsType<MysqldAction.Reseed>(ApplierPolicy.RepairFirst(seen, seen.State.Current!));
+    }
 
-    private static MysqldAction? Decide(int error)
+    private static MysqldAction? Decide(int error) => Seen(error) is var seen ? ApplierPolicy.MendApplier(seen, seen.State.Current!) : null;
+
+    private static MysqldInput Seen(int error)
     {
         var received = GtidSet.Of("11111111-1111-1111-1111-111111111111", 2);
         var status = Report(A, GtidSet.Empty).Status! with
@@ -37,9 +44,7 @@ public sealed class ApplierPolicyTests
             ApplierError = "an error",
         };
         var seen = DonorTests.Seen(clonesFailed: 0);
-        var leader = Report(C, received) with { Leading = true, RoleEpoch = 1 };
-        leader = leader with { Status = leader.Status! with { AttachedAckers = 2 } };
-        var mysqld = seen.Mysqld with { Role = MysqldRole.Following, RoleEpoch = 1, ApplierStarts = 5, Status = status };
-        return ApplierPolicy.MendApplier(seen with { Mysqld = mysqld }, seen.State.Current!, status, leader);
+        var cannotApply = ApplierPolicy.CannotApply(starts: 5, error);
+        return seen with { Mysqld = seen.Mysqld with { Role = MysqldRole.Following, RoleEpoch = 1, CannotApply = cannotApply, Status = status } };
     }
 }
