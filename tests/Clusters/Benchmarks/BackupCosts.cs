@@ -16,6 +16,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     public const string Copy = "base copy";
 
     private const int Fills = 25;
+    private const string More = "filled.more";
 
     /// <summary>Ten, each with a pause after its row: about 200 rows a second.</summary>
     private const int Writers = 10;
@@ -28,7 +29,8 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
 
     /// <summary>
     /// clone, restore: MB of data a second. without, during: milliseconds of the median commit without a copy and while one is made.
-    /// memory before, memory during: MiB of the agent that makes it, the most there was.
+    /// memory before, memory during: MiB of the agent that makes it, the most there was. larger copy, memory larger: the same for three
+    /// times as much data.
     /// </summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync()
     {
@@ -36,7 +38,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var copied = cluster.Nodes.Last(n => n != leader);
         await using var storage = new FolderStorage(cluster.BackupFolder);
         var vault = await FirstAsync(storage, copied);
-        await FillAsync(leader, copied);
+        await FillAsync(leader, copied, "filled.texts", Fills);
         var agent = (await network.ProcessesAsync(copied)).Single(p => p.Arguments.Contains("agent"));
         var before = ProcessCost.Of(agent).Mebibytes;
 
@@ -50,10 +52,18 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var restore = await RestoreAsync(vault, id, copy);
 
         var (without, during, memory) = await WriteAsync(vault, leader, copied, agent);
+        await FillAsync(leader, copied, More, 2 * Fills);
+        var memoryLarger = await CopyAsync(vault, copied, agent);
+        var larger = (await BaseCopies.ListAsync(vault, CancellationToken.None))[^1].Copy.Files.Sum(f => f.Length) / 1e6;
+        await using (var connection = await cluster.ConnectAsync(leader, within: 10))
+        {
+            _ = await SandboxCluster.DoAsync(connection, $"DROP TABLE {More}", within: 120);
+        }
+
         (string Of, double Value)[] numbers =
         [
             (Copy, size), ("clone", size / clone), ("restore", size / restore), ("without", without), ("during", during),
-            ("memory before", before), ("memory during", Math.Max(alone, memory)),
+            ("memory before", before), ("memory during", Math.Max(alone, memory)), ("larger copy", larger), ("memory larger", memoryLarger),
         ];
         return numbers.Select(n => (Contender.BackedUp.Id, "backup", n.Of, n.Value));
     }
@@ -73,28 +83,28 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     }
 
     /// <summary>Some hundred MB, of which compression saves a quarter. Data of an earlier run is used again.</summary>
-    private async Task FillAsync(int leader, int copied)
+    private async Task FillAsync(int leader, int copied, string table, int fills)
     {
-        const string Last = "SELECT COALESCE(MAX(id), 0) FROM filled.texts";
+        var lastRow = $"SELECT COALESCE(MAX(id), 0) FROM {table}";
         await using (var connection = await cluster.ConnectAsync(leader, within: 10))
         {
             Task<int> DoAsync(string sql) => SandboxCluster.DoAsync(connection, sql, within: 120);
             _ = await DoAsync("CREATE SCHEMA IF NOT EXISTS filled");
-            _ = await DoAsync("CREATE TABLE IF NOT EXISTS filled.texts (id INT AUTO_INCREMENT PRIMARY KEY, text TEXT)");
-            var isThere = await ReadAsync(leader, Last) > 0;
-            for (var fill = 0; fill < Fills && !isThere; fill++)
+            _ = await DoAsync($"CREATE TABLE IF NOT EXISTS {table} (id INT AUTO_INCREMENT PRIMARY KEY, text TEXT)");
+            var isThere = await ReadAsync(leader, lastRow) > 0;
+            for (var fill = 0; fill < fills && !isThere; fill++)
             {
                 _ = await DoAsync(
-                    """
-                    INSERT INTO filled.texts (text)
+                    $"""
+                    INSERT INTO {table} (text)
                       WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 100)
                       SELECT TO_BASE64(RANDOM_BYTES(900)) FROM n a CROSS JOIN n b
                     """);
             }
         }
 
-        var last = await ReadAsync(leader, Last);
-        await BenchmarkedCluster.UntilAsync("the follower has all data", within: 120, async () => await ReadAsync(copied, Last) >= last);
+        var last = await ReadAsync(leader, lastRow);
+        await BenchmarkedCluster.UntilAsync("the follower has all data", within: 300, async () => await ReadAsync(copied, lastRow) >= last);
     }
 
     /// <summary>Has a base copy made. Returns the most memory that the agent had meanwhile.</summary>
