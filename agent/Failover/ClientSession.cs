@@ -26,7 +26,8 @@ public sealed record ClientSession(long Id, string Account, string Doing, long M
     public bool IsPrepared() => Id == 0 && Account == Prepared;
 
     public override string ToString() => IsPrepared()
-        ? string.Create(CultureInfo.InvariantCulture, $"the {Prepared} {Quoted.Of(Doing)}, for at least {Milliseconds / 1000.0:0.#} s")
+        ? $"the {Prepared} {Quoted.Of(Doing)}"
+            + (Milliseconds > 0 ? string.Create(CultureInfo.InvariantCulture, $", for at least {Milliseconds / 1000.0:0.#} s") : "")
         : string.Create(
             CultureInfo.InvariantCulture, $"session {Id} of {Quoted.Of($"{Account}: {Doing}")}, for {Milliseconds / 1000.0:0.#} s");
 }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
@@ -20,6 +21,17 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
           FROM performance_schema.metadata_locks l JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
           WHERE l.OBJECT_TYPE = 'TABLE' AND l.OBJECT_SCHEMA = 'mysql' AND l.OBJECT_NAME = 'columns_priv'
         """;
+
+    /// <summary>
+    /// The same without performance_schema. MySQL then does not tell for which table a session waits, so its statement has to tell.
+    /// </summary>
+    private static string Waiting(long holder) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"""
+        SELECT ID AS id, USER = SUBSTRING_INDEX(USER(), '@', 1) AS own, ID <> {holder} AS waits, CONCAT_WS('@', USER, HOST) AS account
+          FROM information_schema.PROCESSLIST WHERE ID = {holder} OR (STATE = 'Waiting for table metadata lock' AND REGEXP_LIKE(INFO,
+            '^([[:space:]]|/[*]![0-9]*|/[*].*?[*]/)*(GRANT|REVOKE|(CREATE|ALTER|DROP|RENAME|SET)[[:space:]]+(USER|ROLE|PASSWORD|DEFAULT))', 'in'))
+        """);
 
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(500);
@@ -87,14 +99,15 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
 
     /// <summary>
     /// The agent's own account statements have to pass, because a follower may need them to log in. MySQL serves waiting sessions in order,
-    /// so those of clients are interrupted first. Returns when the lock is not listed: it was lost, or performance_schema is off, and then
-    /// nobody could tell that the agent waits.
+    /// so those of clients are interrupted first. Returns when the lock is lost.
     /// </summary>
     private async Task<Nothing> KeepClosedAsync(
         DbConnection holding, DbConnection watching, Action<Reason> interrupted, CancellationToken opens)
     {
-        while (!opens.IsCancellationRequested && await watching.QueryAsync(Locks) is var locks
-            && locks.Any(l => l.Flag("own") && !l.Flag("waits")))
+        static bool IsHolder(Row session) => session.Flag("own") && !session.Flag("waits");
+        var query = (await watching.QueryAsync(Locks)).Any(IsHolder) ? Locks
+            : Waiting((await holding.RowAsync("SELECT CONNECTION_ID() AS id")).Number("id"));
+        while (!opens.IsCancellationRequested && await watching.QueryAsync(query) is var locks && locks.Any(IsHolder))
         {
             var waiting = locks.Where(l => l.Flag("waits")).ToLookup(l => l.Flag("own"));
             var passes = waiting[true].Any();

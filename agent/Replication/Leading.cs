@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Diagnostics;
-using System.Globalization;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
@@ -274,8 +273,7 @@ internal static class Leading
     public static Task KillAsync(DbConnection connection, long id) => EndAsync(connection, Statements.Kill(id));
 
     /// <summary>Ends the session's statement. The session stays.</summary>
-    public static Task InterruptAsync(DbConnection connection, long id) =>
-        EndAsync(connection, string.Create(CultureInfo.InvariantCulture, $"KILL QUERY {id}"));
+    public static Task InterruptAsync(DbConnection connection, long id) => EndAsync(connection, Statements.KillQuery(id));
 
     private static async Task EndAsync(DbConnection connection, string kill)
     {

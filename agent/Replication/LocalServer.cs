@@ -136,8 +136,8 @@ public sealed class LocalServer : IAsyncDisposable
     /// Returns the sessions that the applier waits for, and ends them on request. It uses a connection of its own, because an effect may
     /// wait for the applier.
     /// </summary>
-    public Task<Outcome<LockHolders>> FreeApplierAsync(bool ends, CancellationToken cancellation) =>
-        RunAsync<LockHolders>(_clients, ends ? LockHolders.EndAsync : LockHolders.OfApplierAsync, cancellation);
+    public Task<Outcome<LockHolders>> FreeApplierAsync(bool ends, LoggedBranches logged, CancellationToken cancellation) =>
+        RunAsync(_clients, connection => ends ? LockHolders.EndAsync(connection, logged) : LockHolders.OfApplierAsync(connection), cancellation);
 
     /// <summary>
     /// Returns the sessions of a leader's clients that have been busy for at least this time, and ends those that <paramref name="ends"/>

@@ -7,6 +7,9 @@ namespace MySqlHa.Replication;
 /// <param name="Unknown">The applier waits for a lock, and MySQL names no session that holds it.</param>
 public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Unknown)
 {
+    /// <summary>Prepared XA transactions of readers that were rolled back.</summary>
+    public ImmutableArray<string> Branches { get; init; } = [];
+
     private const string Appliers =
         """
         SELECT THREAD_ID FROM performance_schema.replication_applier_status_by_worker WHERE THREAD_ID IS NOT NULL
@@ -60,10 +63,10 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
 
     /// <summary>
     /// Ends these sessions. If performance_schema is off, MySQL names none. Then all ordinary clients are disconnected, and let in again
-    /// when the node leads or follows next. Otherwise a lock without a session is that of a prepared transaction, and ending clients would
-    /// not release it.
+    /// when the node leads or follows next. Otherwise a lock without a session is that of a prepared transaction; those that only read are
+    /// rolled back.
     /// </summary>
-    internal static async Task<LockHolders> EndAsync(DbConnection connection)
+    internal static async Task<LockHolders> EndAsync(DbConnection connection, LoggedBranches logged)
     {
         var found = await OfApplierAsync(connection);
         foreach (var session in found.Sessions)
@@ -76,6 +79,8 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
             await connection.ExecuteAsync(Statements.CloseToClients);
         }
 
-        return found;
+        return found.Unknown && await PreparedBranches.EndReadersAsync(connection, logged) is { IsEmpty: false } ended
+            ? found with { Unknown = false, Branches = ended }
+            : found;
     }
 }

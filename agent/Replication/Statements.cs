@@ -34,6 +34,8 @@ internal static class Statements
 
     public static string Kill(long connection) => string.Create(CultureInfo.InvariantCulture, $"KILL CONNECTION {connection}");
 
+    public static string KillQuery(long connection) => string.Create(CultureInfo.InvariantCulture, $"KILL QUERY {connection}");
+
     // -- looking ------------------------------------------------------------------------------------------------------
 
     public const string Certificate = "SELECT @@global.ssl_cert AS certificate";

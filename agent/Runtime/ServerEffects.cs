@@ -167,9 +167,16 @@ internal sealed class ServerEffects(
 
     private async Task<EffectResult> FreeAsync(LocalServer server, bool ends, CancellationToken life)
     {
-        var outcome = await server.FreeApplierAsync(ends, Within(Lease * 2, life));
+        // The search ends first: what it has not found by then is no reason to repeat it for ever.
+        var search = Within(Lease * 4, life);
+        var outcome = await server.FreeApplierAsync(
+            ends, (branches, enough) => ErrantLog.Prepared(options.MysqldDirectory, branches, enough, search), Within(Lease * 6, life));
         return outcome is Outcome<LockHolders>.Done { Value: var found }
-            ? new EffectResult { Sessions = [.. found.Sessions.Select(SessionOf)], UnknownHolder = found.Unknown }
+            ? new EffectResult
+            {
+                Sessions = [.. found.Sessions.Select(SessionOf), .. found.Branches.Select(xid => ClientSession.OfPrepared(xid, 0))],
+                UnknownHolder = found.Unknown,
+            }
             : Of(outcome);
     }
 

@@ -21,7 +21,7 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
 
     /// <summary>
     /// For two leases the applier has waited for a lock whose holder MySQL does not name, and which no client's end releases, such as that
-    /// of a prepared transaction of this server. Only a restart of mysqld helps.
+    /// of a prepared transaction that is not known to have only read. Only a restart of mysqld helps.
     /// </summary>
     public bool IsHopeless(Instant now) => _unknownSince is { } since && now - since >= timing.Lease * 2;
 

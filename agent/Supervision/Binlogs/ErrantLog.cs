@@ -74,6 +74,35 @@ public sealed class ErrantLog(string dataDirectory)
         return null;
     }
 
+    /// <summary>
+    /// Those of these XA transactions that are prepared and not ended, by the newest logs. The search stops when it has found enough, or
+    /// is cancelled.
+    /// </summary>
+    public static IReadOnlySet<string> Prepared(string dataDirectory, IReadOnlySet<string> branches, int enough, CancellationToken cancellation)
+    {
+        const string Prepares = "XA END ";
+        var isOpen = new Dictionary<string, bool>();
+        foreach (var path in BinlogArchive.LogFiles(dataDirectory, "binlog").Reverse()
+            .TakeWhile(_ => isOpen.Count(b => b.Value) < enough && !cancellation.IsCancellationRequested))
+        {
+            using var log = BinlogPosition.Open(path);
+            var inFile = new Dictionary<string, bool>();
+            while (log.Next())
+            {
+                var text = log.Type == BinlogEvent.Query ? BinlogQuery.Read(log.Body(BinlogQuery.LongestHead))?.Text ?? "" : "";
+                var prepares = text.StartsWith(Prepares, StringComparison.Ordinal);
+                if ((prepares ? text[Prepares.Length..] : XaEnd.Read("", 0, text)?.Branch) is { } branch && branches.Contains(branch))
+                {
+                    inFile[branch] = prepares;
+                }
+            }
+
+            isOpen = isOpen.UnionBy(inFile, b => b.Key).ToDictionary(); // a later log counts
+        }
+
+        return isOpen.Where(b => b.Value).Select(b => b.Key).ToHashSet();
+    }
+
     /// <summary>Returns where the last whole transaction ends.</summary>
     private long Walk(BinlogReader log)
     {

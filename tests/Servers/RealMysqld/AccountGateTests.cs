@@ -58,6 +58,23 @@ public sealed class AccountGateTests(MysqldTemplate template)
         Assert.Contains(_interrupted, text => text.Contains(" of app@", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Without_performance_schema_they_are_known_by_their_text()
+    {
+        await using var leader = await TestNode.StartAsync(template, 1, o => o with { Settings = o.Settings.Add("performance_schema", "OFF") });
+        await leader.LeadAsync(acknowledgements: 1);
+        await using var agent = await leader.AgentAsync();
+        Task UntilAsync(string what, string query) => leader.UntilAsync(what, async _ => (await agent.QueryAsync(query)).Length > 0);
+        Hold(leader, interrupts: false);
+        await UntilAsync("the table is locked", "SHOW OPEN TABLES FROM mysql WHERE `Table` = 'columns_priv' AND In_use > 0");
+        var client = leader.ClientDoesAsync("/* a\nframework */ create\n user early");
+        await UntilAsync("it waits", "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for table metadata lock'");
+
+        _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(20))).OrThrow();
+        await IsInterruptedAsync(client);
+        Assert.Equal("newcomer", await leader.ClientReadsAsync("(SELECT GROUP_CONCAT(user) FROM mysql.user WHERE user IN ('early', 'newcomer'))"));
+    }
+
     private static async Task IsInterruptedAsync(Task statement)
     {
         var error = await Assert.ThrowsAnyAsync<DbException>(() => statement.WaitAsync(TestNode.Within(20)));

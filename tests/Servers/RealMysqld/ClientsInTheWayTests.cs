@@ -75,21 +75,50 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         _ = await Record.ExceptionAsync(() => flushes);
     }
 
-    [Fact]
-    public async Task A_prepared_transaction_of_a_reader_is_no_session_and_ends_with_mysqld()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_prepared_transaction_of_a_reader_is_rolled_back_and_one_that_wrote_is_kept(bool isLogPurged)
     {
         await using var nodes = await PairAsync();
         var (leader, follower) = (nodes[0], nodes[1]);
-        await follower.ClientDoesAsync("XA START 'x'", "SELECT COUNT(*) FROM shop.orders", "XA END 'x'", "XA PREPARE 'x'");
+        await leader.ClientDoesAsync("CREATE TABLE shop.bills (id INT PRIMARY KEY)");
+        await leader.ClientDoesAsync("XA START 'z'", "INSERT INTO shop.bills VALUES (1)", "XA END 'z'", "XA PREPARE 'z'", "XA COMMIT 'z'");
+        await leader.ClientDoesAsync("XA START 'w'", "INSERT INTO shop.bills VALUES (2)", "XA END 'w'", "XA PREPARE 'w'");
+        await AppliedAsync();
+        if (isLogPurged)
+        {
+            await follower.AgentDoesAsync("FLUSH LOCAL BINARY LOGS");
+            await follower.AgentDoesAsync("PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY");
+        }
+
+        await follower.ClientDoesAsync("XA START 'z'", "SELECT COUNT(*) FROM shop.orders", "XA END 'z'", "XA PREPARE 'z'");
         await leader.ClientDoesAsync("ALTER TABLE shop.orders ADD note TEXT");
         _ = await UntilAsync("MySQL names nobody", async () => await FreeAsync(follower, ends: false) is { Unknown: true } found ? found : null);
-        Assert.True((await FreeAsync(follower, ends: true)).Unknown);
+        if (isLogPurged)
+        {
+            // Nothing tells which of the two wrote, so only a restart helps.
+            Assert.True(await FreeAsync(follower, ends: true) is { Unknown: true, Branches: [] });
+            await follower.KillAsync();
+            await follower.StartAgainAsync();
+            _ = await follower.FollowAsync(leader);
+        }
+        else
+        {
+            var ended = await UntilAsync("it is ended", async () => await FreeAsync(follower, ends: true) is { Unknown: false } f ? f : null);
+            Assert.Equal("X'7A',X'',1", Assert.Single(ended.Branches), ignoreCase: true);
+        }
+
         Assert.False((await follower.StatusAsync()).OfflineMode, "readers are shut out, which frees nothing");
-        await follower.KillAsync();
-        await follower.StartAgainAsync();
-        _ = (await follower.Server.PromiseAsync(TestNode.Within(10))).OrThrow();
-        var all = (await leader.StatusAsync()).Executed;
-        _ = await follower.UntilAsync("all is applied", s => s.Executed.Contains(all));
+        await leader.ClientDoesAsync("XA COMMIT 'w'");
+        await AppliedAsync();
+        Assert.Equal("2", await follower.ClientReadsAsync("(SELECT COUNT(*) FROM shop.bills)"));
+
+        async Task AppliedAsync()
+        {
+            var all = (await leader.StatusAsync()).Executed;
+            _ = await follower.UntilAsync("all is applied, and nothing else", s => s.Executed.Equals(all));
+        }
     }
 
     [Fact]
@@ -213,7 +242,8 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         await commits;
     }
 
-    private static async Task<LockHolders> FreeAsync(TestNode node, bool ends) => (await node.Server.FreeApplierAsync(ends, TestNode.Within(10))).OrThrow();
+    private static async Task<LockHolders> FreeAsync(TestNode node, bool ends) =>
+        (await node.Server.FreeApplierAsync(ends, node.LoggedBranches, TestNode.Within(10))).OrThrow();
 
     private static async Task<T> UntilAsync<T>(string what, Func<Task<T?>> look) where T : class
     {

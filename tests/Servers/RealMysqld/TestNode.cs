@@ -43,6 +43,9 @@ internal sealed class TestNode : IAsyncDisposable
         return node;
     }
 
+    public IReadOnlySet<string> LoggedBranches(IReadOnlySet<string> branches, int enough) =>
+        ErrantLog.Prepared(Options.DataDirectory, branches, enough, CancellationToken.None);
+
     public async Task KillAsync()
     {
         Mysqld.Kill();

@@ -63,7 +63,7 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
                 await _readers[act.Node].DisposeAsync();
                 break;
             case Verb.Free:
-                _ = (await node.Server.FreeApplierAsync(ends: true, TestNode.Within(20))).OrThrow();
+                _ = (await node.Server.FreeApplierAsync(ends: true, node.LoggedBranches, TestNode.Within(20))).OrThrow();
                 break;
             case Verb.Kill:
                 _down[act.Node] = await node.StatusAsync();
