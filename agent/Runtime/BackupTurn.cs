@@ -60,6 +60,8 @@ internal sealed class BackupTurn(DeferredLoop loop, TimeSpan look)
             _doing = null;
             loop.Post(new ActivityNoted(""));
         }
+
+        Heap.Trim();
     }
 
     /// <summary>Cancels the task when this node becomes the leader; another follower will do it.</summary>

@@ -19,6 +19,9 @@ internal sealed class BaseCopying(
     /// <summary>How many copies may fail in a row before that is reported as a problem.</summary>
     private const int Tolerated = 2;
 
+    /// <summary>In MiB per second. A clone reads and writes that much, which leaves some of the 125 MiB/s of a plain EBS volume.</summary>
+    private const int UsualRate = 50;
+
     private static readonly TimeSpan Count = TimeSpan.FromDays(1);
 
     private bool _cleared;
@@ -180,6 +183,10 @@ internal sealed class BaseCopying(
     public static NodeId? Copier(ClusterView view) => view.Standalone ? view.Self
         : view.Members.Where(m => m is { Role: MemberRole.Follower, Health: MemberHealth.Ok }).MaxBy(m => m.Number)?.Id;
 
+    /// <summary>Every member lists and proves base copies, so the newest format is used only while all run the same version.</summary>
+    internal static int FormatFor(IEnumerable<string> versions) =>
+        versions.Distinct().Count() == 1 ? BaseCopy.WithZstandard : BaseCopy.WithBrotli;
+
     private bool Take() => turn.Take(Describe(null));
 
     /// <summary>Runs after <see cref="Take"/>, and undoes it at the end.</summary>
@@ -248,7 +255,9 @@ internal sealed class BaseCopying(
         Agent = new LocalServerAccess(setup.Options.Socket, setup.Accounts.Agent.User, setup.Accounts.Agent.Password),
         Cloning = setup.Accounts.Cloning,
         Scratch = Scratch,
-        Rate = settings.Rate ?? 0,
+        Rate = settings.Rate ?? UsualRate,
+        Longest = settings.Rate is null ? settings.Every / 4 : null,
+        Format = FormatFor(loop.View?.Members.Select(m => m.AgentVersion) ?? []),
         Acknowledged = _ => Task.FromResult(
             loop.View is { Established: true, Leader: { } leader } view && view.Member(leader) is { Executed.IsEmpty: false } known ? known.Executed : null),
     };

@@ -17,7 +17,12 @@ internal sealed class EventUpkeep(string mysqld)
     {
         if (await server.SettleEventsAsync(life) is Outcome<int>.Done && server != _zoned)
         {
-            _zoned = await server.LoadTimeZonesAsync(ReadZonesAsync, life) is Outcome<int>.Done ? server : null;
+            var loaded = await server.LoadTimeZonesAsync(ReadZonesAsync, life);
+            _zoned = loaded is Outcome<int>.Done ? server : null;
+            if (loaded is Outcome<int>.Done { Value: > 0 })
+            {
+                Heap.Trim();
+            }
         }
 
         return "";

@@ -75,10 +75,11 @@ public sealed class BaseCopier : IAsyncDisposable
         _scratch.Begin(copyId);
         var room = new CopyRoom(_order);
         room.Require();
+        var rate = _order.RateFor(room.Data);
 
         _progress.Report(new CopyProgress(CopyStep.Clone, 0, room.Data));
         _ = await room.WithinAsync(
-            async ending => Value(await _copying.RunAsync(_scratch.Data, _order.Rate, ending), ending),
+            async ending => Value(await _copying.RunAsync(_scratch.Data, rate, ending), ending),
             done => _progress.Report(new CopyProgress(CopyStep.Clone, done, room.Data)), cancellation);
 
         _progress.Report(new CopyProgress(CopyStep.Open, 0, 0));
@@ -93,13 +94,13 @@ public sealed class BaseCopier : IAsyncDisposable
         await RequireAcknowledgedAsync(held, cancellation);
         var files = CopiedFiles.In(_scratch.Data, PageSizeOf(source));
         var pages = new PageCheck(PageSizeOf(source));
-        var parts = await room.WithinAsync(ending => SendAsync(copyId, files, pages, ending), null, cancellation);
+        var parts = await room.WithinAsync(ending => SendAsync(copyId, files, pages, rate, ending), null, cancellation);
         await RequireAcknowledgedAsync(held, cancellation); // an operator may have accepted a data loss meanwhile
         var copy = new BaseCopy
         {
             Transactions = held, Begun = begun, Ended = DateTimeOffset.UtcNow, Node = _order.Node, Server = source.Version,
             Settings = source.Settings, Files = files.Files, Folders = files.EmptyFolders, PartLength = _order.PartLength, Parts = parts,
-            PagesChecked = pages.Checked, NotChecked = [.. pages.NotChecked.Select(CopiedFiles.NameOf)],
+            PagesChecked = pages.Checked, NotChecked = [.. pages.NotChecked.Select(CopiedFiles.NameOf)], Format = _order.Format,
         };
         await CopyManifests.WriteAsync(_vault, copyId, copy, cancellation);
         return copy;
@@ -163,7 +164,8 @@ public sealed class BaseCopier : IAsyncDisposable
         }
     }
 
-    private async Task<ImmutableArray<string>> SendAsync(string copyId, CopiedFiles files, PageCheck pages, CancellationToken cancellation)
+    private async Task<ImmutableArray<string>> SendAsync(
+        string copyId, CopiedFiles files, PageCheck pages, int rate, CancellationToken cancellation)
     {
         foreach (var file in files.Files.Where(f => PageCheck.HasPages(f.Path)))
         {
@@ -172,7 +174,8 @@ public sealed class BaseCopier : IAsyncDisposable
 
         var sender = new PartSender(_vault, copyId, _scratch.Data, files.Files, _order.PartLength)
         {
-            Pace = new Pace(_order.Rate > 0 ? (long)_order.Rate << 20 : null),
+            Pace = new Pace(rate > 0 ? (long)rate << 20 : null),
+            Format = _order.Format,
             Look = (piece, bytes) =>
             {
                 if (PageCheck.HasPages(piece.File.Path) && pages.FirstBroken(piece.File.Path, piece.Offset, bytes) is { } broken)

@@ -40,7 +40,9 @@ internal sealed partial class CopyLayout
     /// <param name="manifest">The manifest's name, for messages.</param>
     public static CopyLayout Of(BaseCopy copy, string manifest)
     {
-        Require(copy.Format == 1, $"has format {copy.Format}: it was written by a newer version, which can read it");
+        Require(
+            copy.Format is BaseCopy.WithBrotli or BaseCopy.WithZstandard,
+            $"has format {copy.Format}: it was written by a newer version, which can read it");
         Require(copy.PartLength is > 0 and <= MostPartLength, $"says that parts have {copy.PartLength} bytes");
         Require(!copy.Files.IsDefaultOrEmpty && !copy.Parts.IsDefault, "names no files");
         var (paths, folders) = (new HashSet<string>(StringComparer.Ordinal), new HashSet<string>(StringComparer.Ordinal));

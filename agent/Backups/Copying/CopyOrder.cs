@@ -27,6 +27,12 @@ public sealed record CopyOrder
     /// <summary>The rate limit in MiB per second, for reading the data and for writing to the backups; 0: no limit.</summary>
     public int Rate { get; init; }
 
+    /// <summary>The limit is raised if the copy would take longer than this; null: never.</summary>
+    public TimeSpan? Longest { get; init; }
+
+    /// <summary>See <see cref="BaseCopy.Format"/>.</summary>
+    public int Format { get; init; } = BaseCopy.WithZstandard;
+
     /// <summary>
     /// Returns what the leader of an established epoch reports as executed; null: unknown at the moment. The copy may contain only these
     /// transactions, because a follower may have applied others that are undone later.
@@ -48,4 +54,8 @@ public sealed record CopyOrder
     internal Func<long?> Memory { get; init; } = () => MachineMemory.Available();
 
     internal int PartLength { get; init; } = 16 << 20;
+
+    /// <summary>The rate limit for so much data, which is read twice.</summary>
+    internal int RateFor(long bytes) =>
+        Rate > 0 && Longest is { } time ? Math.Max(Rate, (int)Math.Ceiling(2 * (bytes >> 20) / time.TotalSeconds)) : Rate;
 }

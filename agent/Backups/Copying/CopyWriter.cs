@@ -10,6 +10,8 @@ public static class CopyWriter
     /// <summary>Each worker has one part in memory, compressed and uncompressed.</summary>
     private const int Workers = 4;
 
+    private const int WorthSyncing = 1 << 20;
+
     private const UnixFileMode Owners = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>
@@ -35,6 +37,10 @@ public static class CopyWriter
             {
                 using var file = Open(Path.Combine(directory, piece.File.Path));
                 RandomAccess.Write(file, part.Span.Slice(piece.InPart, piece.Length), piece.Offset);
+                if (piece.Length >= WorthSyncing)
+                {
+                    RandomAccess.FlushToDisk(file); // so the disk works while other parts are decompressed
+                }
             }
 
             buffers.Add(buffer);

@@ -1,27 +1,52 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
+using ZstdSharp;
 
 namespace MySqlHa.Backups;
 
 /// <summary>
-/// Compresses and decompresses parts with the fastest level of Brotli, and computes the SHA-256 of the uncompressed bytes.
+/// Compresses and decompresses parts as <see cref="BaseCopy.Format"/> says, and computes the SHA-256 of the uncompressed bytes. Zstandard
+/// decompresses at least twice as fast as Brotli, and that limits a restore.
 /// </summary>
 internal static class PartCodec
 {
-    private const int Quality = 1;
-    private const int Window = 22;
+    private const int Level = 1;
+    private const int BrotliWindow = 22;
 
-    public static int MostPacked(int length) => BrotliEncoder.GetMaxCompressedLength(length);
+    public static int MostPacked(int length) => Math.Max(BrotliEncoder.GetMaxCompressedLength(length), Compressor.GetCompressBound(length));
 
     /// <summary>Compresses the bytes to <paramref name="into"/>, and returns the compressed length.</summary>
-    public static int Pack(ReadOnlySpan<byte> plain, Span<byte> into) =>
-        BrotliEncoder.TryCompress(plain, into, out var length, Quality, Window)
-            ? length
-            : throw new InvalidOperationException($"{plain.Length} bytes do not fit into {into.Length}");
+    public static int Pack(int format, ReadOnlySpan<byte> plain, Span<byte> into)
+    {
+        if (format == BaseCopy.WithBrotli)
+        {
+            return BrotliEncoder.TryCompress(plain, into, out var length, Level, BrotliWindow)
+                ? length
+                : throw new InvalidOperationException($"{plain.Length} bytes do not fit into {into.Length}");
+        }
+
+        using var compressor = new Compressor(Level);
+        return compressor.Wrap(plain, into);
+    }
 
     /// <summary>Returns false if this is not a compressed part, or if it does not have the length of <paramref name="into"/>.</summary>
-    public static bool TryUnpack(ReadOnlySpan<byte> packed, Span<byte> into) =>
-        BrotliDecoder.TryDecompress(packed, into, out var length) && length == into.Length;
+    public static bool TryUnpack(int format, ReadOnlySpan<byte> packed, Span<byte> into)
+    {
+        if (format == BaseCopy.WithBrotli)
+        {
+            return BrotliDecoder.TryDecompress(packed, into, out var length) && length == into.Length;
+        }
+
+        try
+        {
+            using var decompressor = new Decompressor();
+            return decompressor.Unwrap(packed, into) == into.Length;
+        }
+        catch (ZstdException)
+        {
+            return false;
+        }
+    }
 
     public static string Hash(ReadOnlySpan<byte> plain) => Convert.ToHexStringLower(SHA256.HashData(plain));
 }

@@ -7,9 +7,9 @@ internal sealed class PartReader(BackupVault vault, string copyId, BaseCopy copy
     public async Task ReadAsync(int number, Memory<byte> into, CancellationToken cancellation)
     {
         var name = ObjectNames.Part(copyId, number);
-        var packed = await StorageRetry.RunAsync(now => vault.ReadAsync(name, now), cancellation)
+        var packed = await StorageRetry.RunAsync(now => vault.ReadLargeAsync(name, now), cancellation)
             ?? throw Damaged("is missing");
-        if (!PartCodec.TryUnpack(packed, into.Span))
+        if (!PartCodec.TryUnpack(copy.Format, packed.Span, into.Span))
         {
             throw Damaged("is no part of this copy, or was cut");
         }

@@ -11,12 +11,6 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
     /// </summary>
     private const int Workers = 2;
 
-    /// <summary>
-    /// After this number of parts a garbage collection frees the memory that their encryption used. Without it that memory grows to half a
-    /// GiB.
-    /// </summary>
-    private const int PartsBetweenCollections = 8;
-
     private readonly CopyLayout _layout = new(files, partLength);
 
     /// <summary>Called with every piece before it is sent, by several threads at a time. An exception ends the copy.</summary>
@@ -24,23 +18,29 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
 
     public Pace Pace { get; init; } = new(null);
 
+    public int Format { get; init; } = BaseCopy.WithZstandard;
+
     /// <summary>Sends all parts, and returns their hashes.</summary>
     public async Task<ImmutableArray<string>> SendAsync(IProgress<CopyProgress> progress, CancellationToken cancellation)
     {
         var hashes = new string[_layout.Parts];
         var left = new ConcurrentDictionary<CopiedFile, long>(files.Select(f => KeyValuePair.Create(f, f.Length)));
         var buffers = new ConcurrentBag<(byte[] Plain, byte[] Packed)>();
+        var most = PartCodec.MostPacked(partLength);
         var sum = new ProgressSum(progress, CopyStep.Send, _layout.Length);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellation };
         await Parallel.ForEachAsync(Enumerable.Range(0, _layout.Parts), options, async (number, ending) =>
         {
             var length = _layout.LengthOf(number);
             await Pace.PassAsync(length, ending);
-            var (plain, packed) = buffers.TryTake(out var free) ? free : (new byte[partLength], new byte[PartCodec.MostPacked(partLength)]);
+            var (plain, packed) = buffers.TryTake(out var free) ? free : (new byte[SealedObject.LengthOf(most)], new byte[most]);
             Read(number, plain);
             hashes[number] = PartCodec.Hash(plain.AsSpan(0, length));
-            var part = packed.AsMemory(0, PartCodec.Pack(plain.AsSpan(0, length), packed));
-            await StorageRetry.RunAsync(now => vault.WriteAsync(ObjectNames.Part(copyId, number), part, now), ending);
+            var part = packed.AsMemory(0, PartCodec.Pack(Format, plain.AsSpan(0, length), packed));
+            // The encrypted part replaces the plain one. An attempt that timed out may still read that buffer, so later ones get their own.
+            var (name, attempts) = (ObjectNames.Part(copyId, number), 0);
+            await StorageRetry.RunAsync(
+                now => attempts++ == 0 ? vault.WriteAsync(name, part, plain, now) : vault.WriteAsync(name, part, now), ending);
             buffers.Add((plain, packed));
             foreach (var piece in _layout.PiecesOf(number))
             {
@@ -51,10 +51,6 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
             }
 
             sum.Add(length);
-            if ((number + 1) % PartsBetweenCollections == 0)
-            {
-                GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
-            }
         });
         return [.. hashes];
     }

@@ -9,7 +9,13 @@ namespace MySqlHa.Backups;
 /// </summary>
 public sealed record BaseCopy
 {
-    public int Format { get; init; } = 1;
+    public const int WithBrotli = 1;
+
+    /// <summary>Since 0.3.2.</summary>
+    public const int WithZstandard = 2;
+
+    /// <summary>The formats differ only in how parts are compressed.</summary>
+    public int Format { get; init; } = WithBrotli;
 
     /// <summary>All transactions that the data contains.</summary>
     public required GtidSet Transactions { get; init; }

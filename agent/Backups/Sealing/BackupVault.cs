@@ -15,10 +15,18 @@ public sealed class BackupVault(IBackupStorage storage, BackupKeys keys, string 
     /// Writes an object. If it exists with the same content, there is nothing to do. If it exists with other content, two clusters write to
     /// the same place, and this throws <see cref="BackupConflictException"/>.
     /// </summary>
-    public async Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
+    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation) =>
+        WriteAsync(name, content, new byte[SealedObject.LengthOf(content.Length)], cancellation);
+
+    /// <summary>
+    /// The same with a buffer for the encrypted object. After an exception the storage may still read it, so it must not be used again
+    /// before the object is written.
+    /// </summary>
+    public async Task WriteAsync(string name, ReadOnlyMemory<byte> content, Memory<byte> buffer, CancellationToken cancellation)
     {
-        var full = Full(name);
-        if (!await storage.PutAsync(full, SealedObject.Seal(keys, full, content.Span), cancellation)
+        var (full, all) = (Full(name), buffer[..SealedObject.LengthOf(content.Length)]);
+        SealedObject.Seal(keys, full, content.Span, all.Span);
+        if (!await storage.PutAsync(full, all, cancellation)
             && !(await ReadAsync(name, cancellation)).AsSpan().SequenceEqual(content.Span))
         {
             throw new BackupConflictException(full, Place);
@@ -26,10 +34,15 @@ public sealed class BackupVault(IBackupStorage storage, BackupKeys keys, string 
     }
 
     /// <summary>Returns the decrypted content; null: there is no such object. Throws <see cref="BackupDamagedException"/>.</summary>
-    public async Task<byte[]?> ReadAsync(string name, CancellationToken cancellation)
+    public async Task<byte[]?> ReadAsync(string name, CancellationToken cancellation) => (await ReadLargeAsync(name, cancellation))?.ToArray();
+
+    /// <summary>The same without a second copy in memory.</summary>
+    public async Task<ReadOnlyMemory<byte>?> ReadLargeAsync(string name, CancellationToken cancellation)
     {
         var full = Full(name);
-        return await storage.GetAsync(full, cancellation) is { } sealedContent ? SealedObject.Open(keys, full, sealedContent) : null;
+        return await storage.GetAsync(full, cancellation) is { } all
+            ? all.AsMemory(0, SealedObject.OpenInPlace(keys, full, all))
+            : default(ReadOnlyMemory<byte>?);
     }
 
     /// <summary>Returns the encrypted object, and the full name with which it was encrypted; null: there is no such object.</summary>

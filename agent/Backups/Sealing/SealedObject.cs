@@ -22,17 +22,32 @@ public static class SealedObject
     public static byte[] Seal(BackupKeys keys, string name, ReadOnlySpan<byte> content) =>
         Seal(keys.First, name, content, RandomNumberGenerator.GetBytes(SaltLength));
 
+    /// <summary>The length of an object with so many bytes of content.</summary>
+    public static int LengthOf(int content) => HeadLength + content + (ChunksOf(content) * TagLength);
+
+    /// <summary>Writes the object to <paramref name="all"/>, which has its <see cref="LengthOf">length</see>.</summary>
+    public static void Seal(BackupKeys keys, string name, ReadOnlySpan<byte> content, Span<byte> all) =>
+        Seal(keys.First, name, content, RandomNumberGenerator.GetBytes(SaltLength), all);
+
     internal static byte[] Seal(BackupKey key, string name, ReadOnlySpan<byte> content, ReadOnlySpan<byte> salt)
     {
-        var chunks = Math.Max(1, (content.Length + ChunkLength - 1) / ChunkLength);
-        var all = new byte[HeadLength + content.Length + (chunks * TagLength)];
+        var all = new byte[LengthOf(content.Length)];
+        Seal(key, name, content, salt, all);
+        return all;
+    }
+
+    private static int ChunksOf(int content) => Math.Max(1, (content + ChunkLength - 1) / ChunkLength);
+
+    private static void Seal(BackupKey key, string name, ReadOnlySpan<byte> content, ReadOnlySpan<byte> salt, Span<byte> all)
+    {
+        var chunks = ChunksOf(content.Length);
         Magic.CopyTo(all);
-        key.IdBytes.CopyTo(all, Magic.Length);
-        salt.CopyTo(all.AsSpan(Magic.Length + BackupKey.IdLength));
+        key.IdBytes.CopyTo(all[Magic.Length..]);
+        salt.CopyTo(all[(Magic.Length + BackupKey.IdLength)..]);
         var bound = Bound(all, name);
         using var cipher = new AesGcm(KeyOf(key, salt), TagLength);
         Span<byte> nonce = stackalloc byte[12];
-        var to = all.AsSpan(HeadLength);
+        var to = all[HeadLength..];
         for (var i = 0; i < chunks; i++)
         {
             var part = content[(i * ChunkLength)..Math.Min(content.Length, (i + 1) * ChunkLength)];
@@ -40,12 +55,17 @@ public static class SealedObject
             cipher.Encrypt(nonce, part, to[..part.Length], to.Slice(part.Length, TagLength), bound);
             to = to[(part.Length + TagLength)..];
         }
-
-        return all;
     }
 
     /// <summary>Throws <see cref="BackupDamagedException"/>.</summary>
     public static byte[] Open(BackupKeys keys, string name, ReadOnlySpan<byte> all)
+    {
+        var copy = all.ToArray();
+        return copy[..OpenInPlace(keys, name, copy)];
+    }
+
+    /// <summary>The same, but the content replaces the beginning of the object. Returns its length.</summary>
+    public static int OpenInPlace(BackupKeys keys, string name, Span<byte> all)
     {
         if (all.Length < HeadLength + TagLength || !all.StartsWith(Magic))
         {
@@ -61,8 +81,7 @@ public static class SealedObject
         var bound = Bound(all, name);
         var left = all[HeadLength..];
         var chunks = (left.Length + ChunkLength + TagLength - 1) / (ChunkLength + TagLength);
-        var content = new byte[Math.Max(0, left.Length - (chunks * TagLength))];
-        var to = content.AsSpan();
+        var opened = 0;
         using var cipher = new AesGcm(KeyOf(key, salt), TagLength);
         Span<byte> nonce = stackalloc byte[12];
         try
@@ -71,9 +90,10 @@ public static class SealedObject
             {
                 var length = Math.Min(left.Length, ChunkLength + TagLength) - TagLength;
                 WriteNonce(nonce, i, last: i == chunks - 1);
-                cipher.Decrypt(nonce, left[..length], left.Slice(length, TagLength), to[..length], bound);
+                cipher.Decrypt(nonce, left[..length], left.Slice(length, TagLength), left[..length], bound);
+                left[..length].CopyTo(all[opened..]);
                 left = left[(length + TagLength)..];
-                to = to[length..];
+                opened += length;
             }
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
@@ -81,7 +101,7 @@ public static class SealedObject
             throw new BackupDamagedException(name, "is not as it was written: damaged, cut, forged, or moved from another name");
         }
 
-        return content;
+        return opened;
     }
 
     private static byte[] KeyOf(BackupKey key, ReadOnlySpan<byte> salt)

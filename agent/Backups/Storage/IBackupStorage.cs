@@ -16,7 +16,7 @@ public interface IBackupStorage : IAsyncDisposable
     /// </summary>
     Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation);
 
-    /// <summary>Returns the object's content; null: there is no object with this name.</summary>
+    /// <summary>Returns the object's content, which the caller may change; null: there is no object with this name.</summary>
     Task<byte[]?> GetAsync(string name, CancellationToken cancellation);
 
     /// <summary>Lists all objects whose names begin with <paramref name="prefix"/>, in the order of their names, byte by byte.</summary>

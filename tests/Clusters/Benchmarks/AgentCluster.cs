@@ -2,7 +2,10 @@ using System.Data.Common;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Backups;
+using MySqlHa.Failover;
 using MySqlHa.Model;
+using MySqlHa.Runtime;
+using MySqlHa.Storage;
 using MySqlHa.Replication;
 using MySqlHa.Transport;
 using MySqlHa.Sandbox;
@@ -64,6 +67,16 @@ internal sealed class AgentCluster(
 
     /// <summary>Begins a base copy of a node.</summary>
     public Task BackUpAsync(int node) => CommandAsync(node, "backup", "now", "--node", BenchmarkNetwork.Host(node));
+
+    /// <summary>Clones a node's data with the accounts of its agent.</summary>
+    public DataCopying CopyingOf(int node)
+    {
+        var stored = DurableFile.ReadChecked(Path.Combine(Data(node), "state", "local.json"));
+        var secret = JsonSerializer.Deserialize(stored, FailoverJson.Default.LocalRecord)!.ClusterSecret;
+        var accounts = new ClusterAccountNames(Convert.FromBase64String(secret), Client.User);
+        var socket = Path.Combine(Data(node), "run", "mysql.sock");
+        return new DataCopying(new LocalServerAccess(socket, accounts.Agent.User, accounts.Agent.Password), accounts.Cloning);
+    }
 
     public override async Task<int> WholeAsync()
     {

@@ -3,11 +3,12 @@ using System.Globalization;
 using MySqlHa.Backups;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Servers.RealMysqld;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// How fast a base copy is restored, beside the CLONE that it was made with, and what clients and the agent notice while one is made.
+/// How fast a base copy is restored, beside a CLONE of the same data, and what clients and the agent notice while one is made.
 /// </summary>
 /// <param name="folder">On the disk that the data directories are on.</param>
 internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster, string folder)
@@ -45,11 +46,11 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var alone = await CopyAsync(vault, copied, agent);
         var (id, copy) = (await BaseCopies.ListAsync(vault, CancellationToken.None))[^1];
         var size = copy.Files.Sum(f => f.Length) / 1e6;
-        var clone = await ReadAsync(
-            copied, "SELECT TIMESTAMPDIFF(MICROSECOND, BEGIN_TIME, END_TIME) / 1000000 FROM performance_schema.clone_status");
+        var clone = new Sample([await CloneAsync(copied), await CloneAsync(copied), await CloneAsync(copied)]).Median;
         // The first time much of this process is compiled, which an agent is already.
         _ = await RestoreAsync(vault, id, copy);
-        var restore = await RestoreAsync(vault, id, copy);
+        var restore = new Sample(
+            [await RestoreAsync(vault, id, copy), await RestoreAsync(vault, id, copy), await RestoreAsync(vault, id, copy)]).Median;
 
         var (without, during, memory) = await WriteAsync(vault, leader, copied, agent);
         await FillAsync(leader, copied, More, 2 * Fills);
@@ -125,6 +126,23 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         }
 
         return most;
+    }
+
+    /// <summary>Seconds of a CLONE to the same disk, without the limit that a base copy has.</summary>
+    private async Task<double> CloneAsync(int node)
+    {
+        var directory = Path.Combine(Directory.CreateDirectory(folder).FullName, "cloned");
+        await using var copying = cluster.CopyingOf(node);
+        try
+        {
+            _ = (await copying.RunAsync(directory, mebibytesPerSecond: 0, CancellationToken.None)).OrThrow();
+            return await ReadAsync(
+                node, "SELECT TIMESTAMPDIFF(MICROSECOND, BEGIN_TIME, END_TIME) / 1000000 FROM performance_schema.clone_status");
+        }
+        finally
+        {
+            Directory.Delete(directory, recursive: true);
+        }
     }
 
     /// <summary>Seconds until all files of a copy are on the disk again.</summary>

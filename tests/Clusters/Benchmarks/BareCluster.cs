@@ -26,7 +26,7 @@ internal abstract class BareCluster(BenchmarkNetwork network, string home) : Ben
         foreach (var node in Nodes)
         {
             var options = Options(node);
-            _ = Directory.CreateDirectory(options.RunDirectory);
+            RunFolder.Make(options);
             if (!Directory.Exists(options.DataDirectory))
             {
                 _ = await Shell.MustAsync("cp", "-a", "--reflink=auto", await TemplateAsync(), options.DataDirectory);

@@ -14,6 +14,7 @@ public sealed class CopyingPartsTests : IDisposable
     private const string Id = "20260301T000000Z-c0ffee";
     private readonly string _root = Directory.CreateTempSubdirectory("ha-parts").FullName;
     private readonly BackupKeys _keys = new([BackupKey.Make()]);
+    private int _format = BaseCopy.WithZstandard;
 
     private string Store => Directory.CreateDirectory(Path.Combine(_root, "store")).FullName;
 
@@ -28,8 +29,10 @@ public sealed class CopyingPartsTests : IDisposable
     [InlineData(7)]
     [InlineData(100)]
     [InlineData(1 << 20)]
-    public async Task Files_come_back_byte_by_byte_whatever_the_length_of_a_part(int partLength)
+    [InlineData(100, BaseCopy.WithBrotli)]
+    public async Task Files_come_back_byte_by_byte_whatever_the_length_of_a_part(int partLength, int format = BaseCopy.WithZstandard)
     {
+        _format = format;
         var before = Files(
             ("ibdata1", 100), ("empty", 0), ("shop/orders.ibd", 250), ("shop/t#p#p0.ibd", 1), ("@0024x/last", 0), ("undo_001", 33));
         var copy = await SendAsync(before, partLength);
@@ -40,6 +43,14 @@ public sealed class CopyingPartsTests : IDisposable
         Assert.Equal(new CopyProgress(CopyStep.Fetch, 384, 384), reports.All[^1]);
         Assert.Equal(reports.All.OrderBy(r => r.Done), reports.All);
     }
+
+    [Theory]
+    [InlineData(BaseCopy.WithZstandard, "0.3.2", "0.3.2", "0.3.2")]
+    [InlineData(BaseCopy.WithBrotli, "0.3.2", "0.3.1", "0.3.2")]
+    [InlineData(BaseCopy.WithBrotli, "0.3.2", "")]
+    [InlineData(BaseCopy.WithBrotli)]
+    public void The_new_format_is_written_only_if_every_member_reads_it(int format, params string[] versions) =>
+        Assert.Equal(format, MySqlHa.Runtime.BaseCopying.FormatFor(versions));
 
     [Fact]
     public async Task Files_that_are_sent_are_deleted_and_the_others_stay()
@@ -111,7 +122,7 @@ public sealed class CopyingPartsTests : IDisposable
         var good = Manifest([new CopiedFile("a", 10), new CopiedFile("b/c", 0)], ["00"], 10);
         Assert.Equal(good.Files.AsEnumerable(), Parse(good).Files);
         Refused(good with { Parts = [] }, "its files need 1");
-        Refused(good with { Format = 2 }, "newer version");
+        Refused(good with { Format = 3 }, "newer version");
         Refused(good with { PartLength = 0 }, "0 bytes");
         Refused(good with { PartLength = int.MaxValue }, "2147483647 bytes");
         Refused(good with { Files = [.. good.Files, new CopiedFile("a", 0)] }, "'a' twice");
@@ -189,8 +200,8 @@ public sealed class CopyingPartsTests : IDisposable
         }
 
         ImmutableArray<CopiedFile> listed = [.. files.Select(f => new CopiedFile(f.Key, f.Value.Length / 2))];
-        var sender = new PartSender(Vault, Id, data, listed, partLength) { Look = look ?? ((_, _) => { }) };
-        var copy = Manifest(listed, await sender.SendAsync(new Reports(), CancellationToken.None), partLength);
+        var sender = new PartSender(Vault, Id, data, listed, partLength) { Look = look ?? ((_, _) => { }), Format = _format };
+        var copy = Manifest(listed, await sender.SendAsync(new Reports(), CancellationToken.None), partLength) with { Format = _format };
         await CopyManifests.WriteAsync(Vault, Id, copy, CancellationToken.None);
         return (await BaseCopies.ReadAsync(Vault, Id, CancellationToken.None))!;
     }

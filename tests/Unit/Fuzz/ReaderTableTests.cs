@@ -41,7 +41,7 @@ public sealed partial class ReaderTableTests
         ["Backups/Copying/CopyScratch"] = [Carries + "an id that it wrote, held against a pattern"],
         ["Backups/Copying/CopyManifests"] = ["manifests of base copies"],
         ["Backups/Copying/CopyWriter"] = [Carries + "what PartReader read"],
-        ["Backups/Copying/PartReader"] = [Carries + "parts to Brotli; what comes out is held against a hash"],
+        ["Backups/Copying/PartReader"] = [Carries + "parts to Brotli or Zstandard; what comes out is held against a hash"],
         ["Backups/Copying/PartSender"] = [Carries + "files to the backups"],
         ["Backups/Objects/BaseCopies"] = [Carries + "manifests to CopyManifests", "manifests of base copies"],
         ["Backups/Proving/BackupProof"] = [Carries + "a manifest to CopyManifests", "manifests of base copies"],
