@@ -219,6 +219,12 @@ internal static class Receiving
         bool acknowledging;
         do
         {
+            // The full status costs the server milliseconds, which a receiver that connects can use better.
+            while (!timeout.IsCompleted && await connection.QueryAsync(Statements.Receiver) is [var row] && row.Text("receiver") == "CONNECTING")
+            {
+                await Task.Delay(2);
+            }
+
             var answers = await connection.QueryAllAsync($"{Statements.SemiSync}; {Statements.Channel}");
             channel = Attached(answers[^1])
                 ?? throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");

@@ -20,6 +20,7 @@ internal sealed class ServerEffects(
     private const int TakenAtOnce = 200;
 
     private const long WorthRotating = 16 << 20;
+    private const long SlowToSearch = 1 << 20;
     private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private readonly SettingsEffects _settings = new(setup);
@@ -62,9 +63,22 @@ internal sealed class ServerEffects(
 
     private async Task<EffectResult> PromiseAsync(LocalServer server, CancellationToken life)
     {
+        _ = Task.Run(() => ShortenLogAsync(server, life), life);
         // A receiver that is connecting stops only after that attempt. The status queries notice a mysqld that hangs sooner.
         var outcome = await server.PromiseAsync(Within(options.Timing.HungTimeout, life));
         return outcome is Outcome<GtidSet>.Done done ? await LookAsync(server, life) with { Set = done.Value, Failure = null } : Of(outcome);
+    }
+
+    /// <summary>
+    /// A leader reads its binary log file from the beginning for each follower that connects, and commits wait meanwhile. So a node that may
+    /// lead next begins a new file. Nothing waits for that, and a failure costs only time.
+    /// </summary>
+    private async Task ShortenLogAsync(LocalServer server, CancellationToken life)
+    {
+        if (BinlogRoom.LastBytesIn(options.MysqldDirectory) >= SlowToSearch)
+        {
+            _ = await server.RotateLogsAsync(Within(PurgeTimeout, life));
+        }
     }
 
     private async Task<EffectResult> FollowAsync(LocalServer server, FollowSource follow, CancellationToken life)

@@ -12,6 +12,10 @@ internal sealed record BinlogRoom(IReadOnlyList<(string Path, long Bytes, GtidSe
     public static BinlogRoom Read(string directory) =>
         new([.. BinlogArchive.LogFiles(directory, "binlog").Select(path => (path, new FileInfo(path).Length, BinlogFile.ReadBefore(path)))]);
 
+    /// <summary>The same as <see cref="LastBytes"/>, without reading any log.</summary>
+    public static long LastBytesIn(string directory) =>
+        BinlogArchive.LogFiles(directory, "binlog").LastOrDefault() is { } last ? new FileInfo(last).Length : 0;
+
     /// <summary>The newest log before which nothing is that <paramref name="had"/> lacks. Null: each log is to be kept.</summary>
     public string? FirstToKeep(GtidSet had) =>
         Logs.Skip(1).Where(l => l.Before is { } before && had.Contains(before)).Select(l => l.Path).LastOrDefault();
