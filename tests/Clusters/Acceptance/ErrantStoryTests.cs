@@ -78,6 +78,53 @@ public sealed class ErrantStoryTests : OwnAgents
         await EverywhereAsync(string.Join(' ', Enumerable.Range(0, many + 1)));
     }
 
+    [Fact]
+    public async Task Prepared_transactions_of_readers_cost_a_failover_no_mysqld_and_the_next_leader_begins_a_new_log()
+    {
+        var followers = Nodes.Where(n => n != _leader).ToArray();
+        await DoAsync(_leader, "CREATE TABLE t.read (note LONGTEXT)", "INSERT INTO t.read VALUES (REPEAT('x', 2000000))");
+        await PrepareAsync(1);
+        foreach (var follower in followers)
+        {
+            await DoAsync(follower, "XA START 'r'", "SELECT COUNT(*) FROM t.read", "XA END 'r'", "XA PREPARE 'r'");
+        }
+
+        await DoAsync(_leader, "ALTER TABLE t.read ADD n INT");
+        var logs = followers.Select(LogsOf).ToList();
+        await _leader.KillAsync();
+        var host = "";
+        await followers[0].UntilAsync("another leads", async () => (host = await followers[0].LeaderAsync()) != "" && host != _leader.Host, Timeout);
+        var next = Array.FindIndex(followers, n => n.Host == host);
+        await followers[next].UntilAsync("the writer's transaction is committed", () => TryAsync(followers[next], "XA COMMIT '1'"), Timeout);
+        Assert.Contains("the prepared XA transaction ‹X'72'", followers[next].Printed, StringComparison.Ordinal);
+        Assert.All(followers, n => Assert.DoesNotContain("killing mysqld", n.Printed, StringComparison.Ordinal));
+        await followers[next].UntilAsync("it has a new log", () => Task.FromResult(LogsOf(followers[next]) > logs[next]), Timeout);
+        _leader.Start();
+        await EverywhereAsync("0 1");
+
+        static int LogsOf(AgentNode node) => Directory.GetFiles(node.MysqlDirectory, "binlog.0*").Length;
+    }
+
+    [Fact]
+    public async Task Followers_that_cannot_apply_a_row_stop_to_acknowledge_and_are_cloned()
+    {
+        var followers = Nodes.Where(n => n != _leader).ToArray();
+        await EverywhereAsync("0");
+        foreach (var follower in followers)
+        {
+            var (access, _) = AgentAccounts.Of(follower.Data);
+            await using var connection = MysqlDriver.Local(access.Socket, access.User, access.Password);
+            await MysqlDriver.OpenAsync(connection);
+            await connection.ExecuteAsync(
+                "SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; INSERT INTO t.xa VALUES (1), (99); SET GLOBAL super_read_only = ON");
+        }
+
+        await DoAsync(_leader, "INSERT INTO t.xa VALUES (1)");
+        await Task.WhenAll(followers.Select(n => n.UntilPrintedAsync("this node acknowledges nothing", Timeout)));
+        await _leader.UntilAsync("writes work again", () => TryAsync(_leader, "REPLACE INTO t.xa VALUES (2)"), Timeout);
+        await EverywhereAsync("0 1 2");
+    }
+
     private static async Task DoAsync(AgentNode node, params string[] statements)
     {
         var (user, password) = node.Account();

@@ -2,10 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Backups;
-using MySqlHa.Failover;
 using MySqlHa.Model;
-using MySqlHa.Runtime;
-using MySqlHa.Storage;
 using MySqlHa.Replication;
 using MySqlHa.Transport;
 using MySqlHa.Sandbox;
@@ -71,11 +68,8 @@ internal sealed class AgentCluster(
     /// <summary>Clones a node's data with the accounts of its agent.</summary>
     public DataCopying CopyingOf(int node)
     {
-        var stored = DurableFile.ReadChecked(Path.Combine(Data(node), "state", "local.json"));
-        var secret = JsonSerializer.Deserialize(stored, FailoverJson.Default.LocalRecord)!.ClusterSecret;
-        var accounts = new ClusterAccountNames(Convert.FromBase64String(secret), Client.User);
-        var socket = Path.Combine(Data(node), "run", "mysql.sock");
-        return new DataCopying(new LocalServerAccess(socket, accounts.Agent.User, accounts.Agent.Password), accounts.Cloning);
+        var (agent, cloning) = AgentAccounts.Of(Data(node));
+        return new DataCopying(agent, cloning);
     }
 
     public override async Task<int> WholeAsync()

@@ -52,6 +52,21 @@ public sealed class CopyingPartsTests : IDisposable
     public void The_new_format_is_written_only_if_every_member_reads_it(int format, params string[] versions) =>
         Assert.Equal(format, MySqlHa.Runtime.BaseCopying.FormatFor(versions));
 
+    [Theory]
+    [InlineData(50, 6, 100, 50)]
+    [InlineData(50, 6, 2000, 190)]
+    [InlineData(50, null, 2000, 50)]
+    [InlineData(0, 6, 2000, 0)]
+    public void The_rate_is_raised_if_a_copy_would_take_too_long(int rate, int? hours, long gibibytes, int expected)
+    {
+        var order = new CopyOrder
+        {
+            Node = "n", Mysqld = null!, Agent = null!, Cloning = null!, Scratch = "", Acknowledged = null!, Rate = rate,
+            Longest = hours * TimeSpan.FromHours(1),
+        };
+        Assert.Equal(expected, order.RateFor(gibibytes << 30));
+    }
+
     [Fact]
     public async Task Files_that_are_sent_are_deleted_and_the_others_stay()
     {

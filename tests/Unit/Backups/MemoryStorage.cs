@@ -47,7 +47,7 @@ internal sealed class MemoryStorage : IBackupStorage
     public Task<byte[]?> GetAsync(string name, CancellationToken cancellation)
     {
         Count(cancellation);
-        return Task.FromResult(Objects.GetValueOrDefault(name));
+        return Task.FromResult(Objects.GetValueOrDefault(name)?.ToArray());
     }
 
     public async IAsyncEnumerable<StoredObject> ListAsync(
