@@ -34,7 +34,8 @@ public sealed class BackupVault(IBackupStorage storage, BackupKeys keys, string 
     }
 
     /// <summary>Returns the decrypted content; null: there is no such object. Throws <see cref="BackupDamagedException"/>.</summary>
-    public async Task<byte[]?> ReadAsync(string name, CancellationToken cancellation) => (await ReadLargeAsync(name, cancellation))?.ToArray();
+    public async Task<byte[]?> ReadAsync(string name, CancellationToken cancellation) =>
+        (await ReadLargeAsync(name, cancellation))?.ToArray();
 
     /// <summary>The same without a second copy in memory.</summary>
     public async Task<ReadOnlyMemory<byte>?> ReadLargeAsync(string name, CancellationToken cancellation)

@@ -45,6 +45,7 @@ public sealed class ApplierPolicyTests
         };
         var seen = DonorTests.Seen(clonesFailed: 0);
         var cannotApply = ApplierPolicy.CannotApply(starts: 5, error);
-        return seen with { Mysqld = seen.Mysqld with { Role = MysqldRole.Following, RoleEpoch = 1, CannotApply = cannotApply, Status = status } };
+        var mysqld = seen.Mysqld with { Role = MysqldRole.Following, RoleEpoch = 1, CannotApply = cannotApply, Status = status };
+        return seen with { Mysqld = mysqld };
     }
 }
