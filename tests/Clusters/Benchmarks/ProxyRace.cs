@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 /// </summary>
 internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, string folder)
 {
-    private const int Rounds = 9;
+    private const int Rounds = 5;
     private const int Seconds = 3;
     private const int AtRest = 1000;
 
