@@ -169,7 +169,7 @@ public sealed partial class ReaderTableTests
     [GeneratedRegex(
         @"\bFile\.(ReadAll\w+|ReadLines|Open(Read|Text)?)\(|new (FileStream|StreamReader)\(|FileStream \w+\(.*\) => new\("
         + @"|JsonSerializer\.Deserialize|JsonDocument\.Parse|RandomAccess\.Read\(|Request\.Body|StandardOutput"
-        + @"|\.(Receive(From)?Async|ReadExactly(Async)?|ReadAtLeast(Async)?|ReadAsync|ReadToEnd(Async)?|ReadLine)\("
+        + @"|\.(Receive(From)?Async|ReadExactly(Async)?|ReadAtLeast(Async)?|Read(Large)?Async|ReadToEnd(Async)?|ReadLine)\("
         + @"|\.(ReadAs(ByteArray|String|Stream)Async|Get(ByteArray|String|Stream)Async|ReadFromJsonAsync|GetFromJsonAsync)\(")]
     private static partial Regex Reading();
 }

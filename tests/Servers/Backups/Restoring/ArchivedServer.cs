@@ -146,7 +146,8 @@ internal sealed class ArchivedServer : IAsyncDisposable
             .Select(f => new CopiedFile(Path.GetRelativePath(scratch, f.FullName), f.Length))
             .OrderBy(f => f.Path, StringComparer.Ordinal).ToImmutableArray();
         var begun = DateTimeOffset.UtcNow;
-        var hashes = await new PartSender(Vault(), "first", scratch, files, partLength)
+        // The format of earlier releases. CopyingTests and the clusters restore the newest one.
+        var hashes = await new PartSender(Vault(), "first", scratch, files, partLength) { Format = BaseCopy.WithBrotli }
             .SendAsync(new Progress<CopyProgress>(), TestNode.Within(300));
         var copy = new BaseCopy
         {
