@@ -75,8 +75,8 @@ public sealed class ErrantLog(string dataDirectory)
     }
 
     /// <summary>
-    /// Those of these XA transactions that are prepared and not ended, by the newest logs. The search stops when it has found enough, or
-    /// is cancelled.
+    /// Those of these XA transactions that are prepared and not ended, by the newest logs. The search stops when it has found enough, at
+    /// an encrypted log, or when it is cancelled.
     /// </summary>
     public static IReadOnlySet<string> Prepared(string dataDirectory, IReadOnlySet<string> branches, int enough, CancellationToken cancellation)
     {
@@ -85,7 +85,12 @@ public sealed class ErrantLog(string dataDirectory)
         foreach (var path in BinlogArchive.LogFiles(dataDirectory, "binlog").Reverse()
             .TakeWhile(_ => isOpen.Count(b => b.Value) < enough && !cancellation.IsCancellationRequested))
         {
-            using var log = BinlogPosition.Open(path);
+            using var log = BinlogReader.Open(path);
+            if (log is null)
+            {
+                break; // it may end what older logs prepared
+            }
+
             var inFile = new Dictionary<string, bool>();
             while (log.Next())
             {
