@@ -22,8 +22,6 @@ public static class Adopting
     private const string Sources =
         "SELECT CONCAT('''', Channel_name, ''' from ', Host) AS name FROM mysql.slave_master_info WHERE Host <> ''";
 
-    private const string Prepared = "XA RECOVER CONVERT XID";
-
     // This schema is created before the accounts. If it exists, the accounts are from an earlier attempt.
     private const string OwnSchema = "SELECT COUNT(*) AS there FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = 'mysqlha'";
 
@@ -92,7 +90,7 @@ public static class Adopting
             problems.Add($"it replicates by channel {Some(sources)}; end that with STOP REPLICA and RESET REPLICA ALL, once all is applied");
         }
 
-        var prepared = await connection.QueryAsync(Prepared);
+        var prepared = await connection.QueryAsync(PreparedBranches.List);
         if (prepared.Length > 0)
         {
             problems.Add($"{prepared.Length} prepared XA transactions are open; commit them or roll them back");

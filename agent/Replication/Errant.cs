@@ -14,7 +14,7 @@ public sealed record ErrantTransaction(string Gtid, string? Statement);
 /// </summary>
 internal static partial class Errant
 {
-    private const int UnknownBranch = 1397;
+    public const int UnknownBranch = 1397;
 
     /// <summary>Returns when each commit was acknowledged.</summary>
     public static async Task<Nothing> TakeInAsync(DbConnection connection, IEnumerable<ErrantTransaction> errant, bool asLeader, SemaphoreSlim writing)

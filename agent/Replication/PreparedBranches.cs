@@ -10,9 +10,9 @@ namespace MySqlHa.Replication;
 /// </summary>
 internal sealed class PreparedBranches
 {
+    public const string List = "XA RECOVER CONVERT XID";
+
     private const int Most = 20;
-    private const int UnknownBranch = 1397;
-    private const string List = "XA RECOVER CONVERT XID";
 
     /// <summary>MySQL refreshes INNODB_TRX only if nobody has read it for 0.1 s.</summary>
     private static readonly TimeSpan CacheTime = TimeSpan.FromMilliseconds(110);
@@ -54,7 +54,7 @@ internal sealed class PreparedBranches
                 await connection.ExecuteAsync($"XA ROLLBACK {reader}");
                 ended.Add(reader);
             }
-            catch (DbException e) when (MysqlDriver.ErrorNumber(e) == UnknownBranch)
+            catch (DbException e) when (MysqlDriver.ErrorNumber(e) == Errant.UnknownBranch)
             {
                 // Its transaction manager was quicker.
             }

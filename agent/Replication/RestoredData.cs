@@ -39,7 +39,7 @@ internal static class RestoredData
     public static async Task<ImmutableArray<string>> SettleAsync(DbConnection connection)
     {
         var notes = ImmutableArray.CreateBuilder<string>();
-        foreach (var row in await connection.QueryAsync("XA RECOVER CONVERT XID"))
+        foreach (var row in await connection.QueryAsync(PreparedBranches.List))
         {
             var branch = Branch(row);
             await connection.ExecuteAsync($"XA ROLLBACK {branch}");

@@ -18,7 +18,8 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
 
     public Pace Pace { get; init; } = new(null);
 
-    public int Format { get; init; } = BaseCopy.WithZstandard;
+    /// <summary>The manifest must name the same one.</summary>
+    public required int Format { get; init; }
 
     /// <summary>Sends all parts, and returns their hashes.</summary>
     public async Task<ImmutableArray<string>> SendAsync(IProgress<CopyProgress> progress, CancellationToken cancellation)

@@ -112,9 +112,7 @@ public sealed class ErrantStoryTests : OwnAgents
         await EverywhereAsync("0");
         foreach (var follower in followers)
         {
-            var (access, _) = AgentAccounts.Of(follower.Data);
-            await using var connection = MysqlDriver.Local(access.Socket, access.User, access.Password);
-            await MysqlDriver.OpenAsync(connection);
+            await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(follower.MysqlDirectory)).Connection;
             await connection.ExecuteAsync(
                 "SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; INSERT INTO t.xa VALUES (1), (99); SET GLOBAL super_read_only = ON");
         }

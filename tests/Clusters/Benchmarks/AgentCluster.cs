@@ -66,10 +66,12 @@ internal sealed class AgentCluster(
     public Task BackUpAsync(int node) => CommandAsync(node, "backup", "now", "--node", BenchmarkNetwork.Host(node));
 
     /// <summary>Clones a node's data with the accounts of its agent.</summary>
-    public DataCopying CopyingOf(int node)
+    public async Task<DataCopying> CopyingOfAsync(int node)
     {
-        var (agent, cloning) = AgentAccounts.Of(Data(node));
-        return new DataCopying(agent, cloning);
+        var (connection, accounts) = await RewindStoryTests.ConnectAsAgentAsync(Path.Combine(Data(node), "mysql"));
+        await connection.DisposeAsync();
+        var socket = Path.Combine(Data(node), "run", "mysql.sock");
+        return new DataCopying(new LocalServerAccess(socket, accounts.Agent.User, accounts.Agent.Password), accounts.Cloning);
     }
 
     public override async Task<int> WholeAsync()

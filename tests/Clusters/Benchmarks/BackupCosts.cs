@@ -30,8 +30,8 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
 
     /// <summary>
     /// clone, restore: MB of data a second. without, during: milliseconds of the median commit without a copy and while one is made.
-    /// memory before, memory during: MiB of the agent that makes it, the most there was. larger copy, memory larger: the same for three
-    /// times as much data.
+    /// memory before, memory during: MiB of the agent that makes it, the most there was. larger copy, memory larger: the same for a
+    /// copy with three times as many rows.
     /// </summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync()
     {
@@ -132,7 +132,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     private async Task<double> CloneAsync(int node)
     {
         var directory = Path.Combine(Directory.CreateDirectory(folder).FullName, "cloned");
-        await using var copying = cluster.CopyingOf(node);
+        await using var copying = await cluster.CopyingOfAsync(node);
         try
         {
             _ = (await copying.RunAsync(directory, mebibytesPerSecond: 0, CancellationToken.None)).OrThrow();

@@ -41,7 +41,7 @@ internal sealed record Comparison(string Name, Figure Ours, Aim Aim, params IRea
             "median commit during a base copy", OfBackup("", "during", " ms"), new Aim("at most 1.1", 1.1, IsLeast: false),
             OfBackup("without", "without", " ms")),
         new(
-            "memory of the agent, three times the data", OfBackup("", "memory larger", " MiB"), new Aim("at most 1.2", 1.2, IsLeast: false),
+            "memory of the agent, three times the rows", OfBackup("", "memory larger", " MiB"), new Aim("at most 1.2", 1.2, IsLeast: false),
             OfBackup("the first size", "memory during", " MiB")),
     ];
 

@@ -173,7 +173,10 @@ public sealed class CopyingPartsTests : IDisposable
 
         await using var storage = new Nowhere();
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        var sender = new PartSender(new BackupVault(storage, _keys, "c1"), Id, data, [new CopiedFile("large.ibd", length)], 16 << 20);
+        var sender = new PartSender(new BackupVault(storage, _keys, "c1"), Id, data, [new CopiedFile("large.ibd", length)], 16 << 20)
+        {
+            Format = _format,
+        };
         Assert.Equal(25, (await sender.SendAsync(new Reports(), CancellationToken.None)).Length);
         Assert.InRange(storage.MostMemory - before, 16 << 20, 320 << 20);
     }
