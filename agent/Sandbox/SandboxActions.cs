@@ -9,10 +9,11 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
     // Variables for the user's history and prompt, which the client may read.
     private static readonly string[] OfTheClient = ["MYSQL_HISTFILE", "MYSQL_HISTIGNORE", "MYSQL_PS1"];
 
+    private static readonly TimeSpan FailoverTimeout = TimeSpan.FromSeconds(5);
+
     public async Task<SandboxExit> StatusAsync(bool json, CancellationToken cancellation)
     {
-        var processes = NodeProcesses.Of(place.Nodes);
-        var view = await ViewAsync(processes, cancellation);
+        var (view, processes) = await SettledViewAsync(cancellation);
         await output.WriteAsync(
             json
                 ? StatusDocument.Of(place.Nodes, processes, view, ClientAccount.Of(place.Nodes)).ToJson() + "\n"
@@ -31,7 +32,7 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
             return place.Node(target);
         }
 
-        var view = await ViewAsync(NodeProcesses.Of(place.Nodes), cancellation);
+        var (view, _) = await SettledViewAsync(cancellation);
         var member = target == "leader"
             ? StatusDocument.LeaderOf(view)
             : view?.Members.Where(m => m.Role == MemberRole.Follower)
@@ -154,6 +155,16 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
         var via = answers.First(a => a.View == view).Node;
         return await census.PostAsync(via, request(view), cancellation);
     }
+
+    private Task<(ClusterView? View, IReadOnlyDictionary<SandboxNode, NodeProcesses> Processes)> SettledViewAsync(
+        CancellationToken cancellation) => SettledView.ReadAsync(
+        async () =>
+        {
+            var processes = NodeProcesses.Of(place.Nodes);
+            return (await ViewAsync(processes, cancellation), processes);
+        },
+        FailoverTimeout,
+        cancellation);
 
     private async Task<ClusterView?> ViewAsync(IReadOnlyDictionary<SandboxNode, NodeProcesses> processes, CancellationToken cancellation) =>
         CensusClient.Best(await census.AskAsync(Awake(processes), cancellation));

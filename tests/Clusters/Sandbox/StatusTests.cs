@@ -101,6 +101,44 @@ public sealed class StatusTests
 
     private static NodeId Id(int number) => NodeId.Parse(number.ToString("d32", System.Globalization.CultureInfo.InvariantCulture));
 
+    [Fact]
+    public async Task A_view_that_names_a_killed_leader_is_read_again_until_another_node_is_writable()
+    {
+        var killed = View() with { Leader = Id(3) };
+        var next = View() with { Epoch = 8 };
+        Assert.Same(next, await SettledAsync(killed, killed, killed with { Leader = null, LeaderWritable = false }, next));
+    }
+
+    [Fact]
+    public async Task Nothing_is_waited_for_if_the_leader_lives_or_no_failover_can_come()
+    {
+        var killed = View() with { Leader = Id(3) };
+        ClusterView?[] final = [View(), killed with { Paused = true }, killed with { Election = ElectionStatus.NoQuorum }, null];
+        foreach (var view in final)
+        {
+            Assert.Same(view, await SettledAsync([view]));
+            Assert.Same(view, await SettledAsync(killed, view));
+        }
+    }
+
+    [Fact]
+    public async Task A_failover_that_takes_too_long_is_shown_as_it_is()
+    {
+        var killed = View() with { Leader = Id(3) };
+        var seen = await SettledView.ReadAsync(
+            () => Task.FromResult(((ClusterView?)killed, Processes)), TimeSpan.Zero, CancellationToken.None);
+        Assert.Same(killed, seen.View);
+    }
+
+    /// <summary>Fails if more views are read than these.</summary>
+    private static async Task<ClusterView?> SettledAsync(params ClusterView?[] views)
+    {
+        var left = new Queue<ClusterView?>(views);
+        var seen = await SettledView.ReadAsync(
+            () => Task.FromResult((left.Dequeue(), Processes)), TimeSpan.FromHours(1), CancellationToken.None);
+        return seen.View;
+    }
+
     private static ClusterView View() => new()
     {
         ServiceGroup = new ServiceGroup("production"),
