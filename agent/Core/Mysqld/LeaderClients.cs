@@ -33,9 +33,9 @@ internal sealed class LeaderClients(NodeContext node)
         }
 
         var switchover = node.Switchover.Current;
-        if (switchover is null && node.Mysqld.Busy)
+        if (switchover is null && (node.Mysqld.Busy || node.Switchover.EndedLately))
         {
-            return; // it has just become writable: clients come first
+            return; // the leader changes, or has just changed: clients come first
         }
 
         if (_watch.Watch(node.Now, switchover, node.Switchover.Index, node.Switchover.Since, node.Mysqld.NextId) is { } look)
