@@ -35,7 +35,8 @@ internal static class LogRewinding
         if (seen.State.Epochs.FirstOrDefault(e => e.Number > epoch && (!e.FirstSetUnknown || !seen.Rules.RewindToKnownSets)) is { } next)
         {
             var why = new Reason("rewind", $"transactions that are not part of epoch {next.Number} are removed from the binary log");
-            return new MysqldAction.Rewind(epoch, own.ServerUuid, own.FirstSet, next.FirstSet.Union(seen.Local.Errant), why);
+            return LeaveFirstCommitAlone(seen, next)
+                ?? new MysqldAction.Rewind(epoch, own.ServerUuid, own.FirstSet, next.FirstSet.Union(seen.Local.Errant), why);
         }
 
         if (AtRest(seen, own) is { } rests)
@@ -47,6 +48,15 @@ internal static class LogRewinding
             ? new MysqldAction.Hold(new Reason("waiting-for-successor", $"mysqld is started when the successor of epoch {epoch} is known"))
             : null;
     }
+
+    /// <summary>
+    /// Clients wait for the first commit of the next leader. Where nodes share cores or a disk, a rewind and a start would delay it.
+    /// </summary>
+    private static MysqldAction? LeaveFirstCommitAlone(MysqldInput seen, EpochRecord next) =>
+        next is { Established: false, Closed: false } && seen.StoppedLately && seen.Rules.StartAfterFirstCommit
+        && next.Ackers.Count(a => a != seen.Self && seen.Reports.GetValueOrDefault(a)?.Mysqld == MysqldState.Running) >= next.AcksNeeded
+            ? Decisions.Hold("waiting-for-first-commit", $"mysqld is started after the first commit of epoch {next.Number}")
+            : null;
 
     /// <summary>
     /// A start would commit the tail, and only the next epoch decides whether the tail is part of the data. So the node reads what it holds

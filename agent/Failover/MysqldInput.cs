@@ -48,6 +48,9 @@ public sealed record MysqldInput
     /// <summary>mysqld ended, or this agent started, a short time ago: another leader may be about to be chosen.</summary>
     public bool SuccessorMayCome { get; init; }
 
+    /// <summary>mysqld ended so short a time ago that the first commit of the next leader is not overdue.</summary>
+    public bool StoppedLately { get; init; }
+
     /// <summary>For a leader that hands over: the other nodes have heard of the next leader, or had enough time for that.</summary>
     public bool SuccessorIsKnown { get; init; } = true;
 

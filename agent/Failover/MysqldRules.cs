@@ -26,6 +26,9 @@ public sealed record MysqldRules
     /// <summary>R10: a former leader's mysqld is started when it is known what follows its epoch.</summary>
     public bool WaitForSuccessor { get; init; } = true;
 
+    /// <summary>R10: it is started after the first commit of the next leader, unless that commit needs it or is overdue.</summary>
+    public bool StartAfterFirstCommit { get; init; } = true;
+
     /// <summary>R10: nothing is cut from the log after semi-sync was seen to be off.</summary>
     public bool NoRewindWithoutSemiSync { get; init; } = true;
 

@@ -56,7 +56,8 @@ public sealed record Timing
     public int RestLeases { get; init; } = 10;
 
     /// <summary>
-    /// After a hand-over, the first commit is overdue after this time. Then the old leader follows at once, and acknowledges it.
+    /// After a hand-over, or the end of a leader's mysqld, the first commit is overdue after this time. Then the old leader no longer waits
+    /// for it.
     /// </summary>
     public TimeSpan FirstCommit => Lease / 4;
 

@@ -68,6 +68,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         Unguarded = node.Host.IsUnguarded,
         AtRest = node.Effects.ReadAtRestFor,
         SuccessorMayCome = node.Now - Instant.Later(node.Mysqld.StoppedAt, node.StartedAt) < node.Timing.Lease * 2,
+        StoppedLately = node.Now - node.Mysqld.StoppedAt < node.Timing.FirstCommit,
         DifferenceStands = Difference is not null,
         ReportsMayCome = node.Now - node.StartedAt < node.Timing.Lease,
         EndedOtherwise = node.Errants.EndedOtherwise,

@@ -24,6 +24,17 @@ internal static class RewindScenarios
         DemandRewound(s, t);
     });
 
+    /// <summary>n1 and n2 can commit without n0, so n0 does nothing until they have.</summary>
+    public static readonly Scenario FirstCommitFirst = new("a killed leader is started after the first commit of its successor", 3, s =>
+    {
+        var killed = s.World.Now;
+        s.Step("n0's mysqld is killed", () => s[0].KillMysqld("killed"));
+        s.Until("n0's log is cut", () => s[0].Core!.Local.Rewindable == 0);
+        var waited = s[0].Core!.State.Current is { Number: 2, Established: true } || s.World.Now - killed >= Weights.Timing.FirstCommit;
+        s.Demand("Undisturbed", waited, "n0 began to start while clients waited for the first commit of epoch 2");
+        s.Until("n0 follows", () => s[0].Mysqld.Receiver is { Attached: true });
+    });
+
     /// <summary>
     /// n2 is not heard of when n0's mysqld ends, so n0's promise is needed, and a moment later it is not: n0 is not started for it. Whoever
     /// leads then, n0 keeps its data.

@@ -122,6 +122,8 @@ internal static class RuleTable
             new() { Effects = new EffectFaults { CutsWhatItBeganWith = true } }, "NothingCommittedIsCut"),
         new("R10", RewindScenarios.MysqldBack, "mysqld is started before the next epoch is known",
             new() { Mysqld = new MysqldRules { WaitForSuccessor = false } }, "Rewound"),
+        new("R10", RewindScenarios.FirstCommitFirst, "mysqld is started during the first commit of the next leader",
+            new() { Mysqld = new MysqldRules { StartAfterFirstCommit = false } }, "Undisturbed"),
         new("R10", RewindScenarios.PromisedAtRest, "a crashed leader is started to promise",
             new() { Mysqld = new MysqldRules { PromiseAtRest = false } }, "Rewound"),
         new("R10", RewindScenarios.SlowStart, "a leader that was chosen with its mysqld down is waited for without end",

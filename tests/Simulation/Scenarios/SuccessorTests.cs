@@ -57,6 +57,20 @@ public sealed class SuccessorTests
         Assert.InRange(script.World.Now - known, Weights.Timing.LastMoment * 0.9, Weights.Timing.LastMoment * 3);
     }
 
+    [Fact]
+    public void A_killed_leader_does_not_wait_for_a_first_commit_that_needs_its_acknowledgement()
+    {
+        var script = Founded();
+        script.LetControl(script[1]);
+        script[2].LosePower();
+        script.For(3);
+        var killed = script.World.Now;
+        script[0].KillMysqld("killed");
+        script.Until("n0's log is cut", () => script[0].Core!.Local.Rewindable == 0);
+        Assert.Equal(script[1].Id, script[0].Core!.State.Current!.Leader);
+        Assert.InRange(script.World.Now - killed, TimeSpan.Zero, Weights.Timing.FirstCommit * 0.9);
+    }
+
     private static Script Founded()
     {
         var script = new Script(3, seed: 1, mutation: null, verbose: false);
