@@ -11,7 +11,7 @@ internal sealed record Fault(
     // Of each writer while the old leader returns: on one machine three nodes and writers at full speed leave nothing to catch up with.
     private static readonly TimeSpan Slowly = TimeSpan.FromMilliseconds(100);
 
-    public static Fault MysqldKilled { get; } = new("mysqld killed", (cluster, leader) => cluster.KillMysqldAsync(leader));
+    public static Fault MysqldKilled { get; } = new("mysqld killed", (cluster, leader) => cluster.KillMysqldAsync(leader)) { Times = 3 };
 
     public static Fault NodeKilled { get; } = new(
         "node killed",
@@ -42,7 +42,7 @@ internal sealed record Fault(
     /// the old one may be back sooner.
     /// </summary>
     public static Fault MysqldKilledWithLag { get; } =
-        MysqldKilled with { Name = "mysqld killed, followers behind", HasLag = true, Timeout = 2, Longest = 300 };
+        MysqldKilled with { Name = "mysqld killed, followers behind", HasLag = true, Timeout = 2, Longest = 300, Times = 1 };
 
     /// <summary>All that are measured with followers that keep up.</summary>
     public static IReadOnlyList<Fault> All { get; } =
