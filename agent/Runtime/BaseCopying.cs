@@ -19,8 +19,8 @@ internal sealed class BaseCopying(
     /// <summary>How many copies may fail in a row before that is reported as a problem.</summary>
     private const int Tolerated = 2;
 
-    /// <summary>In MiB per second. A clone reads and writes that much, which leaves some of the 125 MiB/s of a plain EBS volume.</summary>
-    private const int UsualRate = 50;
+    /// <summary>In MiB per second. A clone reads and writes that much, which leaves most of the 125 MiB/s of a plain EBS volume.</summary>
+    private const int UsualRate = 20;
 
     private static readonly TimeSpan Count = TimeSpan.FromDays(1);
 
