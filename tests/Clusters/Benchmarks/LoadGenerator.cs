@@ -12,10 +12,12 @@ internal sealed class LoadGenerator
 {
     private readonly string _program = BenchmarkPlan.Program("SYSBENCH", "sysbench");
     private readonly string _options;
+    private readonly int _rows;
 
     /// <param name="folder">Holds the password: not on a command line.</param>
-    public LoadGenerator(string folder, ClientAccount account, int rows = 1000)
+    public LoadGenerator(string folder, ClientAccount account, int rows = 10_000)
     {
+        _rows = rows;
         _options = Path.Combine(folder, "sysbench.cfg");
         using var file = new StreamWriter(new FileStream(_options, new FileStreamOptions
         {
@@ -25,7 +27,6 @@ internal sealed class LoadGenerator
             $"""
             mysql-user={account.User}
             mysql-password={account.Password}
-            table-size={rows}
             rand-type=uniform
             percentile=99
             histogram=on
@@ -65,9 +66,11 @@ internal sealed class LoadGenerator
 
     private async Task<string> RunAsync(string host, int port, string command, Action<string>? line, params string[] words)
     {
+        // sysbench ignores the options of a script in its configuration file.
         string[] all =
         [
-            "oltp_point_select", $"--config-file={_options}", $"--mysql-host={host}", $"--mysql-port={Digits(port)}", .. words, command,
+            "oltp_point_select", $"--config-file={_options}", $"--mysql-host={host}", $"--mysql-port={Digits(port)}",
+            $"--table-size={Digits(_rows)}", .. words, command,
         ];
         var result = await Shell.RunAsync(_program, all, line: (text, error) => line?.Invoke(text));
         var fatal = (result.Out + result.Error).Split('\n').FirstOrDefault(l => l.StartsWith("FATAL", StringComparison.Ordinal));

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MySqlHa.Tests.Clusters.Acceptance;
+using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
@@ -36,6 +37,7 @@ internal static class MemoryCosts
         }
 
         var import = Rows / Stopwatch.GetElapsedTime(began).TotalSeconds;
+        Assert.Equal([$"{Rows}"], await AskAsync(leader, "SELECT COUNT(*) FROM sbtest.sbtest1"));
         var reads = await load.LoadAsync(host, 3306, Readers, pace: 0, Seconds, () => { }, () => { });
         return [(Kind, Import, import), (Kind, Reads, reads.PerSecond)];
 

@@ -114,7 +114,9 @@ public sealed class SideBySideBenchmark
     /// <summary>A note is published with the numbers: where this machine keeps things is nobody's business.</summary>
     private static string WithoutPlaces(string message, string home) =>
         ((string[])[Path.GetDirectoryName(BenchmarkPlan.Agent)!, home, Unit.House.Repository.Root])
-            .Aggregate(message.Split('\n')[0], (text, place) => text.Replace(place + "/", "", StringComparison.Ordinal));
+            .Aggregate(
+                message.Split(["\n", "; the last errors"], StringSplitOptions.None)[0],
+                (text, place) => text.Replace(place + "/", "", StringComparison.Ordinal));
 
     private static IEnumerable<(string Kind, string Of, Measurement Measure)> Items(
         Contender contender, BenchmarkedCluster cluster, BenchmarkNetwork network, string folder)
