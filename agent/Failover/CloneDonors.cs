@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
@@ -34,7 +35,25 @@ internal static class CloneDonors
 
     /// <summary>For the leader: it is the only possible donor of a member.</summary>
     public static bool LeaderIsNeeded(MysqldInput seen, EpochRecord open) =>
-        ToBeCloned(seen, open).Any(r => For(r.Node, seen, open) is [var only] && only.Node == seen.Self);
+        ToBeCloned(seen, open).Any(r =>
+            For(r.Node, seen, open).FindAll(d => d.Node == seen.Self || Against(seen, r.Node, r.Status, d).IsEmpty) is [var only]
+            && only.Node == seen.Self);
+
+    /// <summary>Why MySQL would refuse this clone; empty: nothing is known against it.</summary>
+    /// <param name="status">Of the recipient; null: it is not known.</param>
+    public static ImmutableArray<string> Against(MysqldInput seen, NodeId recipient, MysqldStatus? status, MemberReport donor)
+    {
+        if (!seen.Rules.CheckBeforeClone || status is null)
+        {
+            return [];
+        }
+
+        var (own, donors) = (seen.State.NameOf(recipient), seen.State.NameOf(donor.Node));
+        var refused = CloneRules.Against(status, own, donor.Status!, donors, seen.State.Members[donor.Node].Address);
+        return CloneRules.Against(seen.Reports.GetValueOrDefault(recipient)?.Size, own, donor.Size, donors) is { } tooSmall
+            ? refused.Add(tooSmall)
+            : refused;
+    }
 
     private static IEnumerable<MemberReport> ToBeCloned(MysqldInput seen, EpochRecord open) =>
         seen.Reports.Values.Where(r => seen.State.Members.ContainsKey(r.Node) && MustBeCloned(seen, open, r));

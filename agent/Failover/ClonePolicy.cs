@@ -68,11 +68,16 @@ internal static class ClonePolicy
             return Hold("no-donor", $"{why.Text}; waiting for a member to clone from{(donors.Count > 0 ? " that is not busy with another clone" : "")}");
         }
 
+        // A leader whose commits wait is passed over, because it ends that wait only if it is the only possible donor.
+        _ = donors.RemoveAll(d => d.Node == open.Leader && CloneDonors.WaitsInVain(d.Status!, open));
+        if (donors.Count <= cloning)
+        {
+            return Hold("donor-commits", $"{why.Text}; a clone from {seen.State.NameOf(open.Leader)} would wait for its commits, and these wait for an acknowledgement");
+        }
+
         // After a failure the next donor is tried: a donor may be alive, but out of this node's reach.
         var donor = donors[(cloning + seen.Mysqld.ClonesFailed) % donors.Count];
-        return donor.Node == open.Leader && CloneDonors.WaitsInVain(donor.Status!, open)
-            ? Hold("donor-commits", $"{why.Text}; a clone from {seen.State.NameOf(donor.Node)} would wait for its commits, and these wait for an acknowledgement")
-            : new MysqldAction.Reseed(donor.Node, seen.Rules.ArchiveSurplus ? extra : GtidSet.Empty, why);
+        return new MysqldAction.Reseed(donor.Node, seen.Rules.ArchiveSurplus ? extra : GtidSet.Empty, why);
     }
 
     /// <summary>Why this node could not be cloned now, whoever requests it; empty: nothing is known against it.</summary>
@@ -81,15 +86,6 @@ internal static class ClonePolicy
             ? [.. each.SelectMany(a => a).Distinct()]
             : [];
 
-    private static ImmutableArray<string> Against(MysqldInput seen, MemberReport donor)
-    {
-        if (!seen.Rules.CheckBeforeClone || seen.Mysqld.Status is not { } status)
-        {
-            return [];
-        }
-
-        var (own, donors) = (seen.State.NameOf(seen.Self), seen.State.NameOf(donor.Node));
-        var refused = CloneRules.Against(status, own, donor.Status!, donors, seen.State.Members[donor.Node].Address);
-        return CloneRules.Against(seen.Reports.GetValueOrDefault(seen.Self)?.Size, own, donor.Size, donors) is { } tooSmall ? refused.Add(tooSmall) : refused;
-    }
+    private static ImmutableArray<string> Against(MysqldInput seen, MemberReport donor) =>
+        CloneDonors.Against(seen, seen.Self, seen.Mysqld.Status, donor);
 }

@@ -22,6 +22,27 @@ public sealed class DonorTests
     }
 
     [Fact]
+    public void A_leader_whose_commits_wait_is_passed_over_after_a_clone_that_failed()
+    {
+        var seen = Seen(clonesFailed: 1);
+        var waiting = seen.Reports.SetItem(C, seen.Reports[C] with { Status = seen.Reports[C].Status! with { WaitingSessions = 1 } });
+        Assert.Equal(B, DonorOf(seen with { Reports = waiting }));
+        Assert.Equal("donor-commits", MysqldPolicy.Decide(seen with { Reports = waiting.Remove(B) }).Why.Code);
+    }
+
+    [Theory]
+    [InlineData("8.4.3", false)]
+    [InlineData("9.7.4", true)]
+    public void The_leader_is_the_only_donor_if_MySQL_would_refuse_a_clone_of_the_follower(string followersVersion, bool needed)
+    {
+        static MemberReport Runs(MemberReport report, string version) => report with { Status = report.Status! with { Version = version } };
+        var seen = Seen(clonesFailed: 0);
+        var reports = seen.Reports.SetItem(B, Runs(seen.Reports[B], followersVersion))
+            .Add(A, Runs(Report(A, GtidSet.Empty), "8.4.3") with { NeedsClone = true });
+        Assert.Equal(needed, CloneDonors.LeaderIsNeeded(seen with { Self = C, Reports = reports }, seen.State.Current!));
+    }
+
+    [Fact]
     public void A_lone_donor_is_tried_again()
     {
         var seen = Seen(clonesFailed: 1);
