@@ -19,7 +19,10 @@ public sealed record ErrantTransactions(GtidSet All)
     /// </summary>
     public GtidSet Idle { get => field ?? GtidSet.Empty; init; }
 
-    /// <summary>The last attempt to read the binary log failed.</summary>
+    /// <summary>
+    /// The last attempt to read the binary log failed, or it lacks all that is unread, as after a clone. So nobody waits for these
+    /// transactions to be read.
+    /// </summary>
     public bool Unreadable { get; init; }
 
     /// <summary>

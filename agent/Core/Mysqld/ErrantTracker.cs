@@ -78,7 +78,7 @@ internal sealed class ErrantTracker
     {
         Unread = pending.Minus(_read),
         Idle = _idle,
-        Unreadable = _unreadable,
+        Unreadable = _unreadable || (!pending.Common(_notFound).IsEmpty && ToRead(pending).IsEmpty),
         Ends = [.. _ends.Where(e => pending.Contains(e.Source, e.Number))],
     };
 
