@@ -74,13 +74,22 @@ internal sealed class ErrantTracker
     /// <summary>Those of these transactions that were not read yet.</summary>
     public GtidSet ToRead(GtidSet errant) => errant.Minus(_read).Minus(_notFound);
 
-    public ErrantTransactions ToReport(GtidSet known, GtidSet pending) => known.IsEmpty ? ErrantTransactions.None : new ErrantTransactions(known)
+    public ErrantTransactions ToReport(GtidSet known, GtidSet pending)
     {
-        Unread = pending.Minus(_read),
-        Idle = _idle,
-        Unreadable = _unreadable || (!pending.Common(_notFound).IsEmpty && ToRead(pending).IsEmpty),
-        Ends = [.. _ends.Where(e => pending.Contains(e.Source, e.Number))],
-    };
+        if (known.IsEmpty)
+        {
+            return ErrantTransactions.None;
+        }
+
+        var unread = pending.Minus(_read);
+        return new ErrantTransactions(known)
+        {
+            Unread = unread,
+            Idle = _idle,
+            Unreadable = _unreadable || (!unread.IsEmpty && _notFound.Contains(unread)),
+            Ends = [.. _ends.Where(e => pending.Contains(e.Source, e.Number))],
+        };
+    }
 
     public void Began(Effect effect, string serverUuid)
     {
