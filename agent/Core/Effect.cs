@@ -176,6 +176,9 @@ public sealed record DemoteServer(long Id, long Epoch, TimeSpan Deadline) : Effe
 /// </summary>
 public sealed record ReseedServer(long Id, MemberInfo Donor, GtidSet Extra, Reason Why) : Effect(Id);
 
+/// <summary>End the clone that is under way. This effect has no result of its own: <see cref="ReseedServer"/> fails.</summary>
+public sealed record AbandonClone(long Id) : Effect(Id);
+
 /// <summary>How an effect ended.</summary>
 public sealed record EffectResult
 {

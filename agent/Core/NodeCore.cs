@@ -319,6 +319,7 @@ public sealed class NodeCore
         _node.Mysql.ForgetNamedArchive();
         _node.Mysql.WatchDifference();
         _node.Clones.WatchAckers();
+        _node.Clones.WatchDonor();
         var changed = _node.Mysql.Advance();
         _node.AccountHold.Advance();
         return changed;

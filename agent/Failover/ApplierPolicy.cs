@@ -9,12 +9,14 @@ internal static class ApplierPolicy
     private const int EnoughStarts = 3;
 
     /// <summary>
-    /// Whether this node cannot apply what it receives. It lasts until something is applied again. A node like this could not lead, so it
-    /// acknowledges no commit.
+    /// Whether this node cannot apply what it receives. It lasts until something is applied again.
     /// </summary>
     /// <param name="starts">How often the applier was started since it last applied something.</param>
     /// <param name="error">The error number with which it ended before the last start.</param>
     public static bool CannotApply(int starts, int error) => starts >= EnoughStarts && Lasts(error);
+
+    /// <summary>The applier was started after an error that does not pass by itself, and has applied nothing since.</summary>
+    public static bool IsOnTrial(int starts, int error) => starts > 0 && Lasts(error);
 
     /// <summary>Starts the applier again. Null: it runs, has nothing to do, or waits before its next start.</summary>
     internal static MysqldAction.StartApplier? ApplyOn(MysqldInput seen) =>
@@ -28,7 +30,7 @@ internal static class ApplierPolicy
     /// commits then have to wait. A promise for the epoch before does that, and does not keep the node from following again.
     /// </summary>
     internal static MysqldAction? MendApplier(MysqldInput seen, EpochRecord open) =>
-        !HasFailedAgain(seen) || WaitsForOtherAckers(seen, open) ? ApplyOn(seen)
+        !HasFailed(seen) || WaitsForOtherAckers(seen, open) || !(seen.Mysqld.CannotApply || seen.Rules.StopAtFirstFailure) ? ApplyOn(seen)
         : seen.Rules.StopBrokenFollower ? new MysqldAction.MakePromise(open.Number - 1, AckHistoryPolicy.HistoryNow(seen), Failure(seen))
         : Repair(seen, open);
 
@@ -37,13 +39,16 @@ internal static class ApplierPolicy
     /// because a person may repair the data.
     /// </summary>
     internal static MysqldAction? RepairFirst(MysqldInput seen, EpochRecord open) =>
-        seen.Mysqld is { CannotApply: false } or { Status.AllApplied: true } || !seen.Rules.StopBrokenFollower ? null
-        : HasFailedAgain(seen) ? Repair(seen, open)
+        !MustNotReceive(seen) || !seen.Rules.StopBrokenFollower ? null
+        : HasFailed(seen) ? Repair(seen, open)
         : ApplyOn(seen) ?? (MysqldAction)Decisions.Hold("applier-failed", "nothing is received until the applier has applied something");
+
+    private static bool MustNotReceive(MysqldInput seen) => !seen.Mysqld.Status!.AllApplied
+        && (seen.Mysqld.CannotApply || (seen.Rules.StopAtFirstFailure && (HasFailed(seen) || seen.Mysqld.ApplierOnTrial)));
 
     private static MysqldAction Repair(MysqldInput seen, EpochRecord open)
     {
-        var clone = seen.Rules.CloneBrokenFollower
+        var clone = seen.Mysqld.CannotApply && seen.Rules.CloneBrokenFollower
             ? ClonePolicy.Reseed(seen, open, GtidSet.Empty, Failure(seen))
             : new MysqldAction.Hold(Failure(seen));
         return clone is MysqldAction.Reseed ? clone : ApplyOn(seen) ?? clone;
@@ -51,14 +56,14 @@ internal static class ApplierPolicy
 
     /// <summary>
     /// Members tagged nosync are to acknowledge in place of this one. That needs a new epoch, which a waiting commit would delay until the
-    /// leader is killed. So the controller gets the time of three more starts.
+    /// leader is killed. So the controller gets the time of six starts.
     /// </summary>
     private static bool WaitsForOtherAckers(MysqldInput seen, EpochRecord open) => seen.Mysqld.ApplierStarts < 2 * EnoughStarts
         && open.Ackers.Contains(seen.Self) && seen.Rules.WaitForOtherAckers
         && seen.State.Members.Keys.Any(m => m != open.Leader && !open.Ackers.Contains(m) && OperatorPreferences.Tags(seen.State, m).NoSync);
 
-    private static bool HasFailedAgain(MysqldInput seen) =>
-        seen.Mysqld is { CannotApply: true, Status: { ApplierRunning: false, AllApplied: false } status } && Lasts(status.ApplierErrorNumber);
+    private static bool HasFailed(MysqldInput seen) =>
+        seen.Mysqld.Status is { ApplierRunning: false, AllApplied: false } status && Lasts(status.ApplierErrorNumber);
 
     private static Reason Failure(MysqldInput seen) => new(
         "applier-failed", $"this node acknowledges nothing, because it cannot apply what it received: {seen.Mysqld.Status!.ApplierError}");

@@ -80,6 +80,18 @@ internal static class ClonePolicy
         return new MysqldAction.Reseed(donor.Node, seen.Rules.ArchiveSurplus ? extra : GtidSet.Empty, why);
     }
 
+    /// <summary>
+    /// The leader's commits began to wait after this node's clone from it had begun, so the clone cannot end. The leader ends that wait only
+    /// if it is the only possible donor. Otherwise this node gives way, unless it would not be cloned again afterwards.
+    /// </summary>
+    internal static MysqldAction.AbandonClone? Abandon(MysqldInput seen) =>
+        seen is { DonorWaitsInVain: true, State: { Paused: false, Current: { } open } } && !seen.State.Maintenance.ContainsKey(seen.Self)
+        && CloneDonors.For(seen.Self, seen, open).Exists(d => d.Node != open.Leader) && seen.Rules.AbandonBlockedClone
+            ? new MysqldAction.AbandonClone(new Reason(
+                "clone-abandoned", $"the clone from {seen.State.NameOf(open.Leader)} is ended, because it waits for commits that no follower"
+                    + " acknowledges; a follower can be the donor"))
+            : null;
+
     /// <summary>Why this node could not be cloned now, whoever requests it; empty: nothing is known against it.</summary>
     public static ImmutableArray<string> AgainstReinit(MysqldInput seen) =>
         seen.State.Current is { } open && CloneDonors.For(seen.Self, seen, open).Select(d => Against(seen, d)).ToList() is { Count: > 0 } each && each.TrueForAll(a => !a.IsEmpty)

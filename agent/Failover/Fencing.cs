@@ -62,8 +62,8 @@ internal static class Fencing
             return Kill("logins-wait", "a statement like CREATE USER waits for an acknowledgement, and holds a lock that followers need to log in and acknowledge it");
         }
 
-        if (mysqld.Role == MysqldRole.Leading && !seen.State.Paused && seen.State.Current is { } open && IsAcknowledgedInVain(seen, open)
-            && seen.Rules.ReplaceStuckLeader)
+        if (mysqld.Role == MysqldRole.Leading && !seen.State.Paused && AckersHoldWaitingCommits(seen)
+            && (seen.AcksAreOverdue || !seen.Rules.LetAcksArrive) && seen.Rules.ReplaceStuckLeader)
         {
             return Kill("acknowledgements-lost", "commits wait for acknowledgements that were lost, and new ones do not arrive."
                 + " Enough followers hold these commits, so one of them takes over");
@@ -106,8 +106,8 @@ internal static class Fencing
     /// waits for these commits and accepts no new ones. If it is killed, no client is told OK, and nothing is lost, because the followers
     /// have the commits. This does not apply to transactions that are still on their way to the followers.
     /// </summary>
-    private static bool IsAcknowledgedInVain(MysqldInput seen, EpochRecord open) =>
-        open.AcksNeeded > 0 && seen.Mysqld.LongUnderWay is { IsEmpty: false } waiting
+    internal static bool AckersHoldWaitingCommits(MysqldInput seen) =>
+        seen.Mysqld.LongUnderWay is { IsEmpty: false } waiting && seen.State.Current is { AcksNeeded: > 0 } open
         && open.Ackers.Count(a => seen.Reports.GetValueOrDefault(a) is { Mysqld: MysqldState.Running, Status: { ReceiverRunning: true } status }
             && status.Holds.Contains(waiting)) >= open.AcksNeeded;
 

@@ -100,4 +100,7 @@ public abstract record MysqldAction(Reason Why)
 
     /// <summary>Archive the transactions that no other node has, then clone another member.</summary>
     public sealed record Reseed(NodeId Donor, GtidSet Extra, Reason Why) : MysqldAction(Why);
+
+    /// <summary>End the clone that is under way, so that the next attempt can use another donor.</summary>
+    public sealed record AbandonClone(Reason Why) : MysqldAction(Why);
 }

@@ -84,6 +84,15 @@ public sealed record MysqldInput
     /// <summary>This node leads, and for a long time too few followers have been attached to acknowledge a commit.</summary>
     public bool AckersMissing { get; init; }
 
+    /// <summary>
+    /// <see cref="Fencing.AckersHoldWaitingCommits"/> has been true for two leases. A follower that has just received the commits may report
+    /// them before the leader's agent sees that they are complete, or before a marker completes them.
+    /// </summary>
+    public bool AcksAreOverdue { get; init; }
+
+    /// <summary>This node is being cloned from the leader, whose commits have long waited with too few followers attached.</summary>
+    public bool DonorWaitsInVain { get; init; }
+
     /// <summary>W followers have acknowledged a marker of the epoch that this node leads.</summary>
     public bool MarkerAcknowledged { get; init; }
 

@@ -29,7 +29,7 @@ public static class MysqldPolicy
 
         return seen.Mysqld switch
         {
-            { Busy: true } => Hold("busy", "an earlier step on mysqld is under way"),
+            { Busy: true } => ClonePolicy.Abandon(seen) ?? (MysqldAction)Hold("busy", "an earlier step on mysqld is under way"),
             { State: MysqldState.Absent } when seen.State.Members.ContainsKey(seen.Self) =>
                 new MysqldAction.Initialise(new Reason("initialise", seen.State.Adopter == seen.Self && seen.State.Current is null
                     ? "this node's existing data is not taken over yet"

@@ -98,6 +98,9 @@ public sealed record MysqldRules
     /// <summary>Until then it acknowledges nothing.</summary>
     public bool StopBrokenFollower { get; init; } = true;
 
+    /// <summary>That begins with the first error, and not only when restarts of the applier have failed too.</summary>
+    public bool StopAtFirstFailure { get; init; } = true;
+
     /// <summary>But first a member tagged nosync has a moment to become an acker.</summary>
     public bool WaitForOtherAckers { get; init; } = true;
 
@@ -115,6 +118,9 @@ public sealed record MysqldRules
 
     /// <summary>R10: a leader begins no commit while the nodes that could acknowledge it have to be cloned from it.</summary>
     public bool CloneBeforeCommits { get; init; } = true;
+
+    /// <summary>R10: a clone that waits for the leader's commits is ended if a follower can be the donor.</summary>
+    public bool AbandonBlockedClone { get; init; } = true;
 
     /// <summary>R7: a new member counts without a marker, because no earlier epoch counts on it.</summary>
     public bool NewcomersCountAtOnce { get; init; } = true;
@@ -151,6 +157,9 @@ public sealed record MysqldRules
 
     /// <summary>R12: a leader is killed if its commits hang though its followers have them, and no marker helps.</summary>
     public bool ReplaceStuckLeader { get; init; } = true;
+
+    /// <summary>R12: followers that have just received commits which waited for long get time to acknowledge them.</summary>
+    public bool LetAcksArrive { get; init; } = true;
 
     /// <summary>R8: a leader that hands over stops when the other nodes' clients know its successor.</summary>
     public bool AnnounceBeforeStop { get; init; } = true;

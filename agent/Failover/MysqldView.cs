@@ -82,6 +82,9 @@ public sealed record MysqldView
     /// <summary>See <see cref="ApplierPolicy.CannotApply"/>.</summary>
     public bool CannotApply { get; init; }
 
+    /// <summary>See <see cref="ApplierPolicy.IsOnTrial"/>.</summary>
+    public bool ApplierOnTrial { get; init; }
+
     /// <summary>The last start of the applier failed a moment ago.</summary>
     public bool ApplierHeldBack { get; init; }
 

@@ -16,6 +16,7 @@ internal sealed class DataEffects(
     AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, DataOwnership ownership, Func<LocalRecord> local, DeferredLoop loop, ILogger logger)
 {
     private bool _droppedData;
+    private volatile RunningMysqld? _recipient;
 
     private string Directory => options.MysqldDirectory;
 
@@ -92,7 +93,7 @@ internal sealed class DataEffects(
             server = fresh;
         }
 
-        var running = host.ExpectExit();
+        var running = _recipient = host.ExpectExit();
         string? problem;
         try
         {
@@ -101,6 +102,10 @@ internal sealed class DataEffects(
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidOperationException)
         {
             problem = e.Message; // the disk became full at that very moment, say, or mysqld ended
+        }
+        finally
+        {
+            _recipient = null;
         }
 
         if (problem is null)
@@ -128,6 +133,9 @@ internal sealed class DataEffects(
             Archived = archived,
         };
     }
+
+    /// <summary>Kills the mysqld that receives a clone, if there is one. The clone then fails as after a crash of that process.</summary>
+    public void AbandonClone() => _recipient?.Kill();
 
     private async Task<EffectResult> AdoptAsync(InitialiseData initialise)
     {

@@ -89,6 +89,12 @@ internal sealed class EffectRunner : IAsyncDisposable
             return;
         }
 
+        if (effect is AbandonClone)
+        {
+            _data.AbandonClone();
+            return;
+        }
+
         if (effect is StartMysqld start)
         {
             _host.BeginStart();

@@ -91,6 +91,7 @@ internal sealed class Course
             DemoteServer e => (30, $"{e.Epoch}"),
             ReseedServer e => (31, $"{e.Donor.Id} {e.Extra} {e.Why.Code}"),
             HoldAccountStatements e => (32, $"{(int)e.Mode}"),
+            AbandonClone => (33, ""),
             _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);

@@ -69,6 +69,15 @@ internal static partial class SimEffects
         }
     }
 
+    /// <summary>The core learns of this end of mysqld by the result of the clone.</summary>
+    private static void Abandon(SimNode node)
+    {
+        if (node.Mysqld is { Running: true, HalfMade: true })
+        {
+            node.Mysqld.Die();
+        }
+    }
+
     /// <summary>CLONE had dropped the old data before it failed.</summary>
     private static void GiveUp(SimNode node, string why, Action<EffectResult> tell)
     {

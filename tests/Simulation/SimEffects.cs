@@ -36,6 +36,12 @@ internal static partial class SimEffects
             return;
         }
 
+        if (effect is AbandonClone)
+        {
+            Abandon(node);
+            return;
+        }
+
         if (effect is ProbeMysqld && node.Mysqld.SlowStatements > TimeSpan.Zero)
         {
             // The look waits for its answer, and connections are taken meanwhile.

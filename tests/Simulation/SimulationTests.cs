@@ -43,8 +43,9 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.Null(first.Checkers.Violation);
     }
 
-    /// <summary>These lie beyond the usual seeds. Unit tests keep the cases when a change gives these seeds another course.</summary>
+    /// <summary>These lie beyond the usual seeds. Other tests keep the cases when a change gives these seeds another course.</summary>
     [Theory]
+    [InlineData(8990)] // a clone from the leader and its commits waited for each other beside a follower that did not acknowledge
     [InlineData(14104)] // after a clone that failed, the next donor was a leader whose commits waited for the recipient
     [InlineData(15534)] // a node waited to read an errant transaction that had come with a clone, and so was in none of its logs
     public void A_seed_that_once_never_converged_converges(int seed) =>

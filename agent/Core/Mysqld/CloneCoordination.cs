@@ -10,6 +10,7 @@ namespace MySqlHa.Core;
 internal sealed class CloneCoordination(NodeContext node, MysqldState found)
 {
     private Instant? _ackersMissingSince;
+    private Instant? _donorWaitsSince;
 
     /// <summary>
     /// True from the decision to clone this node until it follows or leads, even if epochs end or clones fail in between.
@@ -20,8 +21,13 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
     /// <summary>For a long time this leader has had too few followers that can acknowledge.</summary>
     public bool AckersMissing => _ackersMissingSince is { } since && node.Now - since >= node.Timing.AckersMissing;
 
+    /// <summary>See <see cref="MysqldInput.DonorWaitsInVain"/>.</summary>
+    public bool DonorWaitsInVain => _donorWaitsSince is { } since && node.Now - since >= node.Timing.AckersMissing;
+
     public void Decided(MysqldAction act)
     {
+        // If the effect came too early to end the clone, it is repeated after the same time.
+        _donorWaitsSince = act is MysqldAction.AbandonClone ? null : _donorWaitsSince;
         var needs = act switch
         {
             MysqldAction.Reseed or MysqldAction.Hold { Why.Code: "no-donor" or "donor-commits" } => true,
@@ -50,5 +56,12 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
         {
             _ackersMissingSince = status.AttachedAckers < open.AcksNeeded ? _ackersMissingSince ?? node.Now : null;
         }
+    }
+
+    public void WatchDonor()
+    {
+        var waits = node.Mysqld.Donor is { } donor && node.State.Current is { Closed: false } open && open.Leader == donor
+            && node.Reports.Of(donor)?.Status is { } leader && CloneDonors.WaitsInVain(leader, open);
+        _donorWaitsSince = waits ? _donorWaitsSince ?? node.Now : null;
     }
 }

@@ -11,6 +11,7 @@ internal sealed class MysqldReconciler(NodeContext node)
 {
     private (string? What, Instant Since) _difference;
     private Instant? _surplusSince;
+    private Instant? _ackersHoldSince;
     private MysqldInput? _decidedOn; // the same input gives the same step: most steps change nothing
     private MysqldAction _act = null!;
     private Instant _nextMarker = Instant.Zero;
@@ -38,6 +39,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         {
             (_decidedOn, _act) = (observed, MysqldPolicy.Decide(observed));
             _surplusSince = _act.Why.Code == "surplus-seen" ? _surplusSince ?? node.Now : null;
+            _ackersHoldSince = Fencing.AckersHoldWaitingCommits(observed) ? _ackersHoldSince ?? node.Now : null;
         }
 
         var act = _act;
@@ -78,6 +80,8 @@ internal sealed class MysqldReconciler(NodeContext node)
         HandedOverLately = node.Switchover.EndedLately,
         ReinitAsked = ReinitAsked,
         AckersMissing = node.Clones.AckersMissing,
+        AcksAreOverdue = _ackersHoldSince is { } held && node.Now - held >= node.Timing.Lease * 2,
+        DonorWaitsInVain = node.Clones.DonorWaitsInVain,
         MarkerAcknowledged = node.Effects.MarkerAcknowledged == node.State.Current?.Number,
         MarkedAfter = node.Effects.MarkedAfter,
         AttachedAt = node.Effects.AttachedAt,
@@ -198,6 +202,9 @@ internal sealed class MysqldReconciler(NodeContext node)
                 ForgoRewind();
                 DiscardAckHistory(node.CurrentEpoch);
                 return Begin(new ReseedServer(mysqld.NextId(), AtNewestAddress(donor), reseed.Extra, reseed.Why));
+            case MysqldAction.AbandonClone:
+                node.Out.Begin(new AbandonClone(mysqld.NextId()));
+                return true;
             default:
                 return false;
         }

@@ -93,6 +93,7 @@ internal sealed class MysqldTracker(Timing timing)
         ClonesFailed = _clonesFailed,
         ApplierStarts = Applier.Count,
         CannotApply = Applier.CannotApply,
+        ApplierOnTrial = ApplierPolicy.IsOnTrial(Applier.Count, Applier.After),
         ApplierHeldBack = Applier.HeldBack(now),
         Access = Access,
         AccessHeldBack = now < _accessHeldUntil,
@@ -111,6 +112,9 @@ internal sealed class MysqldTracker(Timing timing)
         StartMysqld => "starting mysqld",
         _ => "",
     };
+
+    /// <summary>The member that this node is being cloned from; null: no clone is under way.</summary>
+    public NodeId? Donor => (_underWay as ReseedServer)?.Donor.Id;
 
     /// <summary>mysqld was already running when this agent started.</summary>
     public bool Found { get; private set; }

@@ -43,6 +43,36 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         await probe.EveryRowIsEverywhereAsync([.. Nodes.Select(n => n.Host)], user, password, within: 60);
     }
 
+    /// <summary>The leader is the donor because the other follower is not heard. That one then returns, but acknowledges nothing.</summary>
+    [Fact]
+    public async Task A_clone_that_waits_for_the_commits_of_the_leader_is_given_up_and_the_leader_is_not_killed()
+    {
+        var (silent, cloned) = (Followers()[0], Followers()[1]);
+        var epoch = await EpochAsync();
+        await silent.StopAsync();
+        await File.AppendAllTextAsync(silent.ConfigFile, "tags: {nosync: true}\n");
+        silent.Start();
+        await _leader.UntilAsync(
+            "an epoch counts on one follower", async () => await EpochAsync() > epoch && await FollowersAsync(2), within: 60);
+        await using var probe = await WritersProbe.StartAsync((_, within) => ConnectAsync(within), [1], leader: 1);
+        await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 60);
+        epoch = await EpochAsync();
+
+        await silent.StopAsync();
+        await cloned.UntilAsync("its agent is missed", async () => (await cloned.ViewAsync()).GetProperty("members").EnumerateArray()
+            .Any(m => m.GetProperty("liveness").GetString() == "confirmed"), within: 60);
+        await DoneAsync("reinit", cloned.Host, "--yes");
+        silent.Start();
+
+        await cloned.UntilPrintedAsync("waits for commits that no follower acknowledges", within: 120);
+        await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 120);
+        Assert.Equal(epoch, await EpochAsync());
+        var (user, password) = _leader.Account();
+        await probe.EveryRowIsEverywhereAsync([.. Nodes.Select(n => n.Host)], user, password, within: 60);
+    }
+
+    private async Task<long> EpochAsync() => (await _leader.ViewAsync()).GetProperty("epoch").GetInt64();
+
     private List<AgentNode> Followers() => [.. Nodes.Where(n => n != _leader)];
 
     private static async Task CrashAsync(AgentNode node)

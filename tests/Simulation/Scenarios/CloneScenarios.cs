@@ -109,6 +109,27 @@ internal static class CloneScenarios
     });
 
     /// <summary>
+    /// n2, the only acker, is cloned from the leader n0, because n1 is not heard. Then a commit waits for n2, and the clone for that commit.
+    /// n1 returns. It is tagged nosync, so it can be a donor but acknowledges nothing.
+    /// </summary>
+    public static readonly Scenario BlockedByCommits = new("a clone that waits for the leader's commits is taken from a follower", 3, s =>
+    {
+        WishScenarios.Tag(s, s[1], new NodeTags(NoSync: true));
+        s.Until("an epoch counts on n2 alone", () => s[0].Core!.State.Current is { Established: true, Ackers: [var only] } && only == s[2].Id);
+        s.For(1);
+        s[0].Mysqld.ExpireLogs();
+        s.CutControl(s[1]);
+        s.For(4);
+        s.Ask(s[2], new ReinitRequest(2, s[2].Id));
+        s.Until("n2 is being cloned", () => s[2].Mysqld.HalfMade);
+        var (life, waits) = (s[0].Mysqld.Life, s.Write(s[0]));
+        s.MendControl(s[1]);
+        _ = s.Within("the commit is answered", () => waits.Told is not null, seconds: 30);
+        s.Demand("Answered", waits.Told == true && s[2].Mysqld.Clones == 1, "a commit waits for n2, whose clone waits for that commit");
+        s.Demand("Undisturbed", s[0].Mysqld.Life == life, "the leader's mysqld was killed although a follower could be the donor");
+    });
+
+    /// <summary>
     /// n2 is in maintenance, its mysqld stopped, and n0's machine is replaced by a new one: with that, commits are acknowledged again.
     /// </summary>
     public static readonly Scenario Replaced = new("a new machine acknowledges where no other can", 3, s =>

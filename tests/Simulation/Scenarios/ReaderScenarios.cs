@@ -85,4 +85,20 @@ internal static class ReaderScenarios
         s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 30), "a repaired node does not follow again");
         s.Pause(paused: false);
     });
+
+    /// <summary>Both appliers fail, and n1's next start would succeed. No data is given up for an error that happens once.</summary>
+    public static readonly Scenario FailedOnce = new("a node acknowledges nothing from the first error of its applier", 3, s =>
+    {
+        s[2].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        _ = s.Write(s[0]);
+        s.Until("both appliers have failed", () => s.AllBut(0).All(n => n.Mysqld.ApplierErrorNumber != 0));
+        s.For(s[1].Timing.Probe.TotalSeconds * 1.5);
+        var commit = s.Write(s[0]);
+        s.For(0.03);
+        s.Demand("Applicable", commit.Told is null, "a commit was acknowledged by a node whose applier has failed");
+        s[1].Mysqld.ClearTheWay();
+        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 2), "a repaired node does not follow again");
+        s.Demand("Undisturbed", s[1].Mysqld.Clones == 0, "n1 was cloned for an error that passed");
+    });
 }

@@ -158,6 +158,10 @@ internal static class RuleTable
 
         new("Clones", CloneScenarios.CopiedFromWhoWaits, "a leader commits while others can be cloned from it alone",
             new() { Mysqld = new MysqldRules { CloneBeforeCommits = false } }, "Copied"),
+        new("Clones", CloneScenarios.BlockedByCommits, "a clone goes on waiting for commits that wait for it",
+            new() { Mysqld = new MysqldRules { AbandonBlockedClone = false } }, "Answered"),
+        new("R12", CloneScenarios.BlockedByCommits, "a leader is killed as soon as a follower has the commits that waited for long",
+            new() { Mysqld = new MysqldRules { LetAcksArrive = false } }, "Answered"),
         new("Clones", CloneScenarios.LostAgain, "a leader that is started anew waits for who has long been missing",
             new() { Core = new NodeRules { RememberMissingAckers = false } }, "Undisturbed"),
         new("Clones", CloneScenarios.NotCloneable, "a node's data is given up before it is asked whether it could be cloned",
@@ -246,6 +250,8 @@ internal static class RuleTable
             new() { Mysqld = new MysqldRules { CloneBrokenFollower = false } }, "Answered"),
         new("R14", ReaderScenarios.PausedAcker, "a node that cannot apply continues to acknowledge",
             new() { Mysqld = new MysqldRules { StopBrokenFollower = false } }, "Applicable"),
+        new("R14", ReaderScenarios.FailedOnce, "a node acknowledges while its failed applier is restarted",
+            new() { Mysqld = new MysqldRules { StopAtFirstFailure = false } }, "Applicable"),
 
         new("R15", StatementScenarios.LongStatement, "a leader is stopped whatever its clients do",
             new() { Controller = new ControllerRules { WaitForClients = false } }, "Undisturbed"),

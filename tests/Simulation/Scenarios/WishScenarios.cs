@@ -152,7 +152,7 @@ internal static class WishScenarios
 
     private static NodeId[] Ackers(Script s) => s[2].Core?.State.Current is { Closed: false, Established: true } open ? [.. open.Ackers] : [];
 
-    private static void Tag(Script s, SimNode node, NodeTags tags)
+    internal static void Tag(Script s, SimNode node, NodeTags tags)
     {
         node.Tags = tags;
         s.RestartAgent(node);

@@ -30,6 +30,20 @@ public sealed class ApplierPolicyTests
         Assert.IsType<MysqldAction.Reseed>(ApplierPolicy.RepairFirst(seen, seen.State.Current!));
     }
 
+    [Fact]
+    public void After_the_first_error_a_follower_stops_to_receive_and_keeps_its_data_while_the_applier_is_tried_again()
+    {
+        var seen = Seen(1062);
+        var open = seen.State.Current!;
+        seen = seen with { Mysqld = seen.Mysqld with { CannotApply = false } };
+        Assert.IsType<MysqldAction.MakePromise>(ApplierPolicy.MendApplier(seen, open));
+        Assert.IsType<MysqldAction.StartApplier>(ApplierPolicy.RepairFirst(seen, open));
+
+        var applying = seen.Mysqld with { Status = seen.Mysqld.Status! with { ApplierRunning = true, ApplierErrorNumber = 0 } };
+        Assert.IsType<MysqldAction.Hold>(ApplierPolicy.RepairFirst(seen with { Mysqld = applying with { ApplierOnTrial = true } }, open));
+        Assert.Null(ApplierPolicy.RepairFirst(seen with { Mysqld = applying }, open));
+    }
+
     private static MysqldAction? Decide(int error) => Seen(error) is var seen ? ApplierPolicy.MendApplier(seen, seen.State.Current!) : null;
 
     private static MysqldInput Seen(int error)
