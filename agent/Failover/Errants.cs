@@ -56,7 +56,8 @@ internal static class Errants
     /// have waited for long, because they may wait for this very node.
     /// </summary>
     public static bool AreTakenInSoon(MysqldInput seen, EpochRecord open) =>
-        AreOnlyHere(seen, open) && TakingIn(seen.Reports, open, seen.Rules.WaitForAttachingFollowers) is not null;
+        AreOnlyHere(seen, open) && (TakingIn(seen.Reports, open, seen.Rules.WaitForAttachingFollowers) is not null
+            || (WritableSoon(seen.Reports, open) is not null && seen.Rules.WaitForPromotion));
 
     /// <summary>
     /// A client was told that an XA transaction has ended here, and the leader, which is heard, has not committed that yet.
@@ -74,7 +75,7 @@ internal static class Errants
     /// </summary>
     public static bool AreTakenInSoon(ControllerInput seen, EpochRecord open, NodeId member) =>
         seen.Reports.GetValueOrDefault(member) is { Errants: { } errants } report && ToldOfEnds(report)
-        && TakingIn(seen.Reports, open, patient: true) is { } leader
+        && (TakingIn(seen.Reports, open, patient: true) ?? WritableSoon(seen.Reports, open)) is { } leader
         && (errants.Ends.Any(e => !leader.Executed.Contains(e.Source, e.Number)) || !leader.Executed.Contains(errants.Unread));
 
     private static bool ToldOfEnds(MemberReport? report) =>
@@ -85,6 +86,11 @@ internal static class Errants
     private static MysqldStatus? TakingIn(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open, bool patient) =>
         reports.GetValueOrDefault(open.Leader) is { Errants: not null, Leading: true, Status: { Writable: true } leader } report
         && (leader.AttachedAckers >= open.AcksNeeded || (patient && !report.AckersMissing)) ? leader : null;
+
+    /// <summary>The leader's status, if it is read-only because its promotion or a switchover is under way; otherwise null.</summary>
+    private static MysqldStatus? WritableSoon(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open) =>
+        reports.GetValueOrDefault(open.Leader) is { Errants: not null, AckersMissing: false, Status: { Writable: false } leader } report
+        && (!open.Established || report.Demoted) ? leader : null;
 
     /// <summary>For the leader: the errant transactions of one member that it can commit now. Null: there are none.</summary>
     public static ErrantTransactions? ToTakeIn(IEnumerable<MemberReport> reports, GtidSet executed)

@@ -110,6 +110,9 @@ public sealed record MysqldRules
     /// <summary>R16: a clone waits for the end of an XA transaction also while the leader's followers are still connecting.</summary>
     public bool WaitForAttachingFollowers { get; init; } = true;
 
+    /// <summary>R16: it also waits while the leader is not writable yet.</summary>
+    public bool WaitForPromotion { get; init; } = true;
+
     /// <summary>Clients whose locks hold up the applier are ended.</summary>
     public bool EndBlockingReaders { get; init; } = true;
 

@@ -130,7 +130,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
                 .Replace("10.0.0.11", node.Agent.Host, StringComparison.Ordinal));
         }
 
-        Assert.Equal(mysqld, await node.MysqldAsync());
+        Assert.True(mysqld == await node.MysqldAsync(), $"{node.Agent.Host}: mysqld was restarted\n{node.Agent.Printed}");
         Assert.Equal(epoch, await EpochAsync());
         Note($"{node.Agent.Host} runs {version}");
     }

@@ -210,5 +210,22 @@ internal static class ErrantScenarios
         s.For(2);
     });
 
+    /// <summary>The applier of n4 fails, and a client ends an XA transaction there. The next leader takes long to become writable.</summary>
+    public static readonly Scenario NotWritableYet = new("a clone waits for a leader that is being promoted", 5, s =>
+    {
+        s.LetControl(s[2]);
+        var branch = ScriptedBranch.PreparedOn(s, s[0]);
+        s[4].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        var commit = s.Write(s[0]);
+        s.Until("the applier of n4 fails", () => commit.Told == true && commit.IsOn(s[1]) && s[4].Mysqld.ApplierErrorNumber != 0);
+        Script.BreakMysqld(s[0]);
+        var told = branch.End(s[4]);
+        s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
+        static bool IsChosen(SimNode node) => node.Core!.State.Current is { Number: 2 } open && open.Leader == node.Id;
+        s.Until("a leader is chosen", () => s.AllBut(0, 4).Any(IsChosen));
+        s.AllBut(0, 4).Single(IsChosen).Freeze(SimProcess.Mysqld, TimeSpan.FromSeconds(1.7));
+        s.Until("n4 is cloned", () => s[4].Mysqld.Clones > 0, seconds: 20);
+    });
+
     private static void Report(SimNode on) => on.Mysqld.Analyze(_ => { });
 }

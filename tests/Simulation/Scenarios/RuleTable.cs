@@ -278,6 +278,8 @@ internal static class RuleTable
             new() { Controller = new ControllerRules { KeepXaEndsBeforeRemoval = false } }, "EndsHold"),
         new("R16", ErrantScenarios.FollowersStillConnect, "a node is cloned as soon as the leader lacks a follower",
             new() { Mysqld = new MysqldRules { WaitForAttachingFollowers = false } }, "EndsHold"),
+        new("R16", ErrantScenarios.NotWritableYet, "a node is cloned while the leader is being promoted",
+            new() { Mysqld = new MysqldRules { WaitForPromotion = false } }, "EndsHold"),
         new("R16", ErrantScenarios.EndedUnheard, "a node is cloned while the leader is not heard, whatever its server wrote",
             new() { Mysqld = new MysqldRules { CloneOnlyBesideLeader = false } }, "NothingSilent"),
         new("R16", ErrantScenarios.KnownEnd, "an applier stands before an end that is known",
