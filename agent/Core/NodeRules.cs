@@ -68,6 +68,9 @@ public sealed record NodeRules
     /// <summary>An agent that is back says so, and its leader is replaced as soon as any other.</summary>
     public bool AgentRestartsEndWithLease { get; init; } = true;
 
+    /// <summary>It keeps the longer lease until its renewals are steady, and not only until the first answer.</summary>
+    public bool KeepLongLeaseUntilSteady { get; init; } = true;
+
     /// <summary>Only a later life of an agent ends the absence that an earlier one announced.</summary>
     public bool LaterLifeEndsAgentRestart { get; init; } = true;
 

@@ -15,6 +15,8 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
     private Timing? _shorter;
     private long _nextAsk = 1;
     private Instant _askedAt = Instant.Zero;
+    private Instant _answeredAsk = Instant.Zero;
+    private Instant _steadySince = Instant.Zero;
     private bool _rested;
     private bool _tookOver;
 
@@ -31,7 +33,7 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
 
     /// <summary>
     /// Takes over the lease that this agent held before its restart, together with its mysqld. If that was a longer lease for the restart,
-    /// it ends with the first answer, and an ordinary one follows. The answer also tells the length of the epoch's lease; until then the
+    /// it ends when renewals are steady, and an ordinary one follows. The first answer tells the length of the epoch's lease; until then the
     /// shortest guard margin applies.
     /// </summary>
     public void Resume(long epoch, Instant until)
@@ -46,6 +48,7 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
         if (epoch == Epoch)
         {
             Until = Instant.Later(Until, asked + (length * (1 - configured.ClockDrift)));
+            _rested = false; // a later answer must not shorten this lease
         }
     }
 
@@ -83,9 +86,25 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
                 ? configured with { Lease = TimeSpan.FromMilliseconds(length) }
                 : null;
             var until = (!rules.LeaseFromRequest ? now : sent) + Counted.LeaseOfLeader;
-            Until = _rested ? until : Instant.Later(Until, until);
-            _rested = false;
+            var back = _rested && (IsSteady(now, sent) || !rules.KeepLongLeaseUntilSteady);
+            Until = back ? until : Instant.Later(Until, until);
+            _rested &= !back;
         }
+    }
+
+    /// <summary>
+    /// For a whole lease, each renewal came before half of the last one had passed. An agent that has just started on a busy machine may
+    /// still pause for longer than an ordinary lease.
+    /// </summary>
+    private bool IsSteady(Instant now, Instant sent)
+    {
+        if (_answeredAsk == Instant.Zero || now - _answeredAsk > Counted.Lease / 2)
+        {
+            _steadySince = now;
+        }
+
+        _answeredAsk = sent;
+        return now - _steadySince >= Counted.Lease;
     }
 
     /// <summary>

@@ -61,8 +61,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         await UpgradeAsync(first, Today);
 
         // The new one takes over from an old one on purpose, and an old one from the new one by force.
-        _ = await leader.TypeAsync($"mysqlha switchover --to {first.Agent.Host}");
-        Assert.Equal(first, await LeaderAsync());
+        await SwitchOverAsync(leader, first);
         await AllOkAsync();
         await KillMysqldAsync(first, writers);
         await AllOkAsync();
@@ -97,8 +96,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
                 await UpgradeAsync(node, version);
                 leader = await LeaderAsync();
                 var next = _nodes[(_nodes.IndexOf(leader) + 1) % _nodes.Count];
-                _ = await leader.TypeAsync($"mysqlha switchover --to {next.Agent.Host}");
-                Assert.Equal(next, await LeaderAsync());
+                await SwitchOverAsync(leader, next);
                 await AllOkAsync();
                 await KillMysqldAsync(next, writers);
                 await AllOkAsync();
@@ -146,6 +144,13 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
 
     [GeneratedRegex(@"versions/\d[\w.-]*")]
     private static partial Regex DocumentedVersion();
+
+    /// <summary>The node that is asked for the leader may learn of the change a moment after the command has returned.</summary>
+    private async Task SwitchOverAsync(InstalledNode leader, InstalledNode next)
+    {
+        _ = await leader.TypeAsync($"mysqlha switchover --to {next.Agent.Host}");
+        await _nodes[0].Agent.UntilAsync($"{next.Agent.Host} leads", async () => await LeaderAsync() == next, within: 10);
+    }
 
     private async Task KillMysqldAsync(InstalledNode leader, WritersProbe writers)
     {

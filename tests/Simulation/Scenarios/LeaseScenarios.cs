@@ -106,10 +106,22 @@ internal static class LeaseScenarios
     {
         s.LetControl(s[1]);
         RestartOnPurpose(s, s[0]);
-        s.For(1);
+        s.For(1.8);
         s.Step("n0 is out of reach", () => s.CutControl(s[0]));
-        s.DemandLeader(seconds: 4, s[1], s[2]);
+        s.DemandLeader(seconds: 2.5, s[1], s[2]);
         s.MendControl(s[0]);
+    });
+
+    /// <summary>n0's agent is back and has renewed its lease, but its machine is busy, and it pauses for longer than a lease.</summary>
+    public static readonly Scenario SlowStart = new("a leader's agent that pauses right after its restart keeps its mysqld", 3, s =>
+    {
+        var life = s[0].Mysqld.Life;
+        s.LetControl(s[1]);
+        RestartOnPurpose(s, s[0]);
+        s.For(0.5);
+        s[0].Freeze(SimProcess.Agent, TimeSpan.FromSeconds(2));
+        s.For(4);
+        s.Demand("Undisturbed", s[0].Mysqld.Life == life && s.Leads(s[0], 1), "a slow start of its agent cost n0 its mysqld or its epoch");
     });
 
     /// <summary>
