@@ -23,4 +23,15 @@ internal static class EffectNames
         ReseedServer => "cloning this node",
         _ => "an operation on mysqld",
     };
+
+    /// <summary>What the status shows while this effect is under way; empty: it is too short to be shown.</summary>
+    public static string Activity(Effect? effect) => effect switch
+    {
+        ReseedServer r => $"cloning from {r.Donor.Address.Host}",
+        InitialiseData { Adopt: true } => "taking over existing data",
+        InitialiseData => "creating the data directory",
+        RewindBinlog => "removing unacknowledged transactions",
+        StartMysqld => "starting mysqld",
+        _ => "",
+    };
 }

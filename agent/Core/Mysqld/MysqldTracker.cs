@@ -103,15 +103,7 @@ internal sealed class MysqldTracker(Timing timing)
 
     public MysqldState ShownState(Instant now) => IsHung(now) ? MysqldState.Hung : _killSent ? MysqldState.Stopping : State;
 
-    public string Activity => _underWay switch
-    {
-        ReseedServer r => $"cloning from {r.Donor.Address.Host}",
-        InitialiseData { Adopt: true } => "taking over existing data",
-        InitialiseData => "creating the data directory",
-        RewindBinlog => "removing unacknowledged transactions",
-        StartMysqld => "starting mysqld",
-        _ => "",
-    };
+    public string Activity => EffectNames.Activity(_underWay);
 
     /// <summary>The member that this node is being cloned from; null: no clone is under way.</summary>
     public NodeId? Donor => (_underWay as ReseedServer)?.Donor.Id;
