@@ -258,14 +258,17 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
             : throw new InvalidOperationException($"./sandbox {string.Join(' ', words)} ended with {exit}: {output}{errors}");
     }
 
-    /// <summary>On a busy machine a command may hear of no leader in time. It has done nothing then, and is repeated.</summary>
+    /// <summary>
+    /// On a busy machine a command may hear of no leader in time, or find the first comparison of backups still running. It has done
+    /// nothing then, and is repeated.
+    /// </summary>
     private static Task StrikeAsync(string[] words) => Eventually.HoldsAsync(
-        $"./sandbox {string.Join(' ', words)} finds a leader",
+        $"./sandbox {string.Join(' ', words)} is accepted",
         async () =>
         {
             const int NoLeader = 3;
             var (exit, output, errors) = await SandboxCluster.TryAtAsync(Kept, words, within: 600);
-            Assert.True(exit is 0 or NoLeader, output + errors);
+            Assert.True(exit is 0 or NoLeader || errors.Contains("[backup-runs]", StringComparison.Ordinal), output + errors);
             return exit == 0;
         },
         seconds: 120);

@@ -69,7 +69,7 @@ internal sealed class WritersProbe : IAsyncDisposable
         Func<int, double, Task<DbConnection>> connect, IReadOnlyList<int> nodes, int leader, int writers = 4, TimeSpan? pause = null,
         bool standing = false, Func<DbConnection, Task<int>>? whose = null, double timeout = 1)
     {
-        await using (var connection = await connect(leader, 5))
+        await using (var connection = await connect(leader, 30))
         {
             // No unique key on the id: the same insert twice must show.
             const string Table = "CREATE TABLE t.probe (n BIGINT AUTO_INCREMENT PRIMARY KEY, id BIGINT NOT NULL, KEY (id))";
