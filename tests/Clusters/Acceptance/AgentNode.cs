@@ -93,7 +93,7 @@ internal sealed class AgentNode : IAsyncDisposable
 
         """);
 
-    /// <summary>Starts all, and waits for their writable leader.</summary>
+    /// <summary>Starts all, and waits for their writable leader and until all others follow it, so that each could lead next.</summary>
     public static async Task<AgentNode> StartAsync(IReadOnlyList<AgentNode> nodes)
     {
         AgentNode? leader = null;
@@ -106,6 +106,12 @@ internal sealed class AgentNode : IAsyncDisposable
             "a leader is writable",
             async () => await nodes[0].LeaderAsync() is { Length: > 0 } host && (leader = nodes.Single(n => n.Host == host)) is not null,
             within: 120);
+        foreach (var node in nodes)
+        {
+            // Any node may be the controller, which decides by the reports that it has.
+            await node.UntilAsync("all others follow", async () => await node.FollowersAsync() == nodes.Count - 1, within: 120);
+        }
+
         return leader!;
     }
 
@@ -192,6 +198,13 @@ internal sealed class AgentNode : IAsyncDisposable
         return view.GetProperty("members").EnumerateArray().Where(m => m.GetProperty("id").GetString() == leader)
             .Select(m => m.GetProperty("address").GetProperty("host").GetString()!).FirstOrDefault() ?? "";
     }
+
+    public async Task<long> EpochAsync() => (await ViewAsync()).GetProperty("epoch").GetInt64();
+
+    /// <summary>How many members it knows that receive and apply, and have caught up since they began to follow.</summary>
+    public async Task<int> FollowersAsync() => (await ViewAsync()).GetProperty("members").EnumerateArray().Count(m =>
+        m.GetProperty("receiverRunning").GetBoolean() && m.GetProperty("applierRunning").GetBoolean()
+        && m.GetProperty("problems").EnumerateArray().All(p => p.GetProperty("code").GetString() != "catching-up"));
 
     /// <summary>What it waits for, as people are told.</summary>
     public async Task<string> ReasonsAsync() =>

@@ -20,7 +20,6 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
     {
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
         _leader = await AgentNode.StartAsync(Nodes);
-        await _leader.UntilAsync("all follow", () => FollowersAsync(2), within: 60);
     }
 
     /// <summary>Commits wait for who is to be cloned, and a clone waits for each commit.</summary>
@@ -48,15 +47,17 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
     public async Task A_clone_that_waits_for_the_commits_of_the_leader_is_given_up_and_the_leader_is_not_killed()
     {
         var (silent, cloned) = (Followers()[0], Followers()[1]);
-        var epoch = await EpochAsync();
+        var epoch = await _leader.EpochAsync();
         await silent.StopAsync();
         await File.AppendAllTextAsync(silent.ConfigFile, "tags: {nosync: true}\n");
         silent.Start();
         await _leader.UntilAsync(
-            "an epoch counts on one follower", async () => await EpochAsync() > epoch && await FollowersAsync(2), within: 60);
+            "an epoch counts on one follower",
+            async () => await _leader.EpochAsync() > epoch && await _leader.FollowersAsync() == 2,
+            within: 60);
         await using var probe = await WritersProbe.StartAsync((_, within) => ConnectAsync(within), [1], leader: 1);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 60);
-        epoch = await EpochAsync();
+        epoch = await _leader.EpochAsync();
 
         await silent.StopAsync();
         await cloned.UntilAsync("its agent is missed", async () => (await cloned.ViewAsync()).GetProperty("members").EnumerateArray()
@@ -66,12 +67,10 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
 
         await cloned.UntilPrintedAsync("waits for commits that no follower acknowledges", within: 120);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 120);
-        Assert.Equal(epoch, await EpochAsync());
+        Assert.Equal(epoch, await _leader.EpochAsync());
         var (user, password) = _leader.Account();
         await probe.EveryRowIsEverywhereAsync([.. Nodes.Select(n => n.Host)], user, password, within: 60);
     }
-
-    private async Task<long> EpochAsync() => (await _leader.ViewAsync()).GetProperty("epoch").GetInt64();
 
     private List<AgentNode> Followers() => [.. Nodes.Where(n => n != _leader)];
 
@@ -96,11 +95,5 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
     {
         var (user, password) = _leader.Account();
         return await SandboxCluster.OpenAsync(MysqlDriver.Remote(_leader.Host, 6446, user, password), Math.Max(within, 30));
-    }
-
-    private async Task<bool> FollowersAsync(int count)
-    {
-        var view = await _leader.ViewAsync();
-        return view.GetProperty("members").EnumerateArray().Count(m => m.GetProperty("receiverRunning").GetBoolean()) == count;
     }
 }

@@ -30,7 +30,7 @@ public sealed class CrashedAgentTests : OwnAgents
     {
         var leader = await AgentNode.StartAsync(Nodes);
         var before = await MysqldAsync(leader);
-        var epoch = (await leader.ViewAsync()).GetProperty("epoch").GetInt64();
+        var epoch = await leader.EpochAsync();
 
         var crashed = Stopwatch.GetTimestamp();
         using (var kill = Process.Start("kill", ["-KILL", $"{leader.Pid}"]))

@@ -19,7 +19,6 @@ public sealed class ErrantStoryTests : OwnAgents
     {
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
         _leader = await AgentNode.StartAsync(Nodes);
-        await _leader.UntilAsync("all follow", FollowAsync, Timeout);
         await DoAsync(_leader, "CREATE DATABASE t", "CREATE TABLE t.xa (n INT PRIMARY KEY)", "INSERT INTO t.xa VALUES (0)");
     }
 
@@ -180,11 +179,7 @@ public sealed class ErrantStoryTests : OwnAgents
         }
     }
 
-    private async Task<bool> FollowAsync()
-    {
-        var members = (await Nodes[1].ViewAsync()).GetProperty("members").EnumerateArray().ToList();
-        return members.Count(m => m.GetProperty("receiverRunning").GetBoolean()) == 2;
-    }
+    private async Task<bool> FollowAsync() => await Nodes[1].FollowersAsync() == 2;
 
     /// <summary>A clone puts other files in the place of the old ones.</summary>
     private static string FileOf(AgentNode node) =>

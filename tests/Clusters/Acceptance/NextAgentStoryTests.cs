@@ -20,7 +20,6 @@ public sealed class NextAgentStoryTests : OwnAgents
     {
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
         _leader = await AgentNode.StartAsync(Nodes);
-        await _leader.UntilAsync("all follow", async () => (await FollowersAsync()).Count == 2, Timeout);
     }
 
     [Fact]

@@ -20,7 +20,6 @@ public sealed class UnmarkedCloneTests : OwnAgents
     {
         var leader = await AgentNode.StartAsync(Nodes);
         var node = Nodes.First(n => n != leader);
-        await node.UntilAsync("all follow", () => FollowersAsync(leader, 2), within: 60);
         await node.KillAsync();
         Directory.Delete(node.MysqlDirectory, recursive: true);
         node.Start();
@@ -32,7 +31,7 @@ public sealed class UnmarkedCloneTests : OwnAgents
         _ = Directory.CreateDirectory(inTheWay);
         await node.UntilPrintedAsync("cloning this node failed: ", within: 60);
         await node.UntilAsync("there is room again", () => Task.FromResult(HasRoom(mark + ".new")), within: 10);
-        await leader.UntilAsync("it follows again", () => FollowersAsync(leader, 2), within: 90);
+        await leader.UntilAsync("it follows again", async () => await leader.FollowersAsync() == 2, within: 90);
     }
 
     private static bool IsHalf(string mark) => File.Exists(mark) && File.ReadAllText(mark).Contains("\"Complete\": false", StringComparison.Ordinal);
@@ -45,11 +44,5 @@ public sealed class UnmarkedCloneTests : OwnAgents
         }
 
         return true;
-    }
-
-    private static async Task<bool> FollowersAsync(AgentNode leader, int count)
-    {
-        var view = await leader.ViewAsync();
-        return view.GetProperty("members").EnumerateArray().Count(m => m.GetProperty("receiverRunning").GetBoolean()) == count;
     }
 }
