@@ -30,7 +30,7 @@ internal static class ApplierPolicy
     /// commits then have to wait. A promise for the epoch before does that, and does not keep the node from following again.
     /// </summary>
     internal static MysqldAction? MendApplier(MysqldInput seen, EpochRecord open) =>
-        !HasFailed(seen) || WaitsForOtherAckers(seen, open) || !(seen.Mysqld.CannotApply || seen.Rules.StopAtFirstFailure) ? ApplyOn(seen)
+        !HasFailed(seen) || WaitsForOtherAckers(seen, open) || !IsUnreliable(seen) ? ApplyOn(seen)
         : seen.Rules.StopBrokenFollower ? new MysqldAction.MakePromise(open.Number - 1, AckHistoryPolicy.HistoryNow(seen), Failure(seen))
         : Repair(seen, open);
 
@@ -43,8 +43,11 @@ internal static class ApplierPolicy
         : HasFailed(seen) ? Repair(seen, open)
         : ApplyOn(seen) ?? (MysqldAction)Decisions.Hold("applier-failed", "nothing is received until the applier has applied something");
 
-    private static bool MustNotReceive(MysqldInput seen) => !seen.Mysqld.Status!.AllApplied
-        && (seen.Mysqld.CannotApply || (seen.Rules.StopAtFirstFailure && (HasFailed(seen) || seen.Mysqld.ApplierOnTrial)));
+    private static bool MustNotReceive(MysqldInput seen) => !seen.Mysqld.Status!.AllApplied && IsUnreliable(seen);
+
+    /// <summary>The applier has failed, and has applied nothing since.</summary>
+    private static bool IsUnreliable(MysqldInput seen) =>
+        seen.Mysqld.CannotApply || (seen.Rules.StopAtFirstFailure && (HasFailed(seen) || seen.Mysqld.ApplierOnTrial));
 
     private static MysqldAction Repair(MysqldInput seen, EpochRecord open)
     {

@@ -9,6 +9,8 @@ namespace MySqlHa.Failover;
 /// </summary>
 internal static class Errants
 {
+    private static readonly MysqldRules AllRules = new();
+
     /// <summary>ER_XAER_NOTA of an applier: the leader ended an XA transaction that had already ended on this server.</summary>
     public const int UnknownBranch = 1397;
 
@@ -56,8 +58,7 @@ internal static class Errants
     /// have waited for long, because they may wait for this very node.
     /// </summary>
     public static bool AreTakenInSoon(MysqldInput seen, EpochRecord open) =>
-        AreOnlyHere(seen, open) && (TakingIn(seen.Reports, open, seen.Rules.WaitForAttachingFollowers) is not null
-            || (WritableSoon(seen.Reports, open) is not null && seen.Rules.WaitForPromotion));
+        AreOnlyHere(seen, open) && TakingIn(seen.Reports, open, seen.Rules) is not null;
 
     /// <summary>
     /// A client was told that an XA transaction has ended here, and the leader, which is heard, has not committed that yet.
@@ -75,22 +76,21 @@ internal static class Errants
     /// </summary>
     public static bool AreTakenInSoon(ControllerInput seen, EpochRecord open, NodeId member) =>
         seen.Reports.GetValueOrDefault(member) is { Errants: { } errants } report && ToldOfEnds(report)
-        && (TakingIn(seen.Reports, open, patient: true) ?? WritableSoon(seen.Reports, open)) is { } leader
+        && TakingIn(seen.Reports, open, AllRules) is { } leader
         && (errants.Ends.Any(e => !leader.Executed.Contains(e.Source, e.Number)) || !leader.Executed.Contains(errants.Unread));
 
     private static bool ToldOfEnds(MemberReport? report) =>
         report?.Errants is { } errants && (errants.Ends.Length > 0 || (!errants.Unread.IsEmpty && !errants.Unreadable));
 
-    /// <summary>The leader's status, if it can commit; otherwise null.</summary>
-    /// <param name="patient">Followers that have not been missing for long count, as those of a new leader do that still connect.</param>
-    private static MysqldStatus? TakingIn(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open, bool patient) =>
-        reports.GetValueOrDefault(open.Leader) is { Errants: not null, Leading: true, Status: { Writable: true } leader } report
-        && (leader.AttachedAckers >= open.AcksNeeded || (patient && !report.AckersMissing)) ? leader : null;
-
-    /// <summary>The leader's status, if it is read-only because its promotion or a switchover is under way; otherwise null.</summary>
-    private static MysqldStatus? WritableSoon(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open) =>
-        reports.GetValueOrDefault(open.Leader) is { Errants: not null, AckersMissing: false, Status: { Writable: false } leader } report
-        && (!open.Established || report.Demoted) ? leader : null;
+    /// <summary>
+    /// The leader's status, if it can commit now or soon: its followers have not been missing for long, and it is read-only at most for its
+    /// promotion or a switchover. Otherwise null.
+    /// </summary>
+    private static MysqldStatus? TakingIn(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open, MysqldRules rules) =>
+        reports.GetValueOrDefault(open.Leader) is { Errants: not null, Status: { } leader } report
+        && (leader.Writable
+            ? report.Leading && (leader.AttachedAckers >= open.AcksNeeded || (rules.WaitForAttachingFollowers && !report.AckersMissing))
+            : rules.WaitForPromotion && !report.AckersMissing && (!open.Established || report.Demoted)) ? leader : null;
 
     /// <summary>For the leader: the errant transactions of one member that it can commit now. Null: there are none.</summary>
     public static ErrantTransactions? ToTakeIn(IEnumerable<MemberReport> reports, GtidSet executed)

@@ -86,17 +86,17 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
                 ? configured with { Lease = TimeSpan.FromMilliseconds(length) }
                 : null;
             var until = (!rules.LeaseFromRequest ? now : sent) + Counted.LeaseOfLeader;
-            var back = _rested && (IsSteady(now, sent) || !rules.KeepLongLeaseUntilSteady);
+            var back = _rested && (NoteRenewal(now, sent) >= Counted.Lease || !rules.KeepLongLeaseUntilSteady);
             Until = back ? until : Instant.Later(Until, until);
             _rested &= !back;
         }
     }
 
     /// <summary>
-    /// For a whole lease, each renewal came before half of the last one had passed. An agent that has just started on a busy machine may
-    /// still pause for longer than an ordinary lease.
+    /// Returns for how long each renewal has come before half of the last one had passed. An agent that has just started on a busy machine
+    /// may still pause for longer than an ordinary lease.
     /// </summary>
-    private bool IsSteady(Instant now, Instant sent)
+    private TimeSpan NoteRenewal(Instant now, Instant sent)
     {
         if (_answeredAsk == Instant.Zero || now - _answeredAsk > Counted.Lease / 2)
         {
@@ -104,7 +104,7 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
         }
 
         _answeredAsk = sent;
-        return now - _steadySince >= Counted.Lease;
+        return now - _steadySince;
     }
 
     /// <summary>
