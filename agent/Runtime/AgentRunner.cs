@@ -35,6 +35,7 @@ public static class AgentRunner
     public static async Task<int> RunAsync(AgentOptions options, ILoggerFactory loggers, CancellationToken stopping)
     {
         var logger = loggers.CreateLogger("mysqlha");
+        PoolThreads.AllowBlocking();
         try
         {
             (int Code, bool DiskFull) life;

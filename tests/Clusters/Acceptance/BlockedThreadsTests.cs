@@ -1,0 +1,71 @@
+using System.Diagnostics;
+using System.Text.Json;
+using MySqlHa.Backups;
+using MySqlHa.Tests.Unit.Cli;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Acceptance;
+
+/// <summary>Work that waits for a disk must leave an agent the threads that its ring and its API need.</summary>
+[Collection(AgentRoom.Name)]
+public sealed class BlockedThreadsTests : OwnAgents
+{
+    private const double Timeout = 120; // on a busy machine
+    private const int Readers = 4;
+    private static readonly int[] Lasts = [184, 185, 186];
+
+    /// <summary>Two cores. A pool that runs out of threads stays so, where it would otherwise stall for some seconds.</summary>
+    private static readonly string[] SmallMachine = ["env", "DOTNET_PROCESSOR_COUNT=2", "DOTNET_ThreadPool_DisableStarvationDetection=1"];
+
+    [Fact]
+    public async Task A_follower_whose_proof_hangs_in_every_read_still_takes_part_in_a_switchover()
+    {
+        var (folder, key) = (Directory.CreateDirectory(Path.Combine(Home, "backups")).FullName, Path.Combine(Home, "backup.key"));
+        BackupKeyFile.Create(key, new BackupKeys([BackupKey.Make()]));
+        var backup = $"backup: {{to: {JsonSerializer.Serialize(folder)}, key: {JsonSerializer.Serialize(key)}, rate: 10000}}";
+        foreach (var last in Lasts)
+        {
+            var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
+            node.Configure(Servers.RealMysqld.MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), backup);
+            node.Program = [.. SmallMachine, .. node.Program];
+            Nodes.Add(node);
+        }
+
+        var leader = await AgentNode.StartAsync(Nodes);
+        var (next, proving) = (Nodes.First(n => n != leader), Nodes.Last(n => n != leader));
+        await DoneAsync(leader, "backup", "now", "--node", proving.Host);
+        string[] Manifests() => Directory.GetFiles(folder, "manifest", SearchOption.AllDirectories);
+        await proving.UntilAsync("a base copy is complete", () => Task.FromResult(Manifests().Length > 0), Timeout);
+
+        // A read from a named pipe waits for as long as the pipe is open for writing.
+        var parts = Directory.GetFiles(Path.GetDirectoryName(Manifests()[0])!, "0*").Order().Take(Readers).ToList();
+        parts.ForEach(File.Delete);
+        using var made = Process.Start("mkfifo", parts);
+        await made.WaitForExitAsync();
+        var pipes = parts.ConvertAll(part => File.OpenHandle(part, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite));
+        try
+        {
+            await DoneAsync(leader, "backup", "verify", "--node", proving.Host);
+            await proving.UntilAsync("all readers hang", () => Task.FromResult(OpenFilesOf(proving).Count(parts.Contains) == Readers), Timeout);
+
+            await DoneAsync(leader, "switchover", "--to", next.Host);
+            await proving.UntilAsync(
+                "it follows the next leader",
+                async () => await proving.LeaderAsync() == next.Host && await proving.FollowersAsync() == 2,
+                Timeout);
+        }
+        finally
+        {
+            pipes.ForEach(pipe => pipe.Dispose());
+        }
+    }
+
+    private static IEnumerable<string> OpenFilesOf(AgentNode node) =>
+        Directory.GetFileSystemEntries($"/proc/{node.Pid}/fd").Select(entry => new FileInfo(entry).LinkTarget ?? "");
+
+    /// <summary>Repeats a command that is refused, because the node may still be busy with the step before.</summary>
+    private static Task DoneAsync(AgentNode node, params string[] words) => node.UntilAsync(
+        $"'{string.Join(' ', words)}' is done",
+        async () => (await CommandLineRun.OfAsync([.. words, "--address", node.Host, "--ring-key", node.KeyFile])).Code == 0,
+        Timeout);
+}
