@@ -71,7 +71,8 @@ internal static class DrillCommand
             return ExitCodes.Refused;
         }
 
-        Runtime.PoolThreads.AllowBlocking(); // a driver may block one thread for each server that hangs
+        // A driver may block one thread for each server that hangs.
+        _ = ThreadPool.SetMinThreads(32, 32);
         var ends = view.Members.Where(m => m.Standing is MemberStanding.Voter or MemberStanding.Learner).Select(DrillRun.EndOf).ToList();
         await using var clients = new DrillClients(ends, account.User, account.Password);
         try
