@@ -38,6 +38,7 @@ internal sealed class WritersProbe : IAsyncDisposable
     private readonly Task[] _writers;
     private readonly double _patience;
     private long _pauseTicks;
+    private volatile bool _isScattered;
     private long _lastSession;
     private readonly ConcurrentQueue<string> _errors = [];
     private int _acknowledged;
@@ -91,6 +92,12 @@ internal sealed class WritersProbe : IAsyncDisposable
 
     /// <summary>From here on each writer waits so long after a row.</summary>
     public void Slow(TimeSpan pause) => Interlocked.Exchange(ref _pauseTicks, pause.Ticks);
+
+    /// <summary>
+    /// From here on each pause has a random length, with the same mean, as between requests of independent users. With equal pauses, writers
+    /// that one slow commit has brought together stay together, and keep waiting for each other.
+    /// </summary>
+    public void Scatter() => _isScattered = true;
 
     /// <summary>The node that acknowledged last.</summary>
     public int Writable => Acknowledged.Last().Node;
@@ -318,7 +325,7 @@ internal sealed class WritersProbe : IAsyncDisposable
 
         if (Interlocked.Read(ref _pauseTicks) is > 0 and var pause)
         {
-            await Task.Delay(TimeSpan.FromTicks(pause));
+            await Task.Delay(TimeSpan.FromTicks(pause) * (_isScattered ? -Math.Log(1 - Random.Shared.NextDouble()) : 1));
         }
 
         return write.Node;

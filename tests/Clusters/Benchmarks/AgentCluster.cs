@@ -65,6 +65,8 @@ internal sealed class AgentCluster(
     /// <summary>Begins a base copy of a node.</summary>
     public Task BackUpAsync(int node) => CommandAsync(node, "backup", "now", "--node", BenchmarkNetwork.Host(node));
 
+    public Task ProveAsync(int node) => CommandAsync(node, "backup", "verify", "--node", BenchmarkNetwork.Host(node));
+
     /// <summary>Clones a node's data with the accounts of its agent.</summary>
     public async Task<DataCopying> CopyingOfAsync(int node)
     {
