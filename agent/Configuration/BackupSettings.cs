@@ -29,7 +29,7 @@ public sealed record BackupSettings(BackupAddress To, string Key)
     /// <summary>How to access the bucket; not used for a folder.</summary>
     public S3Options S3 { get; init; } = new();
 
-    /// <summary>Limit for base copies in MiB/s; null: the agent chooses.</summary>
+    /// <summary>Limit for base copies and for the restore of a proof, in MiB/s; null: the agent chooses.</summary>
     public int? Rate { get; init; }
 
     /// <summary>The base copies that are kept for longer than <see cref="Keep"/>. Default: none.</summary>

@@ -213,6 +213,8 @@ internal sealed class BackupProving(
         Mysqld = setup.Options.Command,
         Agent = new LocalServerAccess(setup.Options.Socket, setup.Accounts.Agent.User, setup.Accounts.Agent.Password),
         Scratch = Scratch,
+        Rate = options.Backup?.Rate ?? BaseCopying.UsualRate,
+        Longest = options.Backup?.Rate is null ? Every / 4 : null,
     };
 
     private static string Describe(ProofProgress progress)

@@ -20,7 +20,7 @@ internal sealed class BaseCopying(
     private const int Tolerated = 2;
 
     /// <summary>In MiB per second. A clone reads and writes that much, which leaves most of the 125 MiB/s of a plain EBS volume.</summary>
-    private const int UsualRate = 20;
+    public const int UsualRate = 20;
 
     private static readonly TimeSpan Count = TimeSpan.FromDays(1);
 

@@ -6,7 +6,7 @@ namespace MySqlHa.Runtime;
 /// </summary>
 internal static class PoolThreads
 {
-    /// <summary>More than can be blocked at once: a restore and a backup folder that hangs take four each, all other work one.</summary>
+    /// <summary>More than can be blocked at once: a restore and a backup folder that hangs take four each, other jobs one.</summary>
     private const int AtOnce = 32;
 
     /// <summary>Lets the pool add threads without delay. It creates them only when they are needed.</summary>

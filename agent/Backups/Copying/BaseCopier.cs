@@ -174,7 +174,7 @@ public sealed class BaseCopier : IAsyncDisposable
 
         var sender = new PartSender(_vault, copyId, _scratch.Data, files.Files, _order.PartLength)
         {
-            Pace = new Pace(rate > 0 ? (long)rate << 20 : null),
+            Pace = Pace.Of(rate),
             Format = _order.Format,
             Look = (piece, bytes) =>
             {

@@ -56,6 +56,5 @@ public sealed record CopyOrder
     internal int PartLength { get; init; } = 16 << 20;
 
     /// <summary>The rate limit for so much data, which is read twice.</summary>
-    internal int RateFor(long bytes) =>
-        Rate > 0 && Longest is { } time ? Math.Max(Rate, (int)Math.Ceiling(2 * (bytes >> 20) / time.TotalSeconds)) : Rate;
+    internal int RateFor(long bytes) => Pace.RateFor(Rate, Longest, bytes);
 }

@@ -17,19 +17,22 @@ public static class CopyWriter
     /// <summary>
     /// Returns when all files are durably on the disk. The folder is created if necessary. If it is not empty, this throws
     /// <see cref="CopyException"/>. If a part is missing, truncated, swapped or forged, a <see cref="BackupDamagedException"/> names it.
-    /// After an exception or a cancellation the caller removes the folder.
+    /// After an exception or a cancellation the caller removes the folder. The rate is a limit in MiB per second; 0: none.
     /// </summary>
     public static async Task RestoreAsync(
-        BackupVault vault, string copyId, BaseCopy copy, string directory, IProgress<CopyProgress> progress, CancellationToken cancellation)
+        BackupVault vault, string copyId, BaseCopy copy, string directory, int rate, IProgress<CopyProgress> progress,
+        CancellationToken cancellation)
     {
         var layout = CopyLayout.Of(copy, $"{vault.Cluster}/{ObjectNames.Manifest(copyId)}");
         Make(copy, directory);
         var parts = new PartReader(vault, copyId, copy);
+        var pace = Pace.Of(rate);
         var buffers = new ConcurrentBag<byte[]>();
         var sum = new ProgressSum(progress, CopyStep.Fetch, layout.Length);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellation };
         await Parallel.ForEachAsync(Enumerable.Range(0, layout.Parts), options, async (number, ending) =>
         {
+            await pace.PassAsync(layout.LengthOf(number), ending);
             var buffer = buffers.TryTake(out var free) ? free : new byte[Math.Min(copy.PartLength, layout.Length)];
             var part = buffer.AsMemory(0, layout.LengthOf(number));
             await parts.ReadAsync(number, part, ending);

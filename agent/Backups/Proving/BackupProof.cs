@@ -147,7 +147,8 @@ public sealed class BackupProof
         RestorePlan plan, ProofRecord record, ImmutableArray<SummedTable> tables, CancellationToken cancellation)
     {
         RequireRoom(plan.NeededBytes);
-        _ = await new RestoreRun(_vault, _order.Mysqld, _scratch.Data) { InBackground = true }.RunAsync(
+        var rate = Pace.RateFor(_order.Rate, _order.Longest, plan.Copy.Copy.Files.Sum(f => f.Length));
+        _ = await new RestoreRun(_vault, _order.Mysqld, _scratch.Data) { InBackground = true, Rate = rate }.RunAsync(
             plan, new Relayed(p => _progress.Report(new ProofProgress(ProofStep.Restore, p.Done, p.Total))), cancellation);
         var options = new ScratchOptions
         {

@@ -18,6 +18,12 @@ public sealed record ProofOrder
     /// <summary>A folder that nothing else uses, on a disk with room for all of the data. It exists only while a proof runs.</summary>
     public required string Scratch { get; init; }
 
+    /// <summary>The rate limit in MiB per second for restoring the base copy; 0: no limit.</summary>
+    public int Rate { get; init; }
+
+    /// <summary>See <see cref="CopyOrder.Longest"/>.</summary>
+    public TimeSpan? Longest { get; init; }
+
     /// <summary>
     /// How long the follower's tables may be read. During that time its server keeps the earlier versions of all rows that change.
     /// </summary>

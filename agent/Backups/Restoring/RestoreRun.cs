@@ -34,6 +34,9 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
     /// <summary>True: the restore uses little memory and has a low priority, because production runs on this machine.</summary>
     public bool InBackground { get; init; }
 
+    /// <summary>The rate limit in MiB per second for writing the base copy; 0: no limit.</summary>
+    public int Rate { get; init; }
+
     /// <summary>
     /// Kills the server of an earlier restore into this directory that still runs although its restore has ended. Its data is no longer
     /// needed.
@@ -114,7 +117,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
         try
         {
             var steps = new Relayed(p => progress.Report(new RestoreProgress(RestoreStep.Fetch, p.Done, p.Total)));
-            await CopyWriter.RestoreAsync(vault, plan.Copy.Id, plan.Copy.Copy, folder.Data, steps, cancellation);
+            await CopyWriter.RestoreAsync(vault, plan.Copy.Id, plan.Copy.Copy, folder.Data, Rate, steps, cancellation);
         }
         catch (CopyException e)
         {

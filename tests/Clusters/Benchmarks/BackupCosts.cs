@@ -19,19 +19,19 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     private const int Fills = 25;
     private const string More = "filled.more";
 
-    /// <summary>Ten, each with a pause after its row: about 200 rows a second.</summary>
+    /// <summary>Ten, each with a random pause after its row: about 200 rows a second.</summary>
     private const int Writers = 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(48);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
 
-    /// <summary>Before a copy, and once more after it.</summary>
+    /// <summary>Before a copy, after it, and after the proof.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// clone, restore: MB of data a second. without, during: milliseconds of the median commit without a copy and while one is made.
-    /// memory before, memory during: MiB of the agent that makes it, the most there was. larger copy, memory larger: the same for a
-    /// copy with three times as many rows.
+    /// clone, restore: MB of data a second. without, during, proof: milliseconds of the median commit without other work, while a copy is
+    /// made, and while it is proved. memory before, memory during: MiB of the agent that makes it, the most there was. larger copy, memory
+    /// larger: the same for a copy with three times as many rows.
     /// </summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync()
     {
@@ -52,7 +52,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var restore = new Sample(
             [await RestoreAsync(vault, id, copy), await RestoreAsync(vault, id, copy), await RestoreAsync(vault, id, copy)]).Median;
 
-        var (without, during, memory) = await WriteAsync(vault, leader, copied, agent);
+        var (without, during, proof, memory) = await WriteAsync(vault, leader, copied, agent);
         await FillAsync(leader, copied, More, 2 * Fills);
         var memoryLarger = await CopyAsync(vault, copied, agent);
         var larger = (await BaseCopies.ListAsync(vault, CancellationToken.None))[^1].Copy.Files.Sum(f => f.Length) / 1e6;
@@ -64,7 +64,8 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         (string Of, double Value)[] numbers =
         [
             (Copy, size), ("clone", size / clone), ("restore", size / restore), ("without", without), ("during", during),
-            ("memory before", before), ("memory during", Math.Max(alone, memory)), ("larger copy", larger), ("memory larger", memoryLarger),
+            ("proof", proof), ("memory before", before), ("memory during", Math.Max(alone, memory)), ("larger copy", larger),
+            ("memory larger", memoryLarger),
         ];
         return numbers.Select(n => (Contender.BackedUp.Id, "backup", n.Of, n.Value));
     }
@@ -128,6 +129,18 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         return most;
     }
 
+    private async Task ProveAsync(BackupVault vault, int node)
+    {
+        var asked = DateTimeOffset.UtcNow;
+        await cluster.ProveAsync(node);
+        await BenchmarkedCluster.UntilAsync("the backups are proved", within: 300, async () =>
+        {
+            await Task.Delay(100); // this process measures commits meanwhile
+            return await IsIdleAsync(node) && await ProofRecords.NewestAsync(vault, CancellationToken.None) is { Holds: true } proof
+                && proof.Begun >= asked;
+        });
+    }
+
     /// <summary>Seconds of a CLONE to the same disk, without the limit that a base copy has.</summary>
     private async Task<double> CloneAsync(int node)
     {
@@ -152,7 +165,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         try
         {
             var since = Stopwatch.GetTimestamp();
-            await CopyWriter.RestoreAsync(vault, id, copy, directory, new Progress<CopyProgress>(), CancellationToken.None);
+            await CopyWriter.RestoreAsync(vault, id, copy, directory, rate: 0, new Progress<CopyProgress>(), CancellationToken.None);
             return Stopwatch.GetElapsedTime(since).TotalSeconds;
         }
         finally
@@ -161,17 +174,22 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         }
     }
 
-    /// <summary>Milliseconds of the median commit without a copy and while one is made, and the agent's memory meanwhile.</summary>
-    private async Task<(double Without, double During, double Memory)> WriteAsync(
+    /// <summary>Milliseconds of the median commit alone, during a copy and during a proof, and the copying agent's memory.</summary>
+    private async Task<(double Without, double During, double Proof, double Memory)> WriteAsync(
         BackupVault vault, int leader, int copied, LiveProcess agent)
     {
         await using var probe = await WritersProbe.StartAsync(cluster.ConnectAsync, cluster.Nodes, leader, Writers, Pause);
+        probe.Scatter();
         await Task.Delay(WarmUp);
         var began = Stopwatch.GetTimestamp();
         await Task.Delay(Window);
         var copying = Stopwatch.GetTimestamp();
         var memory = await CopyAsync(vault, copied, agent);
         var complete = Stopwatch.GetTimestamp();
+        await Task.Delay(Window);
+        var proving = Stopwatch.GetTimestamp();
+        await ProveAsync(vault, copied);
+        var proved = Stopwatch.GetTimestamp();
         await Task.Delay(Window);
         var ended = Stopwatch.GetTimestamp();
         await probe.StopAsync();
@@ -182,8 +200,8 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
 
         double Median(IEnumerable<TimeSpan> latencies) => new Sample(latencies.Select(l => l.TotalMilliseconds)).Median;
         return (
-            Median([.. probe.Latencies(began, copying), .. probe.Latencies(complete, ended)]), Median(probe.Latencies(copying, complete)),
-            memory);
+            Median([.. probe.Latencies(began, copying), .. probe.Latencies(complete, proving), .. probe.Latencies(proved, ended)]),
+            Median(probe.Latencies(copying, complete)), Median(probe.Latencies(proving, proved)), memory);
     }
 
     private static async Task<bool> IsIdleAsync(int node) => (await AgentCluster.ViewAsync(node)).Members

@@ -283,7 +283,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
             Command = MysqldOnThisMachine.Mysqld, DataDirectory = Path.Combine(_root, "back"), RunDirectory = Path.Combine(_root, "run"),
             Settings = copy.Settings,
         };
-        await CopyWriter.RestoreAsync(Vault, id, copy, back.DataDirectory, new Reports(), TestNode.Within(60));
+        await CopyWriter.RestoreAsync(Vault, id, copy, back.DataDirectory, rate: 0, new Reports(), TestNode.Within(60));
         var mysqld = await ScratchMysqld.StartAsync(back, Timeout);
         try
         {

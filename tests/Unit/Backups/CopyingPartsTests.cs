@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Backups;
 using MySqlHa.Model;
@@ -38,10 +39,21 @@ public sealed class CopyingPartsTests : IDisposable
         var copy = await SendAsync(before, partLength);
         Assert.Equal((384 + partLength - 1) / partLength, copy.Parts.Length);
         var reports = new Reports();
-        await CopyWriter.RestoreAsync(Vault, Id, copy, Back, reports, CancellationToken.None);
+        await CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, reports, CancellationToken.None);
         Assert.Equal(before, Read(Back));
         Assert.Equal(new CopyProgress(CopyStep.Fetch, 384, 384), reports.All[^1]);
         Assert.Equal(reports.All.OrderBy(r => r.Done), reports.All);
+    }
+
+    [Fact]
+    public async Task A_restore_with_a_rate_limit_is_not_faster_than_that()
+    {
+        var before = Files(("ibdata1", 3 << 20));
+        var copy = await SendAsync(before, 1 << 20);
+        var since = Stopwatch.GetTimestamp();
+        await CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 2, new Reports(), CancellationToken.None);
+        Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds > 0.9, "the third MiB is due after one second");
+        Assert.Equal(before, Read(Back));
     }
 
     [Theory]
@@ -77,6 +89,8 @@ public sealed class CopyingPartsTests : IDisposable
         {
             if (piece.File.Path == "b" && Interlocked.Increment(ref sent) == 2)
             {
+                // The other worker may still send a part of a, which the exception would cancel.
+                Assert.True(SpinWait.SpinUntil(() => !File.Exists(Path.Combine(_root, "data", "a")), TimeSpan.FromSeconds(30)));
                 throw new InvalidOperationException("the second half of b");
             }
         }));
@@ -107,7 +121,7 @@ public sealed class CopyingPartsTests : IDisposable
         await RefusedAsync(copy, "00000002", "is no part");
 
         await File.WriteAllBytesAsync(Part(2), good);
-        await CopyWriter.RestoreAsync(Vault, Id, copy, Back, new Reports(), CancellationToken.None);
+        await CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, new Reports(), CancellationToken.None);
     }
 
     [Theory]
@@ -126,7 +140,7 @@ public sealed class CopyingPartsTests : IDisposable
         var copy = await SendAsync(Files(("a", 10)), 100);
         var forged = copy with { Files = [new CopiedFile(path, 10)] };
         var refused = await Assert.ThrowsAsync<BackupDamagedException>(
-            () => CopyWriter.RestoreAsync(Vault, Id, forged, Back, new Reports(), CancellationToken.None));
+            () => CopyWriter.RestoreAsync(Vault, Id, forged, Back, rate: 0, new Reports(), CancellationToken.None));
         Assert.Contains("no place in a data directory", refused.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(Back));
     }
@@ -188,7 +202,7 @@ public sealed class CopyingPartsTests : IDisposable
         _ = Directory.CreateDirectory(Back);
         await File.WriteAllTextAsync(Path.Combine(Back, "mine"), "mine");
         var refused = await Assert.ThrowsAsync<CopyException>(
-            () => CopyWriter.RestoreAsync(Vault, Id, copy, Back, new Reports(), CancellationToken.None));
+            () => CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, new Reports(), CancellationToken.None));
         Assert.Equal(CopyProblem.Occupied, refused.Problem);
         Assert.Equal(["mine"], Read(Back).Keys);
     }
@@ -196,7 +210,7 @@ public sealed class CopyingPartsTests : IDisposable
     private async Task RefusedAsync(BaseCopy copy, string part, string why)
     {
         var refused = await Assert.ThrowsAsync<BackupDamagedException>(
-            () => CopyWriter.RestoreAsync(Vault, Id, copy, Back, new Reports(), CancellationToken.None));
+            () => CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, new Reports(), CancellationToken.None));
         Assert.EndsWith(part, refused.Name, StringComparison.Ordinal);
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         Directory.Delete(Back, recursive: true);
