@@ -14,7 +14,7 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>Ours: an agent on each host, which starts its guard and its mysqld.</summary>
 /// <param name="settings">Of mysqld, beside its agent's own; null: none.</param>
-/// <param name="backsUp">Its backups go to a folder beside its nodes.</param>
+/// <param name="backsUp">Its backups go to a folder in memory, which stands for another disk or a bucket.</param>
 internal sealed class AgentCluster(
     BenchmarkNetwork network, string home, string timing, IReadOnlyDictionary<string, string>? settings = null, bool backsUp = false)
     : BenchmarkedCluster(network, home)
@@ -25,11 +25,14 @@ internal sealed class AgentCluster(
     /// <summary>The key of that name in agent.yaml.</summary>
     public string Memory { get; init; } = "small";
 
-    public string BackupFolder => Path.Combine(Home, "backups");
+    public string BackupFolder => BackupFolderOf(Path.GetDirectoryName(Home)!);
 
     public string BackupKeyPath => Path.Combine(Home, "backup.key");
 
     private string RingKeyFile => Path.Combine(Home, "ring.key");
+
+    /// <param name="benchmark">The folder that has the homes of all clusters.</param>
+    public static string BackupFolderOf(string benchmark) => Path.Combine("/dev/shm", Path.GetFileName(benchmark));
 
     public override async Task StartAsync()
     {
@@ -40,7 +43,6 @@ internal sealed class AgentCluster(
             {
                 RingKey.Create("benchmark").Save(RingKeyFile);
                 BackupKeyFile.Create(BackupKeyPath, new BackupKeys([BackupKey.Make()]));
-                _ = Directory.CreateDirectory(BackupFolder);
             }
 
             await File.WriteAllTextAsync(ConfigFile(node), Configuration(node));

@@ -17,6 +17,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     public const string Copy = "base copy";
 
     private const int Fills = 25;
+    private const int Copies = 3; // the median commit of a few seconds differs by 10 % from that of the next ones
     private const string More = "filled.more";
 
     /// <summary>Ten, each with a random pause after its row: about 200 rows a second.</summary>
@@ -25,8 +26,11 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(48);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
 
-    /// <summary>Before a copy, after it, and after the proof.</summary>
-    private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
+    /// <summary>Without other work, before and after each copy and the proof.</summary>
+    private static readonly TimeSpan Window = TimeSpan.FromSeconds(15);
+
+    /// <summary>Between two questions to the cluster. They are rare, because this process measures commits meanwhile.</summary>
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
     /// clone, restore: MB of data a second. without, during, proof: milliseconds of the median commit without other work, while a copy is
@@ -43,7 +47,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var agent = (await network.ProcessesAsync(copied)).Single(p => p.Arguments.Contains("agent"));
         var before = ProcessCost.Of(agent).Mebibytes;
 
-        var alone = await CopyAsync(vault, copied, agent);
+        var (without, during, proof, memory) = await WriteAsync(vault, leader, copied, agent);
         var (id, copy) = (await BaseCopies.ListAsync(vault, CancellationToken.None))[^1];
         var size = copy.Files.Sum(f => f.Length) / 1e6;
         var clone = new Sample([await CloneAsync(copied), await CloneAsync(copied), await CloneAsync(copied)]).Median;
@@ -52,7 +56,6 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var restore = new Sample(
             [await RestoreAsync(vault, id, copy), await RestoreAsync(vault, id, copy), await RestoreAsync(vault, id, copy)]).Median;
 
-        var (without, during, proof, memory) = await WriteAsync(vault, leader, copied, agent);
         await FillAsync(leader, copied, More, 2 * Fills);
         var memoryLarger = await CopyAsync(vault, copied, agent);
         var larger = (await BaseCopies.ListAsync(vault, CancellationToken.None))[^1].Copy.Files.Sum(f => f.Length) / 1e6;
@@ -61,10 +64,16 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
             _ = await SandboxCluster.DoAsync(connection, $"DROP TABLE {More}", within: 120);
         }
 
+        // They take memory. With the first one, which is small, no further one is due.
+        foreach (var made in (await BaseCopies.IdsAsync(vault, CancellationToken.None)).Skip(1))
+        {
+            await CopyManifests.DeleteAsync(vault, made, CancellationToken.None);
+        }
+
         (string Of, double Value)[] numbers =
         [
             (Copy, size), ("clone", size / clone), ("restore", size / restore), ("without", without), ("during", during),
-            ("proof", proof), ("memory before", before), ("memory during", Math.Max(alone, memory)), ("larger copy", larger),
+            ("proof", proof), ("memory before", before), ("memory during", memory), ("larger copy", larger),
             ("memory larger", memoryLarger),
         ];
         return numbers.Select(n => (Contender.BackedUp.Id, "backup", n.Of, n.Value));
@@ -123,7 +132,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
             }
 
             most = Math.Max(most, ProcessCost.Of(agent).Mebibytes);
-            await Task.Delay(100);
+            await Task.Delay(Look);
         }
 
         return most;
@@ -135,7 +144,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         await cluster.ProveAsync(node);
         await BenchmarkedCluster.UntilAsync("the backups are proved", within: 300, async () =>
         {
-            await Task.Delay(100); // this process measures commits meanwhile
+            await Task.Delay(Look);
             return await IsIdleAsync(node) && await ProofRecords.NewestAsync(vault, CancellationToken.None) is { Holds: true } proof
                 && proof.Begun >= asked;
         });
@@ -181,27 +190,32 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         await using var probe = await WritersProbe.StartAsync(cluster.ConnectAsync, cluster.Nodes, leader, Writers, Pause);
         probe.Scatter();
         await Task.Delay(WarmUp);
-        var began = Stopwatch.GetTimestamp();
-        await Task.Delay(Window);
-        var copying = Stopwatch.GetTimestamp();
-        var memory = await CopyAsync(vault, copied, agent);
-        var complete = Stopwatch.GetTimestamp();
-        await Task.Delay(Window);
-        var proving = Stopwatch.GetTimestamp();
-        await ProveAsync(vault, copied);
-        var proved = Stopwatch.GetTimestamp();
-        await Task.Delay(Window);
-        var ended = Stopwatch.GetTimestamp();
+        var (began, memory) = (Stopwatch.GetTimestamp(), 0.0);
+        List<(long First, long Last)> alone = [await TimeAsync(() => Task.Delay(Window))], copying = [];
+        for (var i = 0; i < Copies; i++)
+        {
+            copying.Add(await TimeAsync(async () => memory = Math.Max(memory, await CopyAsync(vault, copied, agent))));
+            alone.Add(await TimeAsync(() => Task.Delay(Window)));
+        }
+
+        var proving = await TimeAsync(() => ProveAsync(vault, copied));
+        alone.Add(await TimeAsync(() => Task.Delay(Window)));
         await probe.StopAsync();
         if (probe.Leaders(began).Except([leader]).Any())
         {
             throw new InvalidOperationException("another node leads meanwhile: the commits are not those of one leader");
         }
 
-        double Median(IEnumerable<TimeSpan> latencies) => new Sample(latencies.Select(l => l.TotalMilliseconds)).Median;
-        return (
-            Median([.. probe.Latencies(began, copying), .. probe.Latencies(complete, proving), .. probe.Latencies(proved, ended)]),
-            Median(probe.Latencies(copying, complete)), Median(probe.Latencies(proving, proved)), memory);
+        double Median(IEnumerable<(long First, long Last)> times) =>
+            new Sample(times.SelectMany(t => probe.Latencies(t.First, t.Last)).Select(l => l.TotalMilliseconds)).Median;
+        return (Median(alone), Median(copying), Median([proving]), memory);
+    }
+
+    private static async Task<(long First, long Last)> TimeAsync(Func<Task> work)
+    {
+        var first = Stopwatch.GetTimestamp();
+        await work();
+        return (first, Stopwatch.GetTimestamp());
     }
 
     private static async Task<bool> IsIdleAsync(int node) => (await AgentCluster.ViewAsync(node)).Members

@@ -34,6 +34,7 @@ public sealed class SideBySideBenchmark
             _ = ThreadPool.SetMinThreads(96, 96); // the driver blocks a thread for each writer
             await using var network = await BenchmarkNetwork.UpAsync();
             var home = Directory.CreateTempSubdirectory("mha-bench-");
+            var backups = Directory.CreateDirectory(AgentCluster.BackupFolderOf(home.FullName));
             try
             {
                 for (var run = 1; run <= BenchmarkPlan.Runs; run++)
@@ -45,6 +46,7 @@ public sealed class SideBySideBenchmark
             {
                 await network.DisposeAsync();
                 home.Delete(recursive: true);
+                backups.Delete(recursive: true);
             }
         }
 
