@@ -34,6 +34,16 @@ internal sealed class AgentCluster(
     /// <param name="benchmark">The folder that has the homes of all clusters.</param>
     public static string BackupFolderOf(string benchmark) => Path.Combine("/dev/shm", Path.GetFileName(benchmark));
 
+    public override void Forget()
+    {
+        base.Forget();
+        if (backsUp)
+        {
+            Directory.Delete(BackupFolder, recursive: true);
+            _ = Directory.CreateDirectory(BackupFolder);
+        }
+    }
+
     public override async Task StartAsync()
     {
         foreach (var node in Nodes)

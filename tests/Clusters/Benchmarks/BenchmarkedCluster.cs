@@ -67,7 +67,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
     }
 
     /// <summary>Removes all it has on disk: the next start makes it anew.</summary>
-    public void Forget()
+    public virtual void Forget()
     {
         if (Directory.Exists(Home))
         {
