@@ -134,7 +134,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         try
         {
             // A leader's mysqld is just being killed. A follower's runs on, and its files are left alone.
-            _ = await Task.WhenAny(Running?.Exited ?? Task.CompletedTask, Task.Delay(PurgeTimeout, stopping));
+            _ = await Task.WhenAny(Running?.Exited ?? _host.Gone, Task.Delay(PurgeTimeout, stopping));
             if (await DeleteLogsAsync(had) is > 0 and var freed)
             {
                 NodeLog.Purged(_logger, freed >> 20);
@@ -154,6 +154,11 @@ internal sealed class EffectRunner : IAsyncDisposable
 
     private async Task<EffectResult> DoAsync(Effect effect, Task kept, CancellationToken life)
     {
+        if (effect is InitialiseData or ReadOwnLog or RewindBinlog or PurgeLogs { Stopped: true } or StartMysqld)
+        {
+            await _host.Gone.WaitAsync(_host.AgentEnded);
+        }
+
         switch (effect)
         {
             case InitialiseData initialise:

@@ -43,6 +43,9 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     /// <summary>Effects on an adopted mysqld have to wait for this.</summary>
     public Task Adopted { get; private set; } = Task.CompletedTask;
 
+    /// <summary>Done when the last mysqld that died has released its ports and files. Effects on its data have to wait for this.</summary>
+    public Task Gone { get; private set; } = Task.CompletedTask;
+
     /// <summary>A new one for each start of mysqld, because the data may have been replaced.</summary>
     public ErrantLog Errants { get; private set; } = new(options.MysqldDirectory);
 
@@ -186,6 +189,8 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             running.Kill();
             _ = await running.Exited;
         }
+
+        await Gone;
     }
 
     public async ValueTask DisposeAsync()
@@ -210,7 +215,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             (_starting, Errants) = (null, new ErrantLog(options.MysqldDirectory));
         }
 
-        _ = running.Exited.ContinueWith(exit => Ended(running, exit.Result), TaskScheduler.Default);
+        _ = running.Died.ContinueWith(exit => Ended(running, exit.Result), TaskScheduler.Default);
         return _server;
     }
 
@@ -226,7 +231,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             }
 
             (server, expected) = (_server, _expectExit);
-            (_mysqld, _server) = (null, null);
+            (_mysqld, _server, Gone) = (null, null, running.Exited);
             _life.Cancel();
         }
 

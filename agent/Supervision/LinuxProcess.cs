@@ -17,6 +17,7 @@ internal static partial class LinuxProcess
     private const int Append = 1024;
     private const int PidfdSendSignal = 424; // the same number on x86-64 and arm64
     private const int PidfdOpen = 434;
+    private const int PidfdThread = 0x80;
     private const int SigKill = 9;
     private const int SigTerm = 15;
     private const int Interrupted = 4;
@@ -58,13 +59,24 @@ internal static partial class LinuxProcess
     /// <summary>A handle on a live process, or -1 where there is none of that number.</summary>
     public static int Open(int pid) => (int)syscall(PidfdOpen, pid, 0, 0, 0);
 
+    /// <summary>A handle on one thread, or -1 where it has ended or the kernel has no such handles.</summary>
+    public static int OpenThread(int thread) => (int)syscall(PidfdOpen, thread, PidfdThread, 0, 0);
+
     /// <summary>Blocks until the process of the handle has ended.</summary>
-    public static unsafe void WaitForEnd(int pidfd)
+    public static void WaitForEnd(int pidfd) => _ = WaitForAny([pidfd], Timeout.Infinite);
+
+    /// <summary>Blocks until the process or thread of a handle has ended. Returns the index of the first such handle; -1: none in time.</summary>
+    public static unsafe int WaitForAny(int[] pidfds, int milliseconds)
     {
-        var poll = new PollFd { Descriptor = pidfd, Events = PollIn };
-        while (LinuxProcess.poll(&poll, 1, -1) < 0 && Marshal.GetLastPInvokeError() == Interrupted)
+        var waited = Array.ConvertAll(pidfds, pidfd => new PollFd { Descriptor = pidfd, Events = PollIn });
+        fixed (PollFd* first = waited)
         {
+            while (poll(first, (ulong)waited.Length, milliseconds) < 0 && Marshal.GetLastPInvokeError() == Interrupted)
+            {
+            }
         }
+
+        return Array.FindIndex(waited, one => one.Returned != 0);
     }
 
     /// <summary>SIGKILL. Harmless where the process has ended already.</summary>
@@ -85,19 +97,25 @@ internal static partial class LinuxProcess
             result = waitpid(pid, &status, 0);
         }
         while (result < 0 && Marshal.GetLastPInvokeError() == Interrupted);
-        return result != pid ? null : (status & 0x7f) == 0 ? ((status >> 8) & 0xff, null) : (null, status & 0x7f);
+        return result != pid ? null : Cause(status);
     }
+
+    /// <summary>Decodes a wait status.</summary>
+    public static (int? ExitCode, int? Signal) Cause(int status) => (status & 0x7f) == 0 ? ((status >> 8) & 0xff, null) : (null, status & 0x7f);
 
     /// <summary>
     /// When the kernel started the process, in its ticks since boot; null where there is no such process (or only a dead one).
     /// </summary>
-    public static long? StartTime(int pid)
+    public static long? StartTime(int pid) =>
+        Stat($"/proc/{pid}/stat") is [not ("Z" or "X"), ..] fields ? long.Parse(fields[19], CultureInfo.InvariantCulture) : null;
+
+    /// <summary>The fields of the stat file of a process or thread, beginning with its state; null: it is gone.</summary>
+    public static string[]? Stat(string path)
     {
         try
         {
-            var stat = File.ReadAllText($"/proc/{pid}/stat");
-            var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' '); // the name before it may hold anything
-            return fields[0] is "Z" or "X" ? null : long.Parse(fields[19], CultureInfo.InvariantCulture);
+            var stat = File.ReadAllText(path);
+            return stat[(stat.LastIndexOf(')') + 2)..].TrimEnd().Split(' '); // the name before it may hold anything
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -145,10 +163,15 @@ internal static partial class LinuxProcess
     {
         // What speaks of us (systemd's sockets) or would change mysqld (its own variables) is not for the child.
         string[] dropped = ours ? ["NOTIFY_SOCKET", "WATCHDOG_", "LISTEN_"] : ["NOTIFY_SOCKET", "WATCHDOG_", "LISTEN_", "MYSQL", "DOTNET_"];
-        return [.. Environment.GetEnvironmentVariables().Cast<System.Collections.DictionaryEntry>()
-            .Select(e => ($"{e.Key}", $"{e.Value}"))
-            .Where(e => !dropped.Any(o => e.Item1.StartsWith(o, StringComparison.Ordinal)))
-            .Select(e => $"{e.Item1}={e.Item2}")];
+        var variables = Environment.GetEnvironmentVariables().Cast<System.Collections.DictionaryEntry>()
+            .Where(e => !dropped.Any(o => $"{e.Key}".StartsWith(o, StringComparison.Ordinal)))
+            .ToDictionary(e => $"{e.Key}", e => $"{e.Value}");
+        if (!ours)
+        {
+            AuthorityBundle.Skip(variables, AuthorityBundle.HashedDirectories);
+        }
+
+        return [.. variables.Select(e => $"{e.Key}={e.Value}")];
     }
 
     private static void Check(int error, string what)

@@ -23,6 +23,7 @@ public sealed record ExitReport(int Pid, int? ExitCode, int? Signal, IReadOnlyLi
 public sealed class RunningMysqld
 {
     private readonly TaskCompletionSource<ExitReport> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ExitReport> _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _handleGate = new();
     private readonly MysqldErrorLog _log;
     private int _pidfd;
@@ -42,6 +43,12 @@ public sealed class RunningMysqld
 
     /// <summary>Started by an earlier agent: not our child.</summary>
     public bool WasAdopted { get; }
+
+    /// <summary>
+    /// Done as soon as the server cannot answer, confirm or write anything any more. Its ports and file locks are free only after
+    /// <see cref="Exited"/>, which comes later by the time that the kernel needs to free its memory.
+    /// </summary>
+    public Task<ExitReport> Died => _died.Task;
 
     /// <summary>Done as soon as the process has ended and, where it was our child, is reaped.</summary>
     public Task<ExitReport> Exited => _exited.Task;
@@ -99,6 +106,11 @@ public sealed class RunningMysqld
 
     private void Watch(bool child)
     {
+        if (LinuxThreads.WaitForDeath(Pid, _pidfd) is { } early)
+        {
+            _died.SetResult(Report(child ? LinuxProcess.Cause(early) : null));
+        }
+
         LinuxProcess.WaitForEnd(_pidfd);
         var status = child ? LinuxProcess.Reap(Pid) : null;
         lock (_handleGate)
@@ -107,6 +119,10 @@ public sealed class RunningMysqld
             _pidfd = -1;
         }
 
-        _exited.SetResult(new ExitReport(Pid, status?.ExitCode, status?.Signal, _log.LastErrors(3)));
+        var report = Report(status);
+        _ = _died.TrySetResult(report);
+        _exited.SetResult(report);
     }
+
+    private ExitReport Report((int? ExitCode, int? Signal)? cause) => new(Pid, cause?.ExitCode, cause?.Signal, _log.LastErrors(3));
 }
