@@ -3,7 +3,9 @@ using MySqlHa.Cli;
 using MySqlHa.Guard;
 using MySqlHa.Runtime;
 using MySqlHa.Telemetry;
+using MySqlHa.Transport;
 
+SystemCertificates.MayBeIgnored = true;
 var root = MysqlhaCommand.Build(async (options, stopping) =>
 {
     using var journal = Journal.OfThisService();

@@ -64,14 +64,22 @@ internal sealed class ClientAccess
     /// </summary>
     public string? ServerName => _key is not null && _authorities is null ? ApiCertificate.ServerName : null;
 
-    public SslClientAuthenticationOptions Tls() => new()
+    public SslClientAuthenticationOptions Tls()
     {
-        RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
+        if (_key is not null && _authorities is null)
         {
-            TurnedAway = !IsTaken(shown as X509Certificate2, sent, errors);
-            return !TurnedAway;
-        },
-    };
+            SystemCertificates.Ignore();
+        }
+
+        return new()
+        {
+            RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
+            {
+                TurnedAway = !IsTaken(shown as X509Certificate2, sent, errors);
+                return !TurnedAway;
+            },
+        };
+    }
 
     private bool IsTaken(X509Certificate2? shown, X509Chain? sent, SslPolicyErrors errors)
     {

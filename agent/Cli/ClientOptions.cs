@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MySqlHa.Model;
 using MySqlHa.Configuration;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Cli;
 
@@ -97,6 +98,7 @@ internal static class ClientOptions
         {
             try
             {
+                SystemCertificates.MayBeIgnored &= !RestoreSource.IsOf(command); // a bucket is verified by them
                 ClusterClient ClientOf(IReadOnlyList<PeerAddress> addresses) => new(addresses, ClientAccess.Of(
                     parse.GetValue(TokenFile), parse.GetValue(Authority), parse.GetValue(RingKey), parse.GetValue(Plain), addresses));
                 var given = command.Options.Contains(Address) ? parse.GetValue(Address) ?? [] : [];

@@ -94,6 +94,9 @@ internal sealed class RestoreSource : IAsyncDisposable
         });
     }
 
+    /// <summary>Whether the command reads backups itself.</summary>
+    public static bool IsOf(Command command) => command.Options.Contains(From);
+
     /// <summary>Throws <see cref="ClientException"/>, and the exceptions for backups that cannot be read.</summary>
     public static async Task<RestoreSource> OpenAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -97,6 +97,10 @@ public sealed record AgentOptions
     /// <summary>Null: the cluster is not backed up.</summary>
     public BackupSettings? Backup { get; init; }
 
+    /// <summary>The agent talks to servers that the ring key cannot verify, or has a certificate whose chain the system may complete.</summary>
+    public bool NeedsSystemCertificates =>
+        Backup is { To.IsBucket: true } || !Webhooks.IsEmpty || Telemetry is not null || Api.Certificate is not null;
+
     public ServiceGroup ServiceGroup => new(Group);
 
     /// <summary>The address at which the other nodes reach this one.</summary>

@@ -26,6 +26,8 @@ namespace MySqlHa.Runtime;
 /// </summary>
 public static class AgentRunner
 {
+    private static readonly TimeSpan CertificatesEvery = TimeSpan.FromSeconds(5);
+
     public static string Version { get; } = typeof(AgentRunner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0";
 
     /// <summary>
@@ -36,6 +38,11 @@ public static class AgentRunner
     {
         var logger = loggers.CreateLogger("mysqlha");
         PoolThreads.AllowBlocking();
+        if (!options.NeedsSystemCertificates)
+        {
+            SystemCertificates.Ignore();
+        }
+
         try
         {
             (int Code, bool DiskFull) life;
@@ -129,6 +136,7 @@ public static class AgentRunner
             RoomWatch.WatchAsync(options.Data, RoomWatch.Look, loop.PostSurely, logger, ends.Token),
             SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostSurely, logger, ends.Token),
             ErrorLogWatch.WatchAsync(effects.ErrorLog, effects.Upkeep.ReopenErrorLog, logger, ends.Token),
+            Watching.UntilCancelledAsync("the system's certificates", CertificatesEvery, SystemCertificates.Refresh, logger, ends.Token),
             guard.WatchAsync(loop, ends.Token),
             effects.Upkeep.RunAsync(ends.Token),
             effects.Backups.RunAsync(ends.Token),

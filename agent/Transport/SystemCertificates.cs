@@ -1,0 +1,57 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography.X509Certificates;
+
+namespace MySqlHa.Transport;
+
+/// <summary>
+/// The certificate authorities of the system. .NET reads all of them in a TLS handshake, whoever is trusted there: in the first one, and
+/// again after five minutes. That takes a tenth of a second, and nodes never verify each other by them.
+/// </summary>
+public static partial class SystemCertificates
+{
+    private static readonly string[] Variables = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
+
+    /// <summary>False by default, because it affects the whole process. The program sets it, and a command that needs them resets it.</summary>
+    public static bool MayBeIgnored { get; set; }
+
+    /// <summary>
+    /// Before the first handshake: makes this process trust none of them. .NET keeps the paths of its first reading, so the variables are
+    /// restored afterwards, and child processes inherit what the user set.
+    /// </summary>
+    public static void Ignore()
+    {
+        if (!MayBeIgnored || !OperatingSystem.IsLinux())
+        {
+            return;
+        }
+
+        MayBeIgnored = false;
+        var before = Array.ConvertAll(Variables, name => (Name: name, Value: Environment.GetEnvironmentVariable(name)));
+        Array.ForEach(Variables, name => _ = setenv(name, "/dev/null", overwrite: 1));
+        try
+        {
+            Refresh();
+        }
+        finally
+        {
+            Array.ForEach(before, variable => _ = variable.Value is null ? unsetenv(variable.Name) : setenv(variable.Name, variable.Value, 1));
+        }
+    }
+
+    /// <summary>Reads them again if that is due, so that the next handshake need not. It costs little otherwise.</summary>
+    public static void Refresh()
+    {
+        // The store of intermediate authorities is read together with the roots, and is usually empty.
+        using var store = new X509Store(StoreName.CertificateAuthority, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
+        foreach (var certificate in store.Certificates)
+        {
+            certificate.Dispose();
+        }
+    }
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int setenv(string name, string value, int overwrite);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int unsetenv(string name);
+}
