@@ -1,8 +1,8 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
+using System.Text.Json.Serialization.Metadata;
+using MySqlHa.Failover;
 using MySqlHa.Model;
 
 namespace MySqlHa.Core;
@@ -10,26 +10,23 @@ namespace MySqlHa.Core;
 /// <summary>
 /// Finds missing properties in a decoded message. System.Text.Json leaves null in a property that was not sent, even if its type does not
 /// allow null. So a property that a later version adds needs a default for messages of older versions, as in <c>get => field ?? ""</c>.
+/// It reads the serialiser's generated metadata, because reflection would keep megabytes of unused code in the native program.
 /// </summary>
 internal static class MissingProperties
 {
-    private const string Kept = "A build ahead of time keeps all of this program (TrimmerRootAssembly).";
-    private static readonly ConcurrentDictionary<Type, ImmutableArray<Field>> Known = [];
-
-    /// <param name="IsDefault">For an immutable array: reads whether it was never initialised.</param>
-    private sealed record Field(PropertyInfo Property, bool MayBeNull, PropertyInfo? IsDefault);
+    private static readonly ConcurrentDictionary<Type, ImmutableArray<JsonPropertyInfo>> Known = [];
 
     /// <summary>The first property, within <paramref name="value"/>, that is null and must not be; null: there is none.</summary>
     public static string? In(object value)
     {
-        foreach (var (property, mayBeNull, isDefault) in Known.GetOrAdd(value.GetType(), FieldsOf))
+        foreach (var property in Known.GetOrAdd(value.GetType(), PropertiesOf))
         {
-            var found = property.GetValue(value);
-            if (found is null || isDefault?.GetValue(found) is true)
+            var found = property.Get!(value);
+            if (found is null || (property.PropertyType.IsValueType && IsDefaultArray(found)))
             {
-                if (!mayBeNull)
+                if (!property.IsSetNullable)
                 {
-                    return $"{value.GetType().Name}.{property.Name}";
+                    return $"{value.GetType().Name}.{char.ToUpperInvariant(property.Name[0])}{property.Name[1..]}";
                 }
             }
             else if (Within(found) is { } gap)
@@ -46,29 +43,32 @@ internal static class MissingProperties
         string or GtidSet => null,
         IDictionary map => map.Values.Cast<object?>().Select(Element).FirstOrDefault(gap => gap is not null),
         IEnumerable list => list.Cast<object?>().Select(Element).FirstOrDefault(gap => gap is not null),
-        _ => IsOurs(found.GetType()) ? In(found) : null,
+        ValueType => null,
+        _ => In(found),
     };
 
     private static string? Element(object? element) => element is null ? "an element of a list" : Within(element);
 
     private static bool IsArray(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>);
 
-    private static bool IsOurs(Type type) => type.IsClass && type.Namespace?.StartsWith("MySqlHa.", StringComparison.Ordinal) == true;
-
-    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Kept)]
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Kept)]
-    private static ImmutableArray<Field> FieldsOf(Type type)
+    /// <summary>Without its type argument, an immutable array tells only by an exception that it was never initialised.</summary>
+    private static bool IsDefaultArray(object array)
     {
-        var nullability = new NullabilityInfoContext();
-        return
-        [
-            .. from property in type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
-               let isArray = IsArray(property.PropertyType)
-               where property.CanWrite && (isArray || !property.PropertyType.IsValueType)
-               select new Field(
-                   property,
-                   !isArray && nullability.Create(property).WriteState == NullabilityState.Nullable,
-                   isArray ? property.PropertyType.GetProperty(nameof(ImmutableArray<>.IsDefault)) : null),
-        ];
+        try
+        {
+            return ((ICollection)array).Count < 0;
+        }
+        catch (InvalidOperationException)
+        {
+            return true;
+        }
     }
+
+    /// <summary>A type that has a converter of its own has none: the converter creates it whole.</summary>
+    internal static ImmutableArray<JsonPropertyInfo> PropertiesOf(Type type) =>
+    [
+        .. from property in (PeerJson.Default.GetTypeInfo(type) ?? FailoverJson.Default.GetTypeInfo(type))?.Properties ?? []
+           where property is { Get: not null, Set: not null } && (IsArray(property.PropertyType) || !property.PropertyType.IsValueType)
+           select property,
+    ];
 }
