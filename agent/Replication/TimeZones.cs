@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Text;
 
 namespace MySqlHa.Replication;
 
@@ -11,31 +10,25 @@ internal static class TimeZones
     public static async Task<bool> AreMissingAsync(DbConnection connection) =>
         (await connection.QueryAsync("SELECT Name AS name FROM mysql.time_zone_name LIMIT 1")).Length == 0;
 
+    /// <summary>Loads them in one transaction, so that either all zones exist or none.</summary>
     /// <param name="statements">The output of mysql_tzinfo_to_sql.</param>
     public static async Task<int> LoadAsync(DbConnection connection, string statements)
     {
-        var (sql, count) = Wanted(statements);
-        if (count > 0)
+        // The tool writes each zone three times: as it is, below posix/, and with leap seconds below right/. Only the first is needed.
+        var zones = statements.Split(Zone).Skip(1).Where(z => !z.Contains("('posix/") && !z.Contains("('right/")).ToList();
+        if (zones.Count == 0)
         {
-            await connection.ExecuteAsync(sql);
+            return 0;
         }
 
-        return count;
-    }
-
-    /// <summary>
-    /// One transaction, so that either all zones exist or none. The tool writes each zone three times: as it is, below <c>posix/</c>, and
-    /// with leap seconds below <c>right/</c>. Only the first is needed.
-    /// </summary>
-    internal static (string Sql, int Count) Wanted(string statements)
-    {
-        var (sql, count) = (new StringBuilder("USE mysql; START TRANSACTION;\n"), 0);
-        foreach (var zone in statements.Split(Zone).Skip(1).Where(z => !z.Contains("('posix/") && !z.Contains("('right/")))
+        await connection.ExecuteAsync("USE mysql; START TRANSACTION");
+        foreach (var zone in zones)
         {
-            _ = sql.Append(Zone).Append(zone.Replace("COMMIT;", "", StringComparison.Ordinal));
-            count++;
+            // One at a time, because the driver's pool of buffers would keep the megabytes that all of them need.
+            await connection.ExecuteAsync(Zone + zone.Replace("COMMIT;", "", StringComparison.Ordinal).TrimEnd());
         }
 
-        return (sql.Append("COMMIT").ToString(), count);
+        await connection.ExecuteAsync("COMMIT");
+        return zones.Count;
     }
 }

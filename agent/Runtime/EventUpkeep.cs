@@ -11,18 +11,23 @@ internal sealed class EventUpkeep(string mysqld)
     private const string ZoneTool = "mysql_tzinfo_to_sql";
     private const string ZoneFiles = "/usr/share/zoneinfo";
     private LocalServer? _zoned;
+    private bool _leftGarbage;
 
     /// <summary>Errors are reported when the next leader enables events, and tried again here.</summary>
     public async Task<string> LookAsync(LocalServer server, CancellationToken life)
     {
+        if (_leftGarbage)
+        {
+            // Not right after the load, because its callers on the stack still refer to the text of the zones then.
+            _leftGarbage = false;
+            Heap.Trim();
+        }
+
         if (await server.SettleEventsAsync(life) is Outcome<int>.Done && server != _zoned)
         {
             var loaded = await server.LoadTimeZonesAsync(ReadZonesAsync, life);
             _zoned = loaded is Outcome<int>.Done ? server : null;
-            if (loaded is Outcome<int>.Done { Value: > 0 })
-            {
-                Heap.Trim();
-            }
+            _leftGarbage = loaded is Outcome<int>.Done { Value: > 0 };
         }
 
         return "";
