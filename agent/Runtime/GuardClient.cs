@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MySqlHa.Model;
 using MySqlHa.Core;
 using MySqlHa.Guard;
+using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
@@ -46,8 +47,8 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
                 return true;
             }
 
-            // There is no event for a change of another process's file. At most 2 ms are lost.
-            await Task.Delay(TimeSpan.FromMilliseconds(2), CancellationToken.None);
+            // There is no event for a change of another process's file.
+            await ShortPause.WaitAsync();
         }
 
         return false;

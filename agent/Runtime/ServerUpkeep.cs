@@ -63,9 +63,19 @@ internal sealed class ServerUpkeep(
         await RepeatAsync(Every, shown.LookAsync, EffectLog.CertificateNotKept, cancellation);
     }
 
-    /// <summary>Runs the work on the server with which this node leads; does nothing if it does not lead.</summary>
-    private Func<Task<string>> WhileLeading(Func<LocalServer, CancellationToken, Task<string>> look) =>
-        () => loop.LeaseRuns() && host.Server is { } server ? look(server, host.Life) : Task.FromResult("");
+    /// <summary>
+    /// Runs the work on the server with which this node leads; does nothing if it does not lead. A new leader skips the first turn, because
+    /// clients and followers are logging in then.
+    /// </summary>
+    private Func<Task<string>> WhileLeading(Func<LocalServer, CancellationToken, Task<string>> look)
+    {
+        var leads = false;
+        return () =>
+        {
+            (var led, leads) = (leads, loop.LeaseRuns());
+            return led && leads && host.Server is { } server ? look(server, host.Life) : Task.FromResult("");
+        };
+    }
 
     /// <param name="look">Does the work and returns what is wrong; empty: nothing. The same problem is logged once.</param>
     private async Task RepeatAsync(TimeSpan every, Func<Task<string>> look, Action<ILogger, string> log, CancellationToken cancellation)

@@ -33,6 +33,7 @@ internal sealed class BinlogReader : IDisposable
     private readonly byte[] _header = new byte[HeaderLength];
     private readonly byte[] _part = new byte[1 << 16];
     private int _read;
+    private long _size;
 
     private BinlogReader(Stream file) => _file = file;
 
@@ -82,7 +83,7 @@ internal sealed class BinlogReader : IDisposable
         _file.Position = Start;
         _read = _file.ReadAtLeast(_header, HeaderLength, throwOnEndOfStream: false);
         // time 4, type 1, server 4, length 4 (with the header), next position 4, flags 2
-        if (Length < HeaderLength || Start + Length > _file.Length)
+        if (Length < HeaderLength || !Reaches(Start + Length))
         {
             Torn = _read > 0;
             return false;
@@ -178,6 +179,9 @@ internal sealed class BinlogReader : IDisposable
     public void Dispose() => _file.Dispose();
 
     private uint Length => _read == HeaderLength ? BinaryPrimitives.ReadUInt32LittleEndian(_header.AsSpan(9)) : 0;
+
+    /// <summary>The size is read again only if it seems too small, because that is a system call, and a log has millions of events.</summary>
+    private bool Reaches(long end) => end <= _size || end <= (_size = _file.Length);
 
     /// <summary>Only the lower half is written.</summary>
     private bool EndsAt(long end) => BinaryPrimitives.ReadUInt32LittleEndian(_header.AsSpan(NextAt)) == unchecked((uint)end);
