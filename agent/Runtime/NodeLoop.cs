@@ -35,6 +35,7 @@ internal sealed class NodeLoop : IRingReceiver
     private readonly AnnouncedFile _announced;
     private readonly ILogger _logger;
     private readonly FrameSender _frames;
+    private readonly SecondCopies _copies = new();
     private readonly EventHistory _events = new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() * 1000);
     private long _nextCall;
     private long _leaseUntil;
@@ -136,9 +137,14 @@ internal sealed class NodeLoop : IRingReceiver
     {
         try
         {
-            Post(PeerCodec.IsUrgent(payload.Span)
-                ? new FrameReceived(from, PeerCodec.DecodeUrgent(payload.Span))
-                : new DatagramReceived(fromHost, fromPort, GossipCodec.Decode(payload.Span)));
+            if (!PeerCodec.IsUrgent(payload.Span))
+            {
+                Post(new DatagramReceived(fromHost, fromPort, GossipCodec.Decode(payload.Span)));
+            }
+            else if (PeerCodec.DecodeUrgent(payload.Span) is var message && !_copies.IsOne(BootClock.Now, from, asDatagram: true, payload.Span))
+            {
+                Post(new FrameReceived(from, message));
+            }
         }
         catch (FormatException e)
         {
@@ -152,7 +158,10 @@ internal sealed class NodeLoop : IRingReceiver
         {
             var message = PeerCodec.Decode(payload.Span);
             _frames.Heard(from, message);
-            Post(new FrameReceived(from, message));
+            if (!Urgency.Of(message) || !_copies.IsOne(BootClock.Now, from, asDatagram: false, payload.Span))
+            {
+                Post(new FrameReceived(from, message));
+            }
         }
         catch (FormatException e)
         {

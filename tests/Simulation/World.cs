@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using MySqlHa.Model;
 using MySqlHa.Core;
 using MySqlHa.Gossip;
+using MySqlHa.Runtime;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -162,10 +164,12 @@ internal sealed class World
                 if (Wire(message) is { } carried)
                 {
                     var input = new FrameReceived(from.Id, carried);
-                    Carry(from, node, input, asDatagram: false);
-                    if (urgent && Network.Loss(from, node) > 0)
+                    // Without loss both copies come together, and the agent handles one.
+                    var firstAt = urgent && Network.Loss(from, node) > 0 ? new StrongBox<Instant?>() : null;
+                    Carry(from, node, input, asDatagram: false, firstAt);
+                    if (firstAt is not null)
                     {
-                        Carry(from, node, input, asDatagram: true); // else both come together
+                        Carry(from, node, input, asDatagram: true, firstAt);
                     }
                 }
 
@@ -264,7 +268,8 @@ internal sealed class World
         });
     }
 
-    private void Carry(SimNode from, SimNode to, CoreInput input, bool asDatagram)
+    /// <param name="firstAt">For a message in two copies: when the first arrived.</param>
+    private void Carry(SimNode from, SimNode to, CoreInput input, bool asDatagram, StrongBox<Instant?>? firstAt = null)
     {
         if ((!_healed && Random.NextDouble() < Weights.Loss) || Through(from, to, asDatagram) is not { } held)
         {
@@ -279,8 +284,9 @@ internal sealed class World
             var delay = 50 + (int)(Weights.DelayMicros * share * share * (Random.Next(50) == 0 && !_healed ? 10 : 1));
             After(delay + Network.DelayTo(to) + (int)held.TotalMicroseconds, () =>
             {
-                if (Network.ControlFlows(from, to) && to.AgentUp)
+                if (Network.ControlFlows(from, to) && to.AgentUp && !(Now - firstAt?.Value <= SecondCopies.Within))
                 {
+                    firstAt?.Value = Now;
                     to.StepWhenAwake(input);
                 }
             });
