@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Backups;
@@ -61,6 +62,7 @@ internal sealed class AgentCluster(
 
         _ = await ReadyAsync(within: 90);
         _client = ClientAccount.Parse(await File.ReadAllLinesAsync(Path.Combine(Data(Nodes[0]), "client.cnf")));
+        await UntilZonesAreLoadedAsync();
     }
 
     public override void StartNode(int node) =>
@@ -125,6 +127,24 @@ internal sealed class AgentCluster(
     {
         var text = await Http.GetStringAsync(new Uri($"http://{BenchmarkNetwork.Address(node)}:9631/view"));
         return JsonSerializer.Deserialize(text, ViewJson.Default.ClusterView)!;
+    }
+
+    /// <summary>
+    /// A new cluster loads the named time zones in one large transaction, which no measurement should meet. A machine without them has
+    /// nothing to wait for, so the end of the time is no failure.
+    /// </summary>
+    private async Task UntilZonesAreLoadedAsync()
+    {
+        var since = Stopwatch.GetTimestamp();
+        foreach (var node in Nodes)
+        {
+            await using var connection = await ConnectAsync(node, 10);
+            while ((await connection.RowAsync("SELECT CONVERT_TZ(NOW(), 'UTC', 'Europe/Berlin') IS NULL AS missing")).Flag("missing")
+                && Stopwatch.GetElapsedTime(since).TotalSeconds < 30)
+            {
+                await Task.Delay(200);
+            }
+        }
     }
 
     private Task CommandAsync(int at, params string[] words) => Network.RunAsync(
