@@ -3,9 +3,7 @@ using MySqlHa.Cli;
 using MySqlHa.Guard;
 using MySqlHa.Runtime;
 using MySqlHa.Telemetry;
-using MySqlHa.Transport;
 
-SystemCertificates.MayBeIgnored = true;
 var root = MysqlhaCommand.Build(async (options, stopping) =>
 {
     using var journal = Journal.OfThisService();
@@ -18,4 +16,4 @@ var root = MysqlhaCommand.Build(async (options, stopping) =>
     });
     return await AgentRunner.RunAsync(options, loggers, stopping);
 }, (data, untilIdle) => GuardProcess.Run(Path.Combine(data, "run"), untilIdle, Console.Out));
-return await MysqlhaCommand.RunAsync(root, args, Console.Out, Console.Error);
+return await MysqlhaCommand.RunAsProgramAsync(root, args);

@@ -5,6 +5,7 @@ using System.CommandLine.Parsing;
 using MySqlHa.Model;
 using MySqlHa.Configuration;
 using MySqlHa.Sandbox;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Cli;
 
@@ -83,6 +84,13 @@ public static class MysqlhaCommand
         sandbox.Subcommands.Add(UserCommand.BuildForSandbox());
         sandbox.Subcommands.Add(BackupCommand.BuildForSandbox());
         return sandbox;
+    }
+
+    /// <summary>Runs the one command of this process, which may therefore change what the whole process trusts.</summary>
+    public static Task<int> RunAsProgramAsync(RootCommand root, IReadOnlyList<string> args)
+    {
+        SystemCertificates.MayBeIgnored = true;
+        return RunAsync(root, args, Console.Out, Console.Error);
     }
 
     /// <summary>Parses the arguments and runs the command; invalid arguments return <see cref="ExitCodes.Usage"/>.</summary>

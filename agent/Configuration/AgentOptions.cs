@@ -97,7 +97,7 @@ public sealed record AgentOptions
     /// <summary>Null: the cluster is not backed up.</summary>
     public BackupSettings? Backup { get; init; }
 
-    /// <summary>The agent talks to servers that the ring key cannot verify, or has a certificate whose chain the system may complete.</summary>
+    /// <summary>The agent talks to servers outside of its ring, or has a certificate whose chain the system may complete.</summary>
     public bool NeedsSystemCertificates =>
         Backup is { To.IsBucket: true } || !Webhooks.IsEmpty || Telemetry is not null || Api.Certificate is not null;
 

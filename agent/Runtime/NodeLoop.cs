@@ -141,7 +141,8 @@ internal sealed class NodeLoop : IRingReceiver
             {
                 Post(new DatagramReceived(fromHost, fromPort, GossipCodec.Decode(payload.Span)));
             }
-            else if (PeerCodec.DecodeUrgent(payload.Span) is var message && !_copies.IsOne(BootClock.Now, from, asDatagram: true, payload.Span))
+            else if (PeerCodec.DecodeUrgent(payload.Span) is var message
+                && !_copies.IsOne(BootClock.Now, from, asDatagram: true, payload.Span))
             {
                 Post(new FrameReceived(from, message));
             }

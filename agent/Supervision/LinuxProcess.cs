@@ -65,7 +65,7 @@ internal static partial class LinuxProcess
     /// <summary>Blocks until the process of the handle has ended.</summary>
     public static void WaitForEnd(int pidfd) => _ = WaitForAny([pidfd], Timeout.Infinite);
 
-    /// <summary>Blocks until the process or thread of a handle has ended. Returns the index of the first such handle; -1: none in time.</summary>
+    /// <summary>Blocks until the process or thread of a handle has ended, and returns its index; -1: none did in time.</summary>
     public static unsafe int WaitForAny(int[] pidfds, int milliseconds)
     {
         var waited = Array.ConvertAll(pidfds, pidfd => new PollFd { Descriptor = pidfd, Events = PollIn });
@@ -101,7 +101,8 @@ internal static partial class LinuxProcess
     }
 
     /// <summary>Decodes a wait status.</summary>
-    public static (int? ExitCode, int? Signal) Cause(int status) => (status & 0x7f) == 0 ? ((status >> 8) & 0xff, null) : (null, status & 0x7f);
+    public static (int? ExitCode, int? Signal) Cause(int status) =>
+        (status & 0x7f) == 0 ? ((status >> 8) & 0xff, null) : (null, status & 0x7f);
 
     /// <summary>
     /// When the kernel started the process, in its ticks since boot; null where there is no such process (or only a dead one).

@@ -14,7 +14,7 @@ internal static class LinuxThreads
     /// <summary>Only one thread frees the memory, so one of two ends at once.</summary>
     private const int Watched = 2;
 
-    /// <summary>The longest pause between two checks while there are too few threads to watch. It is short after a thread has ended.</summary>
+    /// <summary>The longest pause between two checks while there are too few threads to watch.</summary>
     private const int LongestMilliseconds = 100;
 
     // Fields of /proc/PID/stat, counted from the state.

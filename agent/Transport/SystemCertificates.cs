@@ -11,7 +11,7 @@ public static partial class SystemCertificates
 {
     private static readonly string[] Variables = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
 
-    /// <summary>False by default, because it affects the whole process. The program sets it, and a command that needs them resets it.</summary>
+    /// <summary>It affects the whole process, so only the program sets it. A command that needs them resets it.</summary>
     public static bool MayBeIgnored { get; set; }
 
     /// <summary>
@@ -34,7 +34,10 @@ public static partial class SystemCertificates
         }
         finally
         {
-            Array.ForEach(before, variable => _ = variable.Value is null ? unsetenv(variable.Name) : setenv(variable.Name, variable.Value, 1));
+            foreach (var (name, value) in before)
+            {
+                _ = value is null ? unsetenv(name) : setenv(name, value, overwrite: 1);
+            }
         }
     }
 

@@ -180,7 +180,7 @@ internal sealed class BinlogReader : IDisposable
 
     private uint Length => _read == HeaderLength ? BinaryPrimitives.ReadUInt32LittleEndian(_header.AsSpan(9)) : 0;
 
-    /// <summary>The size is read again only if it seems too small, because that is a system call, and a log has millions of events.</summary>
+    /// <summary>Reads the size again only if it seems too small: that is a system call, and a log has millions of events.</summary>
     private bool Reaches(long end) => end <= _size || end <= (_size = _file.Length);
 
     /// <summary>Only the lower half is written.</summary>

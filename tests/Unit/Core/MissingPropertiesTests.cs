@@ -46,7 +46,8 @@ public sealed class MissingPropertiesTests
     private static void Collect(Type type, HashSet<Type> types)
     {
         Array.ForEach(type.GenericTypeArguments, argument => Collect(argument, types));
-        if (type.IsClass && type.Assembly == typeof(PeerMessage).Assembly && !type.IsDefined(typeof(JsonConverterAttribute)) && types.Add(type))
+        if (type.IsClass && type.Assembly == typeof(PeerMessage).Assembly
+            && !type.IsDefined(typeof(JsonConverterAttribute)) && types.Add(type))
         {
             var derived = type.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false).Select(d => d.DerivedType);
             foreach (var part in Written(type).Select(p => p.PropertyType).Concat(derived))

@@ -129,12 +129,13 @@ internal sealed class RealRun(string home) : IAsyncDisposable
         var id = NodeId.Parse(File.ReadAllText(Path.Combine(follower.Data, "state/node-id")).Trim());
         await follower.KillAsync();
         await using var recorder = new RingPeer(RingKeys.Load(follower.KeyFile), follower.Host, 9638, id);
-        await Eventually.HoldsAsync("the others speak to it", () => recorder.Datagrams.Count > 5 && Kinds().Count() > 1);
-        var gossip = Datagrams().Where(d => !PeerCodec.IsUrgent(d)).DistinctBy(d => GossipCodec.Decode(d).GetType());
+        await Eventually.HoldsAsync("the others speak to it", () => recorder.Datagrams.Count > 5 && Kinds().Count() > 1 && Gossip().Any());
         Write("sent/frames.txt", Kinds());
-        Write("sent/datagrams.txt", gossip);
+        Write("sent/datagrams.txt", Gossip());
 
         IEnumerable<byte[]> Datagrams() => recorder.Datagrams.Select(d => Encoding.UTF8.GetBytes(d.Text));
+
+        IEnumerable<byte[]> Gossip() => Datagrams().Where(d => !PeerCodec.IsUrgent(d)).DistinctBy(d => GossipCodec.Decode(d).GetType());
 
         IEnumerable<byte[]> Kinds() => recorder.Frames.Select(f => Encoding.UTF8.GetBytes(f.Text))
             .Concat(Datagrams().Where(d => PeerCodec.IsUrgent(d)))

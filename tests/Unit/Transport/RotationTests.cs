@@ -147,7 +147,8 @@ public sealed class RotationTests(ITestOutputHelper output)
         {
             a.Send(b, "let me in");
             b.Send(a, "let me in");
-            return refuses.Counters.Refused(RingRefusal.OtherKey) > 1 && refused.Log.Lines.Any(l => Tells(l.Text));
+            return refuses.Counters.Refused(RingRefusal.OtherKey) > 1
+                && refused.Log.Lines.Any(l => Tells(l.Text)) && refuses.Log.Lines.Any(l => Tells(l.Text));
         });
         Assert.Empty(a.Frames);
         Assert.Empty(b.Frames);
