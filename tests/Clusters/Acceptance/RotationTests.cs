@@ -103,8 +103,8 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
         Assert.True(refused.Exit == 0, refused.Errors);
         refused = await RotateAsync(other, "use", Path.Combine(Home, "ring.key"));
         Assert.Equal(4, refused.Exit);
-        Assert.Contains($"{behind.Host} is not heard of", refused.Errors, StringComparison.Ordinal);
         output.WriteLine(refused.Errors);
+        Assert.Contains($"{behind.Host} cannot be reached", refused.Errors, StringComparison.Ordinal);
     }
 
     private async Task UntilWholeAsync() => await Nodes[0].UntilAsync("two followers acknowledge", async () =>
