@@ -24,7 +24,10 @@ public sealed record EffectDone(long Id, EffectResult Result) : CoreInput;
 /// <summary>mysqld is gone and reaped.</summary>
 public sealed record MysqldExited(string How) : CoreInput;
 
-/// <summary>mysqld accepted a connection while a status query was unanswered: it is alive, but slow or waiting for a lock.</summary>
+/// <summary>
+/// While a status query was unanswered, mysqld accepted a connection or waited for a processor: it is alive, but slow or waiting for a
+/// lock.
+/// </summary>
 public sealed record MysqldGreeted : CoreInput
 {
     public static readonly MysqldGreeted Instance = new();

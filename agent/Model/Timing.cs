@@ -93,6 +93,9 @@ public sealed record Timing
     /// </summary>
     public TimeSpan HungTimeout => Hung * 5;
 
+    /// <summary>For this time a mysqld that accepts no connection counts as alive if its threads wait for a processor.</summary>
+    public TimeSpan Starved => TimeSpan.FromSeconds(Math.Max(60, HungTimeout.TotalSeconds));
+
     /// <summary>
     /// A switchover waits for clients' statements that run for longer than this before it stops writes. A statement that began just then is
     /// ended after this time.

@@ -75,7 +75,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             && status is { Writable: false, OfflineMode: true, ApplierRunning: false })
         {
             var removal = RemoveUnownedFoldersAsync(server, EffectResults.Within(StartTimeout, life));
-            await look.WaitAsync(removal, life);
+            await look.WaitAsync(removal, seen.MysqldPid, life);
             await removal;
         }
 

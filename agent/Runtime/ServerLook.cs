@@ -10,10 +10,17 @@ namespace MySqlHa.Runtime;
 /// <summary>Reads the status of this node's server.</summary>
 internal sealed class ServerLook(AgentOptions options, string socket, DeferredLoop loop)
 {
+    private readonly SignsOfLife _signs = new(socket, options.Timing, TimeProvider.System, () => loop.Post(MysqldGreeted.Instance));
+
     public async Task<EffectResult> LookAsync(LocalServer server, int pid, CancellationToken life)
     {
         var look = server.ProbeAsync(life);
-        await WaitAsync(look, life);
+        await WaitAsync(look, pid, life);
+        if (await look is ProbeOutcome.Answered or ProbeOutcome.TurnedAway)
+        {
+            _signs.Answered();
+        }
+
         return await look switch
         {
             ProbeOutcome.Answered { Status: var status } =>
@@ -25,18 +32,8 @@ internal sealed class ServerLook(AgentOptions options, string socket, DeferredLo
         };
     }
 
-    /// <summary>Waits until work on the server or the server itself ends, and reports its signs of life meanwhile.</summary>
-    public async Task WaitAsync(Task work, CancellationToken life)
-    {
-        while (await Task.WhenAny(work, Task.Delay(options.Timing.Probe, life)) != work && !life.IsCancellationRequested)
-        {
-            // The server is slow, or waits for a lock of a client or a commit. That does not mean that it is dead.
-            if (await Greeting.ComesAsync(socket, options.Timing.Hung, life))
-            {
-                loop.Post(MysqldGreeted.Instance);
-            }
-        }
-    }
+    /// <inheritdoc cref="SignsOfLife.WaitAsync"/>
+    public Task WaitAsync(Task work, int pid, CancellationToken life) => _signs.WaitAsync(work, pid, life);
 
     /// <summary>
     /// Checked while it matters: when the applier is off, as after each start, or has something to do. An applier that ended with a read

@@ -54,15 +54,4 @@ public sealed class RejectionLogTests
             _book.Refuse(RingRefusal.DatagramGarbage, new IPAddress(0x0A000000 + i), "garbage");
         }
     }
-
-    private sealed class HandClock : TimeProvider
-    {
-        private long _ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => _ticks;
-
-        internal void Advance(TimeSpan by) => _ticks += by.Ticks;
-    }
 }

@@ -1,0 +1,47 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>Finds out whether a mysqld that does not answer is alive.</summary>
+/// <param name="seen">Called at each sign of life.</param>
+internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clock, Action seen)
+{
+    private (int Pid, long Since)? _silent;
+
+    /// <summary>The server has answered a query.</summary>
+    public void Answered() => _silent = null;
+
+    /// <summary>Waits until work on the server or the server itself ends, and reports its signs of life meanwhile.</summary>
+    public async Task WaitAsync(Task work, int pid, CancellationToken life)
+    {
+        while (await Task.WhenAny(work, Task.Delay(timing.Probe, life)) != work && !life.IsCancellationRequested)
+        {
+            // The server is slow, or waits for a lock of a client or a commit. That does not mean that it is dead.
+            var since = _silent is { } silent && silent.Pid == pid ? silent.Since : clock.GetTimestamp();
+            _silent = (pid, since);
+            var greeting = Greeting.ComesAsync(socket, timing.Hung, life);
+            await WatchThreadsAsync(Task.WhenAny(work, greeting), pid, since, life);
+            if (await Task.WhenAny(work, greeting) == greeting && await greeting)
+            {
+                Answered();
+                seen();
+            }
+        }
+    }
+
+    /// <summary>A new thread sends the greeting, so the greeting is late if thousands of other threads are runnable too.</summary>
+    private async Task WatchThreadsAsync(Task answer, int pid, long since, CancellationToken life)
+    {
+        while (await Task.WhenAny(answer, Task.Delay(timing.Probe, life)) != answer && !life.IsCancellationRequested
+            && clock.GetElapsedTime(since) < timing.Starved)
+        {
+            var starved = LinuxScheduler.IsStarvedAsync(pid, timing.Probe, life);
+            if (await Task.WhenAny(answer, starved) == starved && starved.IsCompletedSuccessfully && await starved)
+            {
+                seen();
+            }
+        }
+    }
+}
