@@ -26,6 +26,9 @@ public sealed record NodeRules
     /// <summary>A leader takes in the errant transactions of followers.</summary>
     public bool TakeInErrants { get; init; } = true;
 
+    /// <summary>A leader commits an errant transaction as an empty one only if a member says that it changed nothing.</summary>
+    public bool TakeInOnlyDescribed { get; init; } = true;
+
     /// <summary>How an XA transaction ended on a node that was about to lead is kept.</summary>
     public bool KeepLateXaEnds { get; init; } = true;
 

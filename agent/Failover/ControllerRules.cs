@@ -118,6 +118,9 @@ public sealed record ControllerRules
     /// <summary>Errant transactions do not count where members are compared.</summary>
     public bool IgnoreErrants { get; init; } = true;
 
+    /// <summary>Of otherwise equal candidates, the one that holds more errant transactions leads.</summary>
+    public bool PreferHolderOfErrants { get; init; } = true;
+
     /// <summary>R10: a leader that was chosen with its mysqld down, and takes long to start it, is replaced.</summary>
     public bool ReplaceSlowStarters { get; init; } = true;
 

@@ -92,12 +92,21 @@ internal static class Errants
             ? report.Leading && (leader.AttachedAckers >= open.AcksNeeded || (rules.WaitForAttachingFollowers && !report.AckersMissing))
             : rules.WaitForPromotion && !report.AckersMissing && (!open.Established || report.Demoted)) ? leader : null;
 
-    /// <summary>For the leader: the errant transactions of one member that it can commit now. Null: there are none.</summary>
-    public static ErrantTransactions? ToTakeIn(IEnumerable<MemberReport> reports, GtidSet executed)
+    /// <summary>
+    /// For the leader: the errant transactions of one member that it can commit now. Null: there are none. The member has to say what each
+    /// one did. Its report may be from the time of an earlier leader, and leaves out the XA ends that this one had.
+    /// </summary>
+    public static ErrantTransactions? ToTakeIn(IEnumerable<MemberReport> reports, GtidSet executed, bool onlyDescribed)
     {
         foreach (var report in reports)
         {
-            if (report is { Errants: { } errants, Status: { } status } && status.Executed.Common(errants.All).Minus(errants.Unread).Minus(executed) is { IsEmpty: false } missing)
+            if (report is not { Errants: { All.IsEmpty: false } errants, Status: { } status })
+            {
+                continue;
+            }
+
+            var described = onlyDescribed ? errants.Idle.Union(XaEnd.Gtids(errants.Ends)) : errants.All;
+            if (status.Executed.Common(errants.All).Common(described).Minus(errants.Unread).Minus(executed) is { IsEmpty: false } missing)
             {
                 return new ErrantTransactions(missing) { Ends = [.. errants.Ends.Where(e => missing.Contains(e.Source, e.Number))] };
             }

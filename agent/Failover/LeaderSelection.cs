@@ -69,6 +69,7 @@ internal static class LeaderSelection
             .ThenBy(r => LeaderReachability.IsOutOfReach(seen, r.Node))
             .ThenBy(r => OperatorPreferences.Order(seen, r.Node))
             .ThenBy(r => PurgedForOthers(seen, r))
+            .ThenByDescending(r => ErrantsHeld(seen, r))
             .ThenBy(r => r.Status!.LagSeconds ?? 0)
             .ThenBy(r => r.Node == closed.Leader)
             .ThenBy(r => r.Node);
@@ -216,6 +217,10 @@ internal static class LeaderSelection
     /// </summary>
     private static int PurgedForOthers(ControllerInput seen, MemberReport candidate) =>
         seen.Reports.Values.Count(r => r.Node != candidate.Node && seen.Voters.Contains(r.Node) && r.Status is { } s && !s.Holds.Contains(candidate.Status!.Purged));
+
+    /// <summary>A leader that lacks the end of an XA transaction shows it as prepared again, until it has taken that in.</summary>
+    private static long ErrantsHeld(ControllerInput seen, MemberReport candidate) =>
+        seen.Rules.PreferHolderOfErrants ? candidate.Status!.Holds.Common(ErrantOf(seen)).Count : 0;
 
     private static ControllerDecision OpenWithLoss(ControllerInput seen, EpochRecord closed, NodeId chosen)
     {

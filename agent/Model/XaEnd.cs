@@ -15,6 +15,9 @@ public sealed partial record XaEnd(string Source, long Number, bool Commit, stri
         ? $"XA {(Commit ? "COMMIT" : "ROLLBACK")} {Branch}"
         : throw new FormatException("that is no XA transaction");
 
+    public static GtidSet Gtids(IEnumerable<XaEnd> ends) =>
+        ends.Aggregate(GtidSet.Empty, (set, end) => set.Union(GtidSet.Of(end.Source, end.Number)));
+
     /// <summary>Null: the text is another statement.</summary>
     public static XaEnd? Read(string source, long number, string text) => Written().Match(text) is { Success: true } match
         ? new XaEnd(source, number, match.Groups["end"].Value == "COMMIT", match.Groups["branch"].Value)

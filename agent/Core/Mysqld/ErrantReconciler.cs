@@ -77,7 +77,7 @@ internal sealed class ErrantReconciler(NodeContext node)
 
         // These were written by a leader without followers, or right before this node led. A client may have been told, so the leader
         // commits them.
-        var ends = done.Result.Ends.Aggregate(GtidSet.Empty, (set, e) => set.Union(GtidSet.Of(e.Source, e.Number)));
+        var ends = XaEnd.Gtids(done.Result.Ends);
         if (!Known.Contains(ends) && node.Options.Rules.KeepLateXaEnds)
         {
             node.KeepLocal(node.Local with { Errant = node.Local.Errant.Union(ends) });
@@ -103,7 +103,8 @@ internal sealed class ErrantReconciler(NodeContext node)
 
         if (leads)
         {
-            return Errants.ToTakeIn(node.Reports.Fresh.Values.Where(r => r.Node != node.Self), status.Executed);
+            var others = node.Reports.Fresh.Values.Where(r => r.Node != node.Self);
+            return Errants.ToTakeIn(others, status.Executed, node.Options.Rules.TakeInOnlyDescribed);
         }
 
         var expired = leader is not null && node.Mysqld.Role != MysqldRole.Leading ? Errants.Expired(leader, status) : GtidSet.Empty;

@@ -149,6 +149,6 @@ internal sealed class ErrantTracker
         _notFound = _notFound.Union(result.NotFound.WithoutServer(_reading.ServerUuid));
         var read = _reading.Set.Minus(_notFound);
         (_read, _ends) = (_read.Union(read), [.. _ends, .. result.Ends]);
-        _idle = _idle.Union(result.Ends.Aggregate(read.Minus(result.Set), (rest, e) => rest.Minus(GtidSet.Of(e.Source, e.Number))));
+        _idle = _idle.Union(read.Minus(result.Set).Minus(XaEnd.Gtids(result.Ends)));
     }
 }

@@ -227,5 +227,34 @@ internal static class ErrantScenarios
         s.Until("n4 is cloned", () => s[4].Mysqld.Clones > 0, seconds: 20);
     });
 
+    /// <summary>
+    /// n1 has the highest priority. The last report that it has of n2 when it begins to lead was made for n0, which had the end already.
+    /// </summary>
+    public static readonly Scenario ReportForEarlierLeader = new("the end of an XA transaction is never taken in as an empty one", 5, s =>
+    {
+        WishScenarios.Tag(s, s[1], new NodeTags(Priority: 500));
+        LoseLeaderThatTookInAnEnd(s, commit: false);
+        s.Until("n1 leads", () => s.Leads(s[1], 2), seconds: 10);
+    });
+
+    public static readonly Scenario TakenInAndKept = new("a node that received a taken-in XA commit leads before one that did not", 5, s =>
+    {
+        LoseLeaderThatTookInAnEnd(s, commit: true);
+        s.DemandLeader(seconds: 10, s[1], s[2], s[3], s[4]);
+    });
+
+    /// <summary>n0 takes in how an XA transaction ended on n2. All but n1 receive that. Then n0 is lost, and n2's agent pauses.</summary>
+    private static void LoseLeaderThatTookInAnEnd(Script s, bool commit)
+    {
+        s.LetControl(s[3]);
+        var branch = ScriptedBranch.PreparedOn(s, s[0]);
+        s.CutData(s[0], s[1]);
+        s.Demand("Answered", branch.End(s[2], commit)() == true, "MySQL lets an XA transaction end on a read-only server");
+        s.Until("n0 has taken it in", () => s[0].Mysqld.Branches.Prepared.Count == 0);
+        s.For(0.4);
+        s[2].Freeze(SimProcess.Agent, TimeSpan.FromSeconds(0.8));
+        Script.BreakMysqld(s[0]);
+    }
+
     private static void Report(SimNode on) => on.Mysqld.Analyze(_ => { });
 }
