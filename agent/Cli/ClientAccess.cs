@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
@@ -62,11 +63,14 @@ internal sealed class ClientAccess
     /// The server name to request in the TLS handshake, so that the node shows the certificate that the ring key can verify; null: the name
     /// in the address.
     /// </summary>
-    public string? ServerName => _key is not null && _authorities is null ? ApiCertificate.ServerName : null;
+    public string? ServerName => VerifiesByRingKey ? ApiCertificate.ServerName : null;
+
+    [MemberNotNullWhen(true, nameof(_key))]
+    private bool VerifiesByRingKey => _key is not null && _authorities is null;
 
     public SslClientAuthenticationOptions Tls()
     {
-        if (_key is not null && _authorities is null)
+        if (VerifiesByRingKey)
         {
             SystemCertificates.Ignore();
         }
@@ -88,7 +92,7 @@ internal sealed class ClientAccess
             return false;
         }
 
-        if (_key is not null && _authorities is null)
+        if (VerifiesByRingKey)
         {
             return _key.Vouches(shown) && shown.GetNameInfo(X509NameType.SimpleName, forIssuer: false) != MysqldCertificate.Subject;
         }
