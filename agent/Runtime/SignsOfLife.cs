@@ -8,7 +8,7 @@ namespace MySqlHa.Runtime;
 /// <param name="seen">Called at each sign of life.</param>
 internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clock, Action seen)
 {
-    private (int Pid, long Since)? _silent;
+    private volatile Silence? _silent;
 
     /// <summary>The server has answered a query.</summary>
     public void Answered() => _silent = null;
@@ -20,7 +20,7 @@ internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clo
         {
             // The server is slow, or waits for a lock of a client or a commit. That does not mean that it is dead.
             var since = _silent is { } silent && silent.Pid == pid ? silent.Since : clock.GetTimestamp();
-            _silent = (pid, since);
+            _silent = new Silence(pid, since);
             var greeting = Greeting.ComesAsync(socket, timing.Hung, life);
             await WatchThreadsAsync(Task.WhenAny(work, greeting), pid, since, life);
             if (await Task.WhenAny(work, greeting) == greeting && await greeting)
@@ -44,4 +44,6 @@ internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clo
             }
         }
     }
+
+    private sealed record Silence(int Pid, long Since);
 }

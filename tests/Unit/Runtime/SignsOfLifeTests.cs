@@ -87,7 +87,8 @@ public sealed class SignsOfLifeTests : IDisposable
     {
         using var self = Process.GetCurrentProcess();
         var processor = BitOperations.TrailingZeroCount(self.ProcessorAffinity).ToString(CultureInfo.InvariantCulture);
-        _processes.Add(Process.Start(new ProcessStartInfo("taskset", ["-c", processor, "sh", "-c", script]) { RedirectStandardInput = true })!);
+        var start = new ProcessStartInfo("taskset", ["-c", processor, "sh", "-c", script]) { RedirectStandardInput = true };
+        _processes.Add(Process.Start(start)!);
         return _processes[^1].Id;
     }
 }
