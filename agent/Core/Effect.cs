@@ -49,7 +49,8 @@ public sealed record ReadOwnLog(long Id, long Epoch, GtidSet Began) : Effect(Id)
 public sealed record KillMysqld(long Id, Reason Why) : Effect(Id);
 
 /// <summary>Read the server's status.</summary>
-public sealed record ProbeMysqld(long Id) : Effect(Id);
+/// <param name="LeaderChanges">A switchover or failover is under way, and may wait for this server.</param>
+public sealed record ProbeMysqld(long Id, bool LeaderChanges) : Effect(Id);
 
 /// <summary>Find out which of these mysqlds can be reached from the address that this node's receiver uses.</summary>
 /// <param name="Deadline">The time limit for all of them together. A server that has not answered by then counts as not reached.</param>

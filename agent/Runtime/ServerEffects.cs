@@ -24,12 +24,13 @@ internal sealed class ServerEffects(
     private static readonly TimeSpan PurgeTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private readonly SettingsEffects _settings = new(setup);
+    private readonly ApplierThreads _appliers = new();
 
     private TimeSpan Lease => options.Timing.Lease;
 
     public async Task<EffectResult> DoAsync(LocalServer server, Effect effect, Task kept, CancellationToken life) => effect switch
     {
-        ProbeMysqld => await host.ProbeAsync(server, life),
+        ProbeMysqld probe => await ProbeAsync(server, probe, life),
         StopReceiving => await PromiseAsync(server, life),
         FollowSource follow => await FollowAsync(server, follow, life),
         PromoteServer promote => await PromoteAsync(server, promote, kept, life),
@@ -55,6 +56,17 @@ internal sealed class ServerEffects(
         CheckSettings check => await _settings.CheckAsync(server, check, life),
         _ => throw new InvalidOperationException($"no such effect: {effect.GetType().Name}"),
     };
+
+    private async Task<EffectResult> ProbeAsync(LocalServer server, ProbeMysqld probe, CancellationToken life)
+    {
+        var seen = await host.ProbeAsync(server, life);
+        if (seen.Status is { } status)
+        {
+            _ = _appliers.See(seen.MysqldPid, status.ApplierRunning, probe.LeaderChanges);
+        }
+
+        return seen;
+    }
 
     private Task<EffectResult> LookAsync(LocalServer server, CancellationToken life) => look.LookAsync(server, host.Running?.Pid ?? 0, life);
 

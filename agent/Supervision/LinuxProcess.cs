@@ -111,46 +111,27 @@ internal static partial class LinuxProcess
         Stat($"/proc/{pid}/stat") is [not ("Z" or "X"), ..] fields ? long.Parse(fields[19], CultureInfo.InvariantCulture) : null;
 
     /// <summary>The fields of the stat file of a process or thread, beginning with its state; null: it is gone.</summary>
-    public static string[]? Stat(string path)
-    {
-        try
-        {
-            var stat = File.ReadAllText(path);
-            return stat[(stat.LastIndexOf(')') + 2)..].TrimEnd().Split(' '); // the name before it may hold anything
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public static string[]? Stat(string path) =>
+        Text(path) is { Length: > 0 } stat ? stat[(stat.LastIndexOf(')') + 2)..].TrimEnd().Split(' ') : null; // a name may hold anything
 
     /// <summary>For people; empty where there is no such process. A server that its loader was told to run goes by its own name.</summary>
-    public static string Name(int pid)
-    {
-        if (CommandLine(pid).Select(Path.GetFileName).FirstOrDefault(a => a is "mysqld" or "mysqld-debug" or "mariadbd") is { } server)
-        {
-            return server;
-        }
+    public static string Name(int pid) =>
+        CommandLine(pid).Select(Path.GetFileName).FirstOrDefault(a => a is "mysqld" or "mysqld-debug" or "mariadbd")
+        ?? Text($"/proc/{pid}/comm").Trim();
 
+    public static IReadOnlyList<string> CommandLine(int pid) =>
+        Text($"/proc/{pid}/cmdline").Split('\0', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The content of a file of a process or thread; empty: it is gone, or not ours.</summary>
+    public static string Text(string path)
+    {
         try
         {
-            return File.ReadAllText($"/proc/{pid}/comm").Trim();
+            return File.ReadAllText(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return "";
-        }
-    }
-
-    public static IReadOnlyList<string> CommandLine(int pid)
-    {
-        try
-        {
-            return File.ReadAllText($"/proc/{pid}/cmdline").Split('\0', StringSplitOptions.RemoveEmptyEntries);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return [];
         }
     }
 

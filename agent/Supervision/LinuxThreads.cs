@@ -4,7 +4,7 @@ namespace MySqlHa.Supervision;
 
 /// <summary>
 /// Tells that a process is dead before the kernel reports its end. The last thread of a dying process first frees all its memory, which
-/// takes seconds for a large buffer pool. The other threads end at once, and a pidfd of a thread reports that (Linux 6.9 and later).
+/// takes long for a large buffer pool. The other threads end at once, and a pidfd of a thread reports that (Linux 6.9 and later).
 /// </summary>
 internal static class LinuxThreads
 {

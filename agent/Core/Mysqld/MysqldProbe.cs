@@ -13,7 +13,8 @@ internal sealed class MysqldProbe(NodeContext node)
         node.Mysqld.ProbeInterval = Interval();
         if (node.Mysqld.ProbeIsDue(node.Now))
         {
-            var look = new ProbeMysqld(node.Mysqld.NextId());
+            var changes = _phase.Switchover || node.State.Current is not { Closed: false, Established: true };
+            var look = new ProbeMysqld(node.Mysqld.NextId(), changes);
             node.Mysqld.Started(look, node.Now);
             node.Out.Begin(look);
         }
