@@ -22,8 +22,9 @@ internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clo
             var since = _silent is { } silent && silent.Pid == pid ? silent.Since : clock.GetTimestamp();
             _silent = new Silence(pid, since);
             var greeting = Greeting.ComesAsync(socket, timing.Hung, life);
-            await WatchThreadsAsync(Task.WhenAny(work, greeting), pid, since, life);
-            if (await Task.WhenAny(work, greeting) == greeting && await greeting)
+            var first = Task.WhenAny(work, greeting);
+            await WatchThreadsAsync(first, pid, since, life);
+            if (await first == greeting && await greeting)
             {
                 Answered();
                 seen();

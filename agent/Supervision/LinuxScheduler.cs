@@ -42,7 +42,7 @@ internal static class LinuxScheduler
 
     /// <summary>The processor time that the thread has used; null: it sleeps, is stopped, or has ended.</summary>
     private static TimeSpan? TimeIfRunnable(int pid, int thread) =>
-        LinuxProcess.Stat($"/proc/{pid}/task/{thread}/stat") is ["R", ..] fields
+        LinuxThreads.Stat(pid, thread) is ["R", ..] fields
             ? TimeSpan.FromMilliseconds((Ticks(fields[UserTimeField]) + Ticks(fields[SystemTimeField])) * TickMilliseconds)
             : null;
 

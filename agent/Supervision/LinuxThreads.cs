@@ -67,6 +67,9 @@ internal static class LinuxThreads
     internal static IEnumerable<int> Of(int pid) =>
         Directory.EnumerateDirectories($"/proc/{pid}/task").Select(path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture));
 
+    /// <inheritdoc cref="LinuxProcess.Stat"/>
+    internal static string[]? Stat(int pid, int thread) => LinuxProcess.Stat($"/proc/{pid}/task/{thread}/stat");
+
     /// <summary>
     /// A listing may miss threads. So the kernel's count has to equal the number of threads that were exiting before it was read, and
     /// still exist after it.
@@ -90,7 +93,7 @@ internal static class LinuxThreads
 
     /// <summary>Null: the thread has ended.</summary>
     private static long? Field(int pid, int thread, int field) =>
-        LinuxProcess.Stat($"/proc/{pid}/task/{thread}/stat") is { } fields && field < fields.Length
+        Stat(pid, thread) is { } fields && field < fields.Length
             ? long.Parse(fields[field], CultureInfo.InvariantCulture)
             : null;
 

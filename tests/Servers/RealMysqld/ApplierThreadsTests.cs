@@ -39,5 +39,5 @@ public sealed class ApplierThreadsTests(MysqldTemplate template)
     }
 
     private static IEnumerable<int> BatchThreads(int pid) =>
-        LinuxThreads.Of(pid).Where(thread => LinuxProcess.Stat($"/proc/{pid}/task/{thread}/stat")?[PolicyField] == Batch);
+        LinuxThreads.Of(pid).Where(thread => LinuxThreads.Stat(pid, thread)?[PolicyField] == Batch);
 }
