@@ -141,7 +141,8 @@ internal sealed class NodeLoop : IRingReceiver
             {
                 Post(new DatagramReceived(fromHost, fromPort, GossipCodec.Decode(payload.Span)));
             }
-            else if (PeerCodec.DecodeUrgent(payload.Span) is var message
+            else if (!_copies.IsExpected(BootClock.Now, from, asDatagram: true, payload.Span)
+                && PeerCodec.DecodeUrgent(payload.Span) is var message
                 && !_copies.IsOne(BootClock.Now, from, asDatagram: true, payload.Span))
             {
                 Post(new FrameReceived(from, message));
@@ -155,6 +156,11 @@ internal sealed class NodeLoop : IRingReceiver
 
     public void OnFrame(NodeId from, ReadOnlyMemory<byte> payload)
     {
+        if (_copies.IsExpected(BootClock.Now, from, asDatagram: false, payload.Span))
+        {
+            return;
+        }
+
         try
         {
             var message = PeerCodec.Decode(payload.Span);

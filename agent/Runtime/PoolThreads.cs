@@ -1,8 +1,8 @@
 namespace MySqlHa.Runtime;
 
 /// <summary>
-/// The ring receives its messages in the thread pool, where other work blocks on disks and servers. By default the pool has one thread per
-/// core, and adds about one a second when all are blocked. That is too slow for a lease.
+/// Effects, the API and the ring's new connections run in the thread pool, where other work blocks on disks and servers. By default the
+/// pool has one thread per core, and adds about one a second when all are blocked. That is too slow for a lease.
 /// </summary>
 internal static class PoolThreads
 {

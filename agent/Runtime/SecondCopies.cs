@@ -23,6 +23,21 @@ internal sealed class SecondCopies
     {
         lock (_gate)
         {
+            if (IsExpected(now, from, asDatagram, bytes))
+            {
+                return true;
+            }
+
+            _first.Add((from, asDatagram, now, bytes.ToArray()));
+            return false;
+        }
+    }
+
+    /// <summary>The same, but other bytes are not noted as a first copy. So it can be asked before a message is decoded.</summary>
+    public bool IsExpected(Instant now, NodeId from, bool asDatagram, ReadOnlySpan<byte> bytes)
+    {
+        lock (_gate)
+        {
             while (_first.Count > 0 && (now - _first[0].At > Within || _first.Count >= MostKept))
             {
                 _first.RemoveAt(0);
@@ -37,7 +52,6 @@ internal sealed class SecondCopies
                 }
             }
 
-            _first.Add((from, asDatagram, now, bytes.ToArray()));
             return false;
         }
     }

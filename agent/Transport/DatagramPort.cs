@@ -68,33 +68,41 @@ internal sealed class DatagramPort : IDisposable
         }
     }
 
-    internal async Task ReceiveAsync(CancellationToken stopping)
+    /// <summary>Blocks until it is cancelled, which closes the socket.</summary>
+    internal void Receive(CancellationToken stopping)
     {
+        using var closing = stopping.Register(_socket.Dispose);
         var keys = Volatile.Read(ref _keys);
         using var opener = new DatagramOpener(keys, _options.Self);
         var buffer = new byte[ReceiveBytes];
-        var any = new IPEndPoint(_socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0);
+        EndPoint from = new IPEndPoint(_socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, 0);
         while (!stopping.IsCancellationRequested)
         {
             try
             {
-                var received = await _socket.ReceiveFromAsync(buffer, SocketFlags.None, any, stopping);
+                // The timeout is for systems on which closing a udp socket does not end the wait.
+                if (!_socket.Poll(TimeSpan.FromSeconds(1), SelectMode.SelectRead))
+                {
+                    continue;
+                }
+
+                var length = _socket.ReceiveFrom(buffer, ref from);
                 if (keys != Volatile.Read(ref _keys))
                 {
                     keys = Volatile.Read(ref _keys);
                     opener.Use(keys);
                 }
 
-                Take(opener, buffer.AsSpan(0, received.ReceivedBytes), (IPEndPoint)received.RemoteEndPoint);
+                Take(opener, buffer.AsSpan(0, length), (IPEndPoint)from);
             }
-            catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+            catch (ObjectDisposedException)
             {
                 return;
             }
             catch (SocketException)
             {
                 // The kernel reports an error of an earlier packet. The pause prevents a busy loop if the error persists.
-                await Task.Delay(TimeSpan.FromMilliseconds(1), CancellationToken.None);
+                Thread.Sleep(1);
             }
         }
     }

@@ -1,5 +1,3 @@
-using System.Threading.Channels;
-
 namespace MySqlHa.Transport;
 
 /// <summary>
@@ -13,8 +11,7 @@ internal sealed class FrameQueue(TimeProvider time)
 
     private readonly Lock _lock = new();
     private readonly Queue<(ReadOnlyMemory<byte> Payload, long At)> _frames = [];
-    private readonly Channel<bool> _added =
-        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private TaskCompletionSource? _added;
     private long _bytes;
     private bool _closed;
 
@@ -22,6 +19,7 @@ internal sealed class FrameQueue(TimeProvider time)
     internal int Add(ReadOnlyMemory<byte> payload)
     {
         var dropped = 0;
+        TaskCompletionSource? added;
         lock (_lock)
         {
             if (_closed)
@@ -37,9 +35,10 @@ internal sealed class FrameQueue(TimeProvider time)
 
             _frames.Enqueue((payload, time.GetTimestamp()));
             _bytes += payload.Length;
-            _ = _added.Writer.TryWrite(true);
+            (added, _added) = (_added, null);
         }
 
+        added?.SetResult();
         return dropped;
     }
 
@@ -77,20 +76,14 @@ internal sealed class FrameQueue(TimeProvider time)
         return dropped;
     }
 
-    /// <summary>Waits until there is a frame to take.</summary>
-    internal async Task WaitAsync(CancellationToken cancellation)
+    /// <summary>
+    /// Waits until there is a frame to take. The caller continues in the thread that adds it, so no other thread has to be woken.
+    /// </summary>
+    internal Task WaitAsync(CancellationToken cancellation)
     {
-        while (true)
+        lock (_lock)
         {
-            lock (_lock)
-            {
-                if (_frames.Count > 0)
-                {
-                    return;
-                }
-            }
-
-            _ = await _added.Reader.ReadAsync(cancellation);
+            return _frames.Count > 0 ? Task.CompletedTask : (_added ??= new TaskCompletionSource()).Task.WaitAsync(cancellation);
         }
     }
 

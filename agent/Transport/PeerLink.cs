@@ -10,7 +10,8 @@ namespace MySqlHa.Transport;
 /// <summary>
 /// The outgoing connection to one peer. Frames are sent in order, each at most once. The connection is opened when there is something to
 /// send, and closed when there was nothing for a long time. It is opened again if it was lost, or if the peer's address or the keys have
-/// changed. Frames that waited too long are dropped and never sent late, because Raft sends again, and an old lease is useless.
+/// changed. Frames that waited too long are dropped and never sent late, because Raft sends again, and an old lease is useless. An
+/// idle connection is written by the sender's thread, as far as the socket takes the bytes without waiting.
 /// </summary>
 internal sealed class PeerLink : IAsyncDisposable
 {
@@ -82,6 +83,7 @@ internal sealed class PeerLink : IAsyncDisposable
                 if (Volatile.Read(ref _renewal) is null)
                 {
                     await _queue.WaitAsync(attempt.Token);
+                    await Task.Yield(); // a handshake is too much work for the sender's thread
                 }
 
                 var worked = await ConnectAndPumpAsync(target.Address, attempt.Token);

@@ -16,6 +16,7 @@ namespace MySqlHa.Transport;
 internal sealed class PeerListener(Socket listener, LinkContext context)
 {
     internal const int MaxHandshakes = 64;
+    private const string NoThread = "no thread can be started for the connection";
 
     private readonly Lock _lock = new();
     private readonly LinkedList<Newcomer> _newcomers = [];
@@ -30,7 +31,7 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
             try
             {
                 var socket = await listener.AcceptAsync(stopping);
-                var conversation = Task.Run(() => ConverseAsync(socket, stopping), CancellationToken.None);
+                var conversation = ConverseAsync(socket, stopping);
                 _ = _conversations.TryAdd(conversation, 0);
                 _ = conversation.ContinueWith(
                     done => _conversations.TryRemove(done, out _),
@@ -70,8 +71,23 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
 
     private bool IsAccepted(string key) => context.Handshake.Identity.Keys.Accepts(key);
 
+    /// <summary>Reads from accepted connections block (<see cref="BlockingStream"/>), so they must not happen in the thread pool.</summary>
+    private async Task<T> InOwnThreadAsync<T>(string name, Func<Task<T>> work, T withoutThread)
+    {
+        try
+        {
+            return await await OwnThread.RunAsync(name, work);
+        }
+        catch (Exception e) when (e is OutOfMemoryException or ThreadStartException)
+        {
+            RingLog.AcceptFailed(context.Logger, NoThread);
+            return withoutThread;
+        }
+    }
+
     private async Task ConverseAsync(Socket socket, CancellationToken stopping)
     {
+        using var owned = socket;
         IPEndPoint from;
         try
         {
@@ -81,7 +97,6 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
         catch (SocketException)
         {
             // The connection ended before it could be handled.
-            socket.Dispose();
             return;
         }
 
@@ -110,7 +125,8 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
             _ = _newcomers.AddLast(newcomer);
         }
 
-        var outcome = await context.Handshake.AsServerAsync(socket, newcomer.Deadline);
+        var outcome = await InOwnThreadAsync(
+            "ring-handshake", () => context.Handshake.AsServerAsync(socket, newcomer.Deadline), new HandshakeOutcome.Ended(NoThread));
         lock (_lock)
         {
             _ = _newcomers.Remove(newcomer);
@@ -147,7 +163,7 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
         string reason;
         await using (proven.Stream)
         {
-            reason = await ReadFramesAsync(proven.Peer, proven.Stream, from, mine.Token);
+            reason = await InOwnThreadAsync("ring-frames", () => ReadFramesAsync(proven.Peer, proven.Stream, from, mine.Token), NoThread);
         }
 
         lock (_lock)

@@ -34,19 +34,20 @@ internal sealed class RingHandshake(RingIdentity identity)
     internal void Use(RingIdentity identity) => Volatile.Write(ref _identity, identity);
 
     /// <summary>
-    /// Performs the server's side. Closes the socket unless the outcome is <see cref="HandshakeOutcome.Proven"/>. Ends at the deadline at
-    /// the latest.
+    /// Performs the server's side. Closes the socket unless the outcome is <see cref="HandshakeOutcome.Proven"/>. Blocks the thread, until
+    /// the deadline at the latest.
     /// </summary>
     internal async Task<HandshakeOutcome> AsServerAsync(Socket socket, CancellationToken deadline)
     {
-        if (await RefusalOfFirstBytesAsync(socket, deadline) is { } refusal)
+        var connection = new BlockingStream(socket);
+        if (RefusalOfFirstBytes(connection, deadline) is { } refusal)
         {
-            socket.Dispose();
+            await connection.DisposeAsync();
             return refusal;
         }
 
         var seen = new Seen(Identity);
-        return await ShakeAsync(socket, seen, async stream =>
+        return await ShakeAsync(connection, seen, async stream =>
         {
             await stream.AuthenticateAsServerAsync((_, hello, _, _) =>
             {
@@ -73,7 +74,7 @@ internal sealed class RingHandshake(RingIdentity identity)
     {
         var identity = Identity;
         var seen = new Seen(identity) { ServerName = $"{wanted.Hex}.{identity.Fingerprint}{NameSuffix}" };
-        return ShakeAsync(socket, seen, async stream =>
+        return ShakeAsync(new NetworkStream(socket, ownsSocket: true), seen, async stream =>
         {
             await stream.AuthenticateAsClientAsync(ClientOptions(seen, wanted), deadline);
             if (stream.NegotiatedApplicationProtocol != Protocol)
@@ -92,9 +93,9 @@ internal sealed class RingHandshake(RingIdentity identity)
     /// <summary>
     /// Performs a handshake on the socket. If the peer is authenticated, the caller owns the stream; otherwise the stream is closed.
     /// </summary>
-    private async Task<HandshakeOutcome> ShakeAsync(Socket socket, Seen seen, Func<SslStream, Task<HandshakeOutcome>> shake)
+    private async Task<HandshakeOutcome> ShakeAsync(Stream connection, Seen seen, Func<SslStream, Task<HandshakeOutcome>> shake)
     {
-        var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
+        var stream = new SslStream(connection);
         HandshakeOutcome outcome;
         try
         {
@@ -115,13 +116,13 @@ internal sealed class RingHandshake(RingIdentity identity)
     }
 
     /// <summary>Detects HTTP and other data that is not TLS, before TLS reads any of it. The bytes stay in the socket.</summary>
-    private static async Task<HandshakeOutcome?> RefusalOfFirstBytesAsync(Socket socket, CancellationToken deadline)
+    private static HandshakeOutcome? RefusalOfFirstBytes(BlockingStream connection, CancellationToken deadline)
     {
         var first = new byte[8];
         int count;
         try
         {
-            count = await socket.ReceiveAsync(first, SocketFlags.Peek, deadline);
+            count = connection.Peek(first, deadline);
         }
         catch (OperationCanceledException)
         {

@@ -41,10 +41,9 @@ public sealed class RingTransport : IAsyncDisposable
         _listener = listener;
         _datagrams = new DatagramPort(datagrams, options, receiver, Counters, refusals, logger);
         _incoming = new PeerListener(listener, _context);
-        // These do not run on the caller's thread or in its synchronization context, because a socket with much to read would never release
-        // it.
+        // These do not run on the caller's thread or in its synchronization context, because a busy socket would never release it.
         _work = Task.WhenAll(
-            Task.Run(() => _datagrams.ReceiveAsync(_stop.Token)),
+            OwnThread.RunAsync("ring-datagrams", () => _datagrams.Receive(_stop.Token)),
             Task.Run(() => _incoming.RunAsync(_stop.Token)));
         RingLog.Listened(logger, bound, options.Keys.ToString());
     }

@@ -83,6 +83,7 @@ public sealed partial class ReaderTableTests
         ["Hooks/HookProcess"] = [Carries + "the last line of what a hook wrote, to a person, and as a number at most"],
         ["Gossip/GossipCodec"] = ["gossip"],
         ["Gossip/GossipJson"] = ["gossip"],
+        ["Proxy/Relay"] = [Carries + "bytes between a client and its server"],
         ["Runtime/AgentRunner"] = ["checked records"],
         ["Runtime/AnnouncedFile"] = ["what was told"],
         ["Runtime/ClientFile"] = [Carries + "its own text, only to see whether it is there"],
@@ -91,8 +92,8 @@ public sealed partial class ReaderTableTests
         ["Replication/DrillClients"] = [Carries + "rows of MySQL's driver"],
         ["Replication/Greeting"] = [nameof(ClientFuzzTests)],
         ["Replication/Rows"] = [Carries + "rows of MySQL's driver", "GTID sets"],
+        ["Transport/BlockingStream"] = [Carries + "bytes to TLS"],
         ["Transport/DatagramPort"] = [Carries + "datagrams to DatagramOpener", "sealed datagrams"],
-        ["Transport/FrameQueue"] = [Carries + "frames that go out"],
         ["Transport/Frames"] = [Carries + "8 MiB at most, from who holds the ring's key, to PeerCodec", "frames between agents"],
         ["Transport/PeerLink"] = [Carries + "nothing: it only waits for the end"],
         ["Transport/PeerListener"] = [Carries + "frames to PeerCodec", "frames between agents"],
@@ -169,7 +170,7 @@ public sealed partial class ReaderTableTests
     [GeneratedRegex(
         @"\bFile\.(ReadAll\w+|ReadLines|Open(Read|Text)?)\(|new (FileStream|StreamReader)\(|FileStream \w+\(.*\) => new\("
         + @"|JsonSerializer\.Deserialize|JsonDocument\.Parse|RandomAccess\.Read\(|Request\.Body|StandardOutput"
-        + @"|\.(Receive(From)?Async|ReadExactly(Async)?|ReadAtLeast(Async)?|Read(Large)?Async|ReadToEnd(Async)?|ReadLine)\("
+        + @"|\.(Receive(From)?(Async)?|ReadExactly(Async)?|ReadAtLeast(Async)?|Read(Large)?Async|ReadToEnd(Async)?|ReadLine)\("
         + @"|\.(ReadAs(ByteArray|String|Stream)Async|Get(ByteArray|String|Stream)Async|ReadFromJsonAsync|GetFromJsonAsync)\(")]
     private static partial Regex Reading();
 }

@@ -27,6 +27,16 @@ public sealed class SecondCopiesTests
     }
 
     [Fact]
+    public void A_second_copy_is_known_before_it_is_decoded_and_other_messages_are_not_noted()
+    {
+        Assert.False(_copies.IsExpected(Instant.Zero, One, asDatagram: false, "a"u8));
+        Assert.False(_copies.IsOne(Instant.Zero, One, asDatagram: true, "a"u8));
+
+        Assert.True(_copies.IsExpected(Instant.Zero, One, asDatagram: false, "a"u8));
+        Assert.False(_copies.IsExpected(Instant.Zero, One, asDatagram: false, "a"u8));
+    }
+
+    [Fact]
     public void Other_bytes_another_sender_and_a_late_copy_are_handled()
     {
         Assert.False(_copies.IsOne(Instant.Zero, One, asDatagram: true, "a"u8));

@@ -34,6 +34,38 @@ public sealed class RingExchangeTests
     }
 
     [Fact]
+    public async Task Messages_are_received_without_the_thread_pool_also_on_a_connection_that_replaces_another()
+    {
+        await using var one = new RingPeer(Key, "127.0.31.1");
+        await using var two = new RingPeer(Key, "127.0.31.2");
+        await using var restarted = new RingPeer(Key, "127.0.31.3", id: one.Id);
+        await one.ReachAsync(two);
+        await restarted.ReachAsync(two);
+        restarted.Send(two, "frame");
+        restarted.SendDatagram(two, "datagram");
+
+        await Eventually.HoldsAsync("both arrive", () => !two.Frames.IsEmpty && !two.Datagrams.IsEmpty);
+        Assert.False(two.UsedPool);
+    }
+
+    [Fact]
+    public async Task The_sender_writes_to_an_idle_connection_itself()
+    {
+        await using var one = new RingPeer(Key, "127.0.31.1");
+        await using var two = new RingPeer(Key, "127.0.31.2");
+        await one.ReachAsync(two);
+
+        // Like the agent's loop, this thread has no synchronization context. The link may still be busy with an earlier frame.
+        await Eventually.HoldsAsync("twenty frames in a row are written when the call returns", () => OwnThread.RunAsync("sender", () =>
+            Enumerable.Range(0, 20).All(_ =>
+            {
+                var before = one.Counters.FramesSent;
+                one.Send(two, "frame");
+                return one.Counters.FramesSent == before + 1;
+            })).GetAwaiter().GetResult());
+    }
+
+    [Fact]
     public async Task A_connection_with_nothing_to_say_ends_and_is_made_anew_for_the_next_frame_without_a_word_in_the_log()
     {
         await using var one = new RingPeer(Key, "127.0.31.1", quiet: TimeSpan.FromMilliseconds(300));

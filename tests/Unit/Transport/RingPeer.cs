@@ -48,6 +48,9 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
 
     internal ConcurrentQueue<(NodeId From, long At)> Arrivals { get; } = [];
 
+    /// <summary>A thread of the pool has delivered something.</summary>
+    internal bool UsedPool { get; private set; }
+
     /// <summary>Done with each frame before it counts as received; the link reads on behind it.</summary>
     internal Action Reading { get; set; } = () => { };
 
@@ -86,11 +89,15 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
         return at.Zip(at.Skip(1)).Select(pair => Stopwatch.GetElapsedTime(pair.First, pair.Second)).DefaultIfEmpty().Max();
     }
 
-    void IRingReceiver.OnDatagram(NodeId from, string fromHost, int fromPort, ReadOnlyMemory<byte> payload) =>
+    void IRingReceiver.OnDatagram(NodeId from, string fromHost, int fromPort, ReadOnlyMemory<byte> payload)
+    {
+        NoteThread();
         Datagrams.Enqueue((fromHost, fromPort, Encoding.UTF8.GetString(payload.Span)));
+    }
 
     void IRingReceiver.OnFrame(NodeId from, ReadOnlyMemory<byte> payload)
     {
+        NoteThread();
         var text = Encoding.UTF8.GetString(payload.Span);
         if (text.StartsWith(Greeting, StringComparison.Ordinal))
         {
@@ -105,4 +112,12 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _transport.DisposeAsync();
+
+    private void NoteThread()
+    {
+        if (Thread.CurrentThread.IsThreadPoolThread)
+        {
+            UsedPool = true;
+        }
+    }
 }
