@@ -52,6 +52,13 @@ internal static class MysqlDriver
 #endif
     }
 
+    /// <summary>The same, but it blocks the thread.</summary>
+    public static void Open(DbConnection connection)
+    {
+        connection.Close();
+        connection.Open();
+    }
+
     /// <summary>MySQL's error number; 0: the error is not from the server.</summary>
     public static int ErrorNumber(DbException e) => e is MySqlException mysql ? mysql.Number : 0;
 

@@ -21,6 +21,12 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
     /// <summary>Runs once on each new connection before any work.</summary>
     public Func<DbConnection, Task> OnOpen { get; init; } = _ => Task.CompletedTask;
 
+    /// <summary>
+    /// The work uses only calls that block its thread, and so does the login. Then the kernel wakes that thread for each answer. After one
+    /// asynchronous call, .NET would pass all later answers through its event thread and the thread pool.
+    /// </summary>
+    public bool Blocks { get; init; }
+
     /// <summary>How many abandoned connections the server has not released yet. Each costs it a thread.</summary>
     public int Abandoned => Volatile.Read(ref _abandoned);
 
@@ -90,10 +96,18 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
     {
         if (connection.State != System.Data.ConnectionState.Open)
         {
-            await MysqlDriver.OpenAsync(connection);
+            if (Blocks)
+            {
+                MysqlDriver.Open(connection);
+            }
+            else
+            {
+                await MysqlDriver.OpenAsync(connection);
+            }
+
             try
             {
-                await connection.ExecuteAsync(Statements.NewSession);
+                await (Blocks ? Task.FromResult(connection.QueryAll(Statements.NewSession)) : connection.ExecuteAsync(Statements.NewSession));
                 await OnOpen(connection);
             }
             catch

@@ -13,7 +13,7 @@ namespace MySqlHa.Replication;
 internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
 {
     private const int MostHanging = 8;
-    private readonly MysqlSession _session = new(access);
+    private readonly MysqlSession _session = new(access) { Blocks = true };
     private readonly ClockDifference _clocks = new();
 
     public async Task<ProbeOutcome> LookAsync(CancellationToken cancellation)
@@ -26,7 +26,7 @@ internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
         var started = Stopwatch.GetTimestamp();
         try
         {
-            var answers = await _session.UseAsync(connection => connection.QueryAllAsync(Statements.Probe), cancellation);
+            var answers = await _session.UseAsync(connection => Task.FromResult(connection.QueryAll(Statements.Probe)), cancellation);
             return new ProbeOutcome.Answered(Read(answers), Stopwatch.GetElapsedTime(started));
         }
         catch (OperationCanceledException)
@@ -77,7 +77,7 @@ internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
             Lag(receiver, executed.Contains(received), answers[3], answers[2] is [var queue] ? ClocksDiffer(queue) : 0),
             Counter("threads_connected"),
             variables.Text("markers"),
-            variables.Number("logins_wait") > 0,
+            counters["rpl_semi_sync_source_wait_sessions"].Number("logins_wait") > 0,
             new CloneSettings(
                 variables.Text("character_set"), variables.Text("collation"), variables.Text("page_size"), variables.Text("data_file_path"),
                 variables.Text("lower_case"), variables.Number("max_packet")))

@@ -93,19 +93,44 @@ internal static class Sql
             var rows = ImmutableArray.CreateBuilder<Row>();
             while (await reader.ReadAsync())
             {
-                var values = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
-                for (var i = 0; i < reader.FieldCount; i++)
-                {
-                    values[reader.GetName(i)] = Text(reader.IsDBNull(i) ? null : reader.GetValue(i));
-                }
-
-                rows.Add(new Row(values));
+                rows.Add(RowOf(reader));
             }
 
             answers.Add(rows.ToImmutable());
         }
         while (await reader.NextResultAsync());
         return answers.ToImmutable();
+    }
+
+    /// <summary>The same, but it blocks the thread.</summary>
+    public static ImmutableArray<ImmutableArray<Row>> QueryAll(this DbConnection connection, string sql)
+    {
+        using var command = Command(connection, sql);
+        using var reader = command.ExecuteReader();
+        var answers = ImmutableArray.CreateBuilder<ImmutableArray<Row>>();
+        do
+        {
+            var rows = ImmutableArray.CreateBuilder<Row>();
+            while (reader.Read())
+            {
+                rows.Add(RowOf(reader));
+            }
+
+            answers.Add(rows.ToImmutable());
+        }
+        while (reader.NextResult());
+        return answers.ToImmutable();
+    }
+
+    private static Row RowOf(DbDataReader reader)
+    {
+        var values = new Dictionary<string, string?>(reader.FieldCount, StringComparer.OrdinalIgnoreCase);
+        for (var i = 0; i < reader.FieldCount; i++)
+        {
+            values[reader.GetName(i)] = Text(reader.IsDBNull(i) ? null : reader.GetValue(i));
+        }
+
+        return new Row(values);
     }
 
     private static string? Text(object? value) => value switch

@@ -63,11 +63,12 @@ internal static class Statements
           @@global.innodb_data_file_path AS data_file_path, @@global.lower_case_table_names AS lower_case,
           @@global.max_allowed_packet AS max_packet,
           (SELECT CONCAT(COUNT(*), ' ', HEX(COALESCE(BIT_XOR(CRC32(CONCAT_WS(' ', slot, epoch, written_at))), 0)))
-            FROM mysqlha.marker) AS markers,
-          IF((SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_wait_sessions') > 0,
+            FROM mysqlha.marker) AS markers;
+        SELECT LOWER(VARIABLE_NAME) AS name, VARIABLE_VALUE AS value,
+          IF(VARIABLE_NAME = 'Rpl_semi_sync_source_wait_sessions' AND VARIABLE_VALUE <> '0',
             (SELECT COUNT(*) FROM performance_schema.metadata_locks
-              WHERE OBJECT_TYPE = 'ACL CACHE' AND LOCK_TYPE = 'EXCLUSIVE' AND LOCK_STATUS = 'GRANTED'), 0) AS logins_wait;
-        SELECT LOWER(VARIABLE_NAME) AS name, VARIABLE_VALUE AS value FROM performance_schema.global_status WHERE VARIABLE_NAME IN
+              WHERE OBJECT_TYPE = 'ACL CACHE' AND LOCK_TYPE = 'EXCLUSIVE' AND LOCK_STATUS = 'GRANTED'), 0) AS logins_wait
+          FROM performance_schema.global_status WHERE VARIABLE_NAME IN
           ('Rpl_semi_sync_source_status', 'Rpl_semi_sync_source_clients', 'Rpl_semi_sync_source_wait_sessions',
            'Rpl_semi_sync_replica_status', 'Threads_connected');
         SELECT c.HOST AS host, c.PORT AS port, c.USER AS user, CONCAT(s.SOURCE_UUID, ' ') AS source_uuid, s.SERVICE_STATE AS state,
@@ -113,18 +114,17 @@ internal static class Statements
           LEFT JOIN mysql.slave_master_info i ON i.Channel_name = c.CHANNEL_NAME WHERE c.CHANNEL_NAME = ''
         """;
 
+    /// <summary>It names global_status once, because MySQL collects all counters of all sessions each time.</summary>
     public const string SemiSync =
         """
         SELECT @@global.rpl_semi_sync_source_enabled AS source_enabled, @@global.rpl_semi_sync_source_wait_for_replica_count AS wait_count,
           @@global.rpl_semi_sync_source_timeout AS timeout, @@global.rpl_semi_sync_source_wait_no_replica AS wait_no_replica,
           @@global.rpl_semi_sync_source_wait_point AS wait_point, @@global.rpl_semi_sync_replica_enabled AS replica_enabled,
           @@global.super_read_only AS super_read_only, @@global.read_only AS read_only,
-          (SELECT VARIABLE_VALUE FROM performance_schema.global_status
-            WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_wait_sessions') AS wait_sessions,
-          (SELECT VARIABLE_VALUE FROM performance_schema.global_status
-            WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_status') AS source_status,
-          (SELECT VARIABLE_VALUE FROM performance_schema.global_status
-            WHERE VARIABLE_NAME = 'Rpl_semi_sync_replica_status') AS replica_status
+          MAX(IF(VARIABLE_NAME = 'Rpl_semi_sync_source_wait_sessions', VARIABLE_VALUE, NULL)) AS wait_sessions,
+          MAX(IF(VARIABLE_NAME = 'Rpl_semi_sync_source_status', VARIABLE_VALUE, NULL)) AS source_status,
+          MAX(IF(VARIABLE_NAME = 'Rpl_semi_sync_replica_status', VARIABLE_VALUE, NULL)) AS replica_status
+          FROM performance_schema.global_status WHERE VARIABLE_NAME LIKE 'Rpl_semi_sync%'
         """;
 
     // -- receiving ----------------------------------------------------------------------------------------------------
