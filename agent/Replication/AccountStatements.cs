@@ -62,7 +62,7 @@ internal static class AccountStatements
 
     /// <summary>Those of these accounts that exist.</summary>
     public static string Named(IEnumerable<string> users) =>
-        $"SELECT u.User AS user, {IsShielded} AS shielded FROM mysql.user u WHERE u.Host = '%'"
+        $"SELECT u.User AS user, {IsShielded} AS shielded, u.account_locked = 'Y' AS locked FROM mysql.user u WHERE u.Host = '%'"
         + $" AND u.User IN ({string.Join(", ", users.Select(Sql.Quoted))})";
 
     /// <summary>Objects that would run with an account's rights if an account of this name were created.</summary>

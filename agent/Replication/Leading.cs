@@ -236,14 +236,9 @@ internal static class Leading
             _ = await LockOutAsync(connection, lockedOut);
         }
 
-        if (letIn.Count > 0)
+        if (letIn.Count > 0 && await MemberAccounts.MakeAsync(connection, letIn) is { Length: > 0 } problem)
         {
-            var problem = await MemberAccounts.MakeAsync(connection, letIn);
-            await connection.ExecuteAsync(Statements.LockAccounts(letIn.Select(a => a.User), locked: false));
-            if (problem.Length > 0)
-            {
-                throw new RefusedException(RefusalReason.Unfit, problem);
-            }
+            throw new RefusedException(RefusalReason.Unfit, problem);
         }
 
         return default;

@@ -11,25 +11,26 @@ internal static class MemberAccounts
     private const int AccessDenied = 1142;
 
     /// <summary>
-    /// Creates missing accounts. With the application's account somebody may have created an account of the same name before, and would
-    /// know its password, so such an account is dropped. Returns what prevents an account; empty: nothing.
+    /// Creates missing accounts and unlocks locked ones. With the application's account somebody may have created an account of the same
+    /// name before, and would know its password, so such an account is dropped. Returns what prevents an account; empty: nothing.
     /// </summary>
     public static async Task<string> MakeAsync(DbConnection connection, IReadOnlyList<MysqlAccount> accounts)
     {
-        Dictionary<string, bool> shielded;
+        Dictionary<string, bool> isLocked;
         try
         {
-            shielded = (await connection.QueryAsync(AccountStatements.Named(accounts.Select(a => a.User))))
-                .ToDictionary(r => r.Text("user"), r => r.Flag("shielded"));
+            isLocked = (await connection.QueryAsync(AccountStatements.Named(accounts.Select(a => a.User))))
+                .Where(r => r.Flag("shielded")).ToDictionary(r => r.Text("user"), r => r.Flag("locked"));
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == AccessDenied)
         {
             await MakeUnseenAsync(connection, accounts);
+            await UnlockAsync(connection, accounts);
             return "";
         }
 
         var problems = new List<string>();
-        foreach (var account in accounts.Where(a => !shielded.GetValueOrDefault(a.User)))
+        foreach (var account in accounts.Where(a => !isLocked.ContainsKey(a.User)))
         {
             var user = AccountStatements.Account(account.User, "%");
             await connection.UnloggedAsync(AccountStatements.Drop(user));
@@ -43,8 +44,14 @@ internal static class MemberAccounts
             await connection.UnloggedAsync([.. BootstrapSql.ReplicationAccount(account)]);
         }
 
+        // Only where it is needed, because clients' statements wait while an account is changed.
+        await UnlockAsync(connection, [.. accounts.Where(a => isLocked.GetValueOrDefault(a.User, true))]);
         return string.Join("; ", problems);
     }
+
+    private static Task UnlockAsync(DbConnection connection, IReadOnlyList<MysqlAccount> accounts) => accounts.Count == 0
+        ? Task.CompletedTask
+        : connection.ExecuteAsync(Statements.LockAccounts(accounts.Select(a => a.User), locked: false));
 
     /// <summary>
     /// An earlier version created the cluster, and its agent may not read accounts yet. So an existing account gets the member's password.

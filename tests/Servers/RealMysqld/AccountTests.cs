@@ -68,6 +68,30 @@ public sealed class AccountTests(MysqldTemplate template)
     }
 
     [Fact]
+    public async Task A_members_account_is_changed_only_if_it_is_locked()
+    {
+        const string Altered = "(SELECT COUNT_STAR FROM performance_schema.events_statements_summary_global_by_event_name"
+            + " WHERE EVENT_NAME = 'statement/sql/alter_user')";
+        const string Locked = "(SELECT account_locked FROM mysql.user WHERE User = 'mysqlha_later')";
+        await using var nodes = await TestNodes.StartAsync(template, 1);
+        var leader = nodes[0];
+        await leader.LeadAsync(acknowledgements: 0);
+        await using var agent = await leader.AgentAsync();
+        var later = new MysqlAccount("mysqlha_later", "later's");
+        async Task<(long Altered, string Locked)> AfterAsync(MysqlAccount[] letIn, string[] lockedOut)
+        {
+            _ = (await leader.Server.SetAccessAsync(letIn, lockedOut, TestNode.Within(20))).OrThrow();
+            var row = await agent.RowAsync($"SELECT {Altered} AS altered, {Locked} AS locked");
+            return (row.Number("altered"), row.Text("locked"));
+        }
+
+        var (altered, _) = await AfterAsync([later], []);
+        Assert.Equal((altered, "N"), await AfterAsync([later], []));
+        Assert.Equal((altered + 1, "Y"), await AfterAsync([], [later.User]));
+        Assert.Equal((altered + 2, "N"), await AfterAsync([later], []));
+    }
+
+    [Fact]
     public async Task The_clusters_accounts_are_not_the_applications_to_change()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
