@@ -65,7 +65,11 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
             var now = BootClock.Now;
             var sign = Sign();
             var silence = Silence(now, sign);
-            See(sign, silence, now);
+            if (!HasAnswered(sign))
+            {
+                See(sign, silence, now);
+            }
+
             if (missing != GuardWatch.IsMissing(silence, timing))
             {
                 missing = !missing;
@@ -99,6 +103,9 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         _unanswered ??= last.At;
         return now - Instant.Later(_unanswered.Value, answered);
     }
+
+    /// <summary>A guard that has answered the last order was running then, and there is no other child that could have ended.</summary>
+    private bool HasAnswered(GuardStatus? sign) => sign is not null && sign.At >= _last?.At && (_child == 0 || _child == sign.Guard.Pid);
 
     private void See(GuardStatus? sign, TimeSpan silence, Instant now)
     {
