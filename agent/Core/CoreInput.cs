@@ -28,9 +28,9 @@ public sealed record MysqldExited(string How) : CoreInput;
 /// While a status query was unanswered, mysqld accepted a connection or waited for a processor: it is alive, but slow or waiting for a
 /// lock.
 /// </summary>
-public sealed record MysqldGreeted : CoreInput
+public sealed record SignOfLifeNoted : CoreInput
 {
-    public static readonly MysqldGreeted Instance = new();
+    public static readonly SignOfLifeNoted Instance = new();
 }
 
 /// <summary>Says that the disk is full; empty: there is room again. Sent at each change.</summary>

@@ -127,8 +127,8 @@ public sealed class NodeCore
             case MysqldExited exited:
                 MysqldEnded(exited);
                 break;
-            case MysqldGreeted:
-                _node.Mysqld.Greeted(_node.Now);
+            case SignOfLifeNoted:
+                _node.Mysqld.GaveSignOfLife(_node.Now);
                 break;
             case SuitabilityNoted noted:
                 _node.Host.Noted(noted);

@@ -10,7 +10,7 @@ namespace MySqlHa.Runtime;
 /// <summary>Reads the status of this node's server.</summary>
 internal sealed class ServerLook(AgentOptions options, string socket, DeferredLoop loop)
 {
-    private readonly SignsOfLife _signs = new(socket, options.Timing, TimeProvider.System, () => loop.Post(MysqldGreeted.Instance));
+    private readonly SignsOfLife _signs = new(socket, options.Timing, TimeProvider.System, () => loop.Post(SignOfLifeNoted.Instance));
 
     public async Task<EffectResult> LookAsync(LocalServer server, int pid, CancellationToken life)
     {

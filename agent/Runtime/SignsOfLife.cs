@@ -16,34 +16,45 @@ internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clo
     /// <summary>Waits until work on the server or the server itself ends, and reports its signs of life meanwhile.</summary>
     public async Task WaitAsync(Task work, int pid, CancellationToken life)
     {
-        while (await Task.WhenAny(work, Task.Delay(timing.Probe, life)) != work && !life.IsCancellationRequested)
+        while (await IsOverdueAsync(work, life))
         {
             // The server is slow, or waits for a lock of a client or a commit. That does not mean that it is dead.
             var since = _silent is { } silent && silent.Pid == pid ? silent.Since : clock.GetTimestamp();
             _silent = new Silence(pid, since);
             var greeting = Greeting.ComesAsync(socket, timing.Hung, life);
             var first = Task.WhenAny(work, greeting);
-            await WatchThreadsAsync(first, pid, since, life);
-            if (await first == greeting && await greeting)
+            while (await IsOverdueAsync(first, life))
+            {
+                // A new thread sends the greeting, so the greeting is late if thousands of other threads are runnable too.
+                await LookAtThreadsAsync(first, pid, since, life);
+            }
+
+            if (greeting.IsCompleted && await greeting)
             {
                 Answered();
                 seen();
             }
+            else if (!work.IsCompleted)
+            {
+                // The connection fails at once while too many others wait to be accepted.
+                await LookAtThreadsAsync(work, pid, since, life);
+            }
         }
     }
 
-    /// <summary>A new thread sends the greeting, so the greeting is late if thousands of other threads are runnable too.</summary>
-    private async Task WatchThreadsAsync(Task answer, int pid, long since, CancellationToken life)
+    private async Task LookAtThreadsAsync(Task answer, int pid, long since, CancellationToken life)
     {
-        while (await Task.WhenAny(answer, Task.Delay(timing.Probe, life)) != answer && !life.IsCancellationRequested
-            && clock.GetElapsedTime(since) < timing.Starved)
+        if (clock.GetElapsedTime(since) < timing.Starved && LinuxScheduler.IsStarvedAsync(pid, timing.Probe, life) is var starved
+            && await Task.WhenAny(answer, starved) == starved && starved.IsCompletedSuccessfully && await starved)
         {
-            var starved = LinuxScheduler.IsStarvedAsync(pid, timing.Probe, life);
-            if (await Task.WhenAny(answer, starved) == starved && starved.IsCompletedSuccessfully && await starved)
-            {
-                seen();
-            }
+            seen();
         }
+    }
+
+    private async Task<bool> IsOverdueAsync(Task work, CancellationToken life)
+    {
+        await work.WaitAsync(timing.Probe, life).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !work.IsCompleted && !life.IsCancellationRequested;
     }
 
     private sealed record Silence(int Pid, long Since);

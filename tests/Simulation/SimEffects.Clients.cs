@@ -74,7 +74,7 @@ internal static partial class SimEffects
 
             if (effect is ProbeMysqld)
             {
-                node.Step(MysqldGreeted.Instance);
+                node.Step(SignOfLifeNoted.Instance);
             }
 
             Try();

@@ -47,7 +47,7 @@ internal static partial class SimEffects
             // The look waits for its answer, and connections are taken meanwhile.
             for (var greeting = node.Timing.Probe; greeting < node.Mysqld.SlowStatements; greeting += node.Timing.Probe)
             {
-                After((int)greeting.TotalMicroseconds, () => node.StepIf(life, MysqldGreeted.Instance));
+                After((int)greeting.TotalMicroseconds, () => node.StepIf(life, SignOfLifeNoted.Instance));
             }
         }
 

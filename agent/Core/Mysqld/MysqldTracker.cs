@@ -253,8 +253,8 @@ internal sealed class MysqldTracker(Timing timing)
 
     public void ProbeNow() => _nextLook = Instant.Zero;
 
-    /// <summary>mysqld accepted a connection, so it is alive even if the status query has no answer.</summary>
-    public void Greeted(Instant now) => _silentFrom = now;
+    /// <summary>mysqld is alive, even if the status query has no answer.</summary>
+    public void GaveSignOfLife(Instant now) => _silentFrom = now;
 
     /// <summary>This agent is running. After a pause of the agent, its own pause does not count as silence of mysqld.</summary>
     public void AgentSteps(Instant now)

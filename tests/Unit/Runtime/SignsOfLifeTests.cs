@@ -43,6 +43,16 @@ public sealed class SignsOfLifeTests : IDisposable
         Assert.True(await GivesSignAsync(starved, Deadline));
     }
 
+    [Fact]
+    public async Task A_server_that_waits_for_a_processor_is_alive_when_its_backlog_is_full()
+    {
+        _silent.Listen(0);
+        using var waiting = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await waiting.ConnectAsync(_silent.LocalEndPoint!);
+
+        Assert.True(await GivesSignAsync(Enumerable.Range(0, 4).Select(_ => Start(Loops)).ToList()[0], Deadline));
+    }
+
     [Theory]
     [InlineData("read line", "S")]
     [InlineData("kill -STOP $$; " + Loops, "T")]
