@@ -40,7 +40,17 @@ internal sealed class Progress(NodeId member, long next, Instant since)
     /// <summary>The commit index of the last message.</summary>
     public long CommitSent { get; private set; }
 
-    public bool HeartbeatDue { get; set; }
+    public bool HeartbeatDue { get; private set; }
+
+    /// <summary>An unanswered probe is repeated with each heartbeat, and a snapshot after its timeout.</summary>
+    public void OnHeartbeat(Instant now, TimeSpan snapshotTimeout)
+    {
+        HeartbeatDue = true;
+        if (ProbeInFlight && (SnapshotInFlight == 0 || now >= ProbeSent + snapshotTimeout))
+        {
+            GiveUpProbe();
+        }
+    }
 
     public void OnHeard(Instant now, long round)
     {
@@ -103,7 +113,7 @@ internal sealed class Progress(NodeId member, long next, Instant since)
         Next = Math.Max(Math.Min(Next - 1, lastWorthTrying), Match) + 1;
     }
 
-    public void GiveUpProbe()
+    private void GiveUpProbe()
     {
         ProbeInFlight = false;
         SnapshotInFlight = 0;

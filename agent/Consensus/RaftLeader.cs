@@ -198,20 +198,19 @@ internal sealed class RaftLeader(RaftCore core)
             _transferTo = null;
         }
 
-        if (core.Now < _heartbeatDue)
+        if (core.Now >= _heartbeatDue)
         {
-            return;
+            Beat();
         }
+    }
 
+    private void Beat()
+    {
         _heartbeatDue = core.Now + core.Options.Heartbeat;
         HandOverWhenCaughtUp();
         foreach (var member in _progress.Values)
         {
-            member.HeartbeatDue = true;
-            if (member.ProbeInFlight && (member.SnapshotInFlight == 0 || core.Now >= member.ProbeSent + core.Options.ElectionMin))
-            {
-                member.GiveUpProbe();
-            }
+            member.OnHeartbeat(core.Now, snapshotTimeout: core.Options.ElectionMin);
         }
     }
 
@@ -365,6 +364,10 @@ internal sealed class RaftLeader(RaftCore core)
         if (core.Rules.ConfirmReads)
         {
             _reads.Add(context, core.CommitIndex, core.Rules);
+            if (_heartbeatDue - core.Now < core.Options.Heartbeat / 2)
+            {
+                Beat(); // the round needs a message to each voter anyway
+            }
         }
         else
         {

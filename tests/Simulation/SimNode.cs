@@ -1,4 +1,5 @@
 using MySqlHa.Model;
+using MySqlHa.Consensus;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 
@@ -46,6 +47,8 @@ internal sealed class SimNode
     public NodeCore? Core { get; private set; }
     public SimDisk Disk { get; } = new();
     public SimMysqld Mysqld { get; }
+
+    public int AppendsSent { get; private set; }
 
     /// <summary>What operators were told here, oldest first.</summary>
     public List<OperatorAnswer> Answers { get; } = [];
@@ -256,6 +259,7 @@ internal sealed class SimNode
 
         foreach (var (to, _, message, urgent) in output.Frames)
         {
+            AppendsSent += message is RaftFrame { Message: AppendRequest } ? 1 : 0;
             _world.SendFrame(this, to, message, urgent);
         }
 

@@ -40,7 +40,8 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
     public void Start(RaftPersistent kept)
     {
         var timing = node.Timing;
-        var options = new RaftOptions { Heartbeat = timing.Heartbeat / 2, ElectionMin = timing.ElectionMin, ElectionMax = timing.ElectionMax };
+        // A little more than half of the time between two renewals of the lease, so that each renewal's round is every second heartbeat.
+        var options = new RaftOptions { Heartbeat = timing.Heartbeat * 0.55, ElectionMin = timing.ElectionMin, ElectionMax = timing.ElectionMax };
         node.Raft = new RaftCore(node.Self, options, kept, node.Random, node.Now);
         _replayedUpTo = node.Raft.LastIndex;
         Restore(kept.Snapshot);

@@ -50,6 +50,7 @@ public sealed class DiskRoomTests
         Script.BreakMysqld(s[0]);
         Script.BreakMysqld(s[1]);
         s.Until("nobody leads", () => s.World.Nodes.All(n => !Script.Writable(n)) && Script.KnowsClosed(s[2], 1));
+        s.For(1); // the first report that a mysqld is down may be lost
         var answers = s[2].Answers.Count;
         s.Ask(s[2], new ConfigRequest(0, ImmutableSortedDictionary<string, string>.Empty.Add("live", "1"), null, null, false));
         s.Until("it is answered", () => s[2].Answers.Count > answers, seconds: 30);

@@ -60,6 +60,9 @@ internal sealed class Script
     public static bool Follows(SimNode node, SimNode leader) =>
         node.Mysqld.Receiver is { Attached: true } receiver && receiver.Source == leader;
 
+    /// <summary>On the controller: everything is ready for a switchover, and only clients get a moment to log in.</summary>
+    public static bool Announces(SimNode node) => node.Core!.View(node.LocalNow).Reasons.Any(r => r.Code == "announcing");
+
     /// <summary>Everything that the node ever acknowledged is known to be on it.</summary>
     public static bool IsWhole(SimNode node) => node.Core?.Local.Attachment?.AckHistory == AckHistory.Complete;
 

@@ -71,7 +71,7 @@ internal static class SwitchoverScenarios
     {
         s.LetControl(s[2]);
         s.AskSwitchover(to: s[1]);
-        s.Until("n2 is behind n1", () => Script.Follows(s[2], s[1]));
+        s.Until("n2 is behind n1, and n0 is ready", () => Script.Announces(s[2]));
         s.CutControl(s[0]);
         s.Until("epoch 2 is open", () => Script.EpochOn(s[1]) == 2);
         var commit = s.Write(s[0]);
@@ -85,7 +85,7 @@ internal static class SwitchoverScenarios
     {
         s.LetControl(s[2]);
         s.AskSwitchover(to: s[1]);
-        s.Until("n2 is behind n1", () => Script.Follows(s[2], s[1]));
+        s.Until("n2 is behind n1, and n0 is ready", () => Script.Announces(s[2]));
         s.CutControl(s[0]);
         s.Until("epoch 2 is open", () => Script.EpochOn(s[1]) == 2);
         s[1].Mysqld.ApplierStalled = true;

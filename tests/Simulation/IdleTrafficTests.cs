@@ -1,0 +1,28 @@
+using MySqlHa.Model;
+using Xunit;
+
+namespace MySqlHa.Tests.Simulation;
+
+public sealed class IdleTrafficTests
+{
+    /// <summary>A lease is renewed five times in its length. With heartbeats beside those rounds, there would be fourteen or more.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void An_idle_controller_sends_each_member_ten_messages_of_Raft_in_a_lease(int seed)
+    {
+        const int Leases = 30;
+        var world = new World(seed, Weights.Quiet(3));
+        foreach (var node in world.Nodes)
+        {
+            node.StartAgent();
+        }
+
+        _ = world.Run(Instant.Zero + (Timing.Lan.Lease * 20));
+        var before = world.Nodes.Sum(n => n.AppendsSent);
+        _ = world.Run(world.Now + (Timing.Lan.Lease * Leases));
+
+        Assert.InRange((world.Nodes.Sum(n => n.AppendsSent) - before) / 2.0 / Leases, 9.5, 10.5);
+    }
+}
