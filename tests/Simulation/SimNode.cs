@@ -50,6 +50,8 @@ internal sealed class SimNode
 
     public int AppendsSent { get; private set; }
 
+    public ProbeMysqld? LastProbe { get; private set; }
+
     /// <summary>What operators were told here, oldest first.</summary>
     public List<OperatorAnswer> Answers { get; } = [];
     public HashSet<long> AnsweredCalls { get; } = [];
@@ -265,6 +267,7 @@ internal sealed class SimNode
 
         foreach (var effect in output.Effects)
         {
+            LastProbe = effect as ProbeMysqld ?? LastProbe;
             SimEffects.Run(_world, this, effect);
         }
 

@@ -38,6 +38,6 @@ public sealed class ApplierThreadsTests(MysqldTemplate template)
         Assert.Empty(BatchThreads(pid));
     }
 
-    private static IEnumerable<int> BatchThreads(int pid) =>
+    internal static IEnumerable<int> BatchThreads(int pid) =>
         LinuxThreads.Of(pid).Where(thread => LinuxThreads.Stat(pid, thread)?[PolicyField] == Batch);
 }

@@ -1,0 +1,19 @@
+using MySqlHa.Tests.Servers.RealMysqld;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Acceptance;
+
+[Collection(ClusterRoom.Name)]
+public sealed class ApplierPolicyTests(SandboxCluster cluster)
+{
+    [Fact]
+    public async Task The_agent_of_each_follower_runs_its_applier_as_batch_work()
+    {
+        _ = await cluster.ReadyAsync();
+
+        _ = await cluster.ExpectAsync(
+            "both followers have batch threads",
+            within: 20,
+            status => status.Nodes.Count(n => n.Role == "follower" && ApplierThreadsTests.BatchThreads(n.MysqldPid).Any()) == 2);
+    }
+}
