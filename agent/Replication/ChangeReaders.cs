@@ -11,10 +11,11 @@ namespace MySqlHa.Replication;
 /// </summary>
 internal sealed class ChangeReaders
 {
+    /// <summary>A replica of MySQL 8.4 sets both variables.</summary>
     private const string Acknowledging =
         """
         SELECT @@global.performance_schema AS named;
-        SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, COALESCE(t.PROCESSLIST_HOST, '') AS host
+        SELECT DISTINCT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, COALESCE(t.PROCESSLIST_HOST, '') AS host
           FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)
           WHERE v.VARIABLE_NAME IN ('rpl_semi_sync_replica', 'rpl_semi_sync_slave') AND v.VARIABLE_VALUE <> '0'
             AND t.PROCESSLIST_COMMAND LIKE 'Binlog Dump%' AND t.PROCESSLIST_USER NOT LIKE 'mysqlha\\_%'

@@ -29,7 +29,7 @@ internal static class Loads
             FROM performance_schema.data_locks l WHERE l.ENGINE_LOCK_ID = d.REQUESTING_ENGINE_LOCK_ID AND l.ENGINE = d.ENGINE LIMIT 1) AS locked
           FROM performance_schema.data_lock_waits d
         UNION SELECT w.OWNER_THREAD_ID, h.OWNER_THREAD_ID, COALESCE(NULLIF(CONCAT_WS('.', w.OBJECT_SCHEMA, w.OBJECT_NAME), ''), LOWER(w.OBJECT_TYPE))
-          FROM {Statements.KeptAway} AND w.OWNER_THREAD_ID <> h.OWNER_THREAD_ID
+          FROM {MetadataLocks.KeptAway} AND w.OWNER_THREAD_ID <> h.OWNER_THREAD_ID
         """;
 
     /// <summary>Uses a connection of its own, so that it delays nothing else.</summary>

@@ -28,9 +28,9 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
         SELECT id, user, host, command, digest, GREATEST(age, open_for) AS age FROM (SELECT {Statements.Sessions},
             COALESCE((SELECT MAX(TIMER_WAIT) DIV 1000000000 FROM performance_schema.events_transactions_current
               WHERE THREAD_ID = t.THREAD_ID AND STATE = 'ACTIVE' AND COALESCE(XA_STATE, '') <> 'PREPARED'), 0) AS open_for,
-            t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks WHERE LOCK_STATUS = 'GRANTED'
-              AND (LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE')
-                OR (LOCK_TYPE = 'SHARED' AND OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK')))) AS locks
+            t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM {MetadataLocks.Granted} h
+              WHERE LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE')
+                OR (LOCK_TYPE = 'SHARED' AND OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK'))) AS locks
           {Statements.OfClients} AND t.PROCESSLIST_COMMAND NOT LIKE 'Binlog Dump%') c
           WHERE locks OR open_for >= 1000 OR (command <> 'Sleep' AND age >= 1000)
         """;

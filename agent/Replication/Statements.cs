@@ -178,19 +178,6 @@ internal static class Statements
     internal const string OfClients =
         $"{OfAll} WHERE t.PROCESSLIST_USER <> SUBSTRING_INDEX(USER(), '@', 1) AND t.NAME LIKE '%one_connection'";
 
-    /// <summary>Which granted lock (h) blocks a requested one (w), by MySQL's compatibility table of metadata locks.</summary>
-    internal const string KeptAway =
-        """
-        performance_schema.metadata_locks w JOIN performance_schema.metadata_locks h
-            ON h.OBJECT_TYPE = w.OBJECT_TYPE AND h.OBJECT_SCHEMA <=> w.OBJECT_SCHEMA AND h.OBJECT_NAME <=> w.OBJECT_NAME
-            WHERE w.LOCK_STATUS = 'PENDING' AND h.LOCK_STATUS = 'GRANTED' AND CASE w.LOCK_TYPE
-                WHEN 'EXCLUSIVE' THEN TRUE
-                WHEN 'SHARED_NO_READ_WRITE' THEN h.LOCK_TYPE NOT IN ('SHARED', 'SHARED_HIGH_PRIO')
-                WHEN 'SHARED_NO_WRITE' THEN h.LOCK_TYPE NOT IN ('SHARED', 'SHARED_HIGH_PRIO', 'SHARED_READ', 'SHARED_READ_ONLY')
-                WHEN 'INTENTION_EXCLUSIVE' THEN h.LOCK_TYPE IN ('SHARED', 'EXCLUSIVE')
-                ELSE h.LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE', 'EXCLUSIVE') END
-        """;
-
     /// <summary>
     /// Clients' sessions that write, hold table locks, or are in a transaction that has written or locked something. SET GLOBAL
     /// super_read_only waits for those that intend to write. Commits that only wait for their acknowledgement are left out.
@@ -200,8 +187,8 @@ internal static class Statements
         SELECT * FROM (SELECT {Sessions}, COALESCE(t.PROCESSLIST_STATE, '') AS state,
             t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks
               WHERE OBJECT_TYPE = 'GLOBAL' AND LOCK_TYPE = 'INTENTION_EXCLUSIVE' AND LOCK_STATUS = 'GRANTED') AS keeps_writable,
-            t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks
-              WHERE LOCK_STATUS = 'GRANTED' AND LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE')) AS locks,
+            t.THREAD_ID IN (SELECT OWNER_THREAD_ID FROM {MetadataLocks.Granted} h
+              WHERE LOCK_TYPE IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE')) AS locks,
             t.PROCESSLIST_ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX
               WHERE trx_rows_modified + trx_rows_locked > 0) AS in_transaction
           {OfClients}) c

@@ -17,6 +17,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
     [
         (["START TRANSACTION", "SELECT COUNT(*) FROM shop.orders WHERE n <> 4711"], "ALTER TABLE shop.orders ADD note TEXT"),
         (["LOCK TABLES shop.orders READ"], "INSERT INTO shop.orders (id, n) VALUES (2, 1)"),
+        (["LOCK TABLES shop.orders READ LOCAL", "SELECT * FROM shop.orders"], "INSERT INTO shop.orders (id, n) VALUES (4, 1)"),
         (["START TRANSACTION", "SELECT * FROM shop.orders WHERE id = 1 AND n <> 4711 FOR SHARE"], "UPDATE shop.orders SET n = 2 WHERE id = 1"),
         (["FLUSH TABLES WITH READ LOCK"], "INSERT INTO shop.orders (id, n) VALUES (3, 1)"),
         (["LOCK INSTANCE FOR BACKUP"], "CREATE TABLE shop.late (id INT PRIMARY KEY)"),
@@ -195,7 +196,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         (string Begins, string Ends)[] dumps =
         [
             ("START TRANSACTION WITH CONSISTENT SNAPSHOT", "COMMIT"), ("LOCK TABLES shop.orders READ LOCAL", "UNLOCK TABLES"),
-            ("FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES"),
+            ("FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES"), ("FLUSH TABLES shop.orders WITH READ LOCK", "UNLOCK TABLES"),
         ];
         foreach (var (begins, ends) in dumps)
         {
@@ -220,6 +221,29 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
 
         static async Task<ServerSession?> BusyAsync(TestNode node) =>
             (await node.Server.BusyClientsAsync(TestNode.Within(10))).OrThrow().SingleOrDefault();
+    }
+
+    [Fact]
+    public async Task A_reader_of_many_short_statements_is_not_taken_for_one_that_locks_tables()
+    {
+        await using var node = await TestNode.StartAsync(template, 1);
+        await node.LeadAsync(acknowledgements: 0);
+        await node.ClientDoesAsync("CREATE DATABASE shop", Table, "INSERT INTO shop.orders VALUES (1, 1)");
+        await using var reader = await node.ClientAsync();
+        var looks = Task.Run(async () =>
+        {
+            for (var look = 0; look < 200; look++)
+            {
+                var found = await node.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(10));
+                Assert.Empty(found.OrThrow().Sessions);
+            }
+        });
+        while (!looks.IsCompleted)
+        {
+            _ = await reader.QueryAsync("SELECT SLEEP(0.0001) FROM shop.orders");
+        }
+
+        await looks;
     }
 
     [Fact]
