@@ -37,7 +37,7 @@ internal sealed class ForeignServer : IAsyncDisposable
     private static readonly string[] Statements =
     [
         "CREATE USER 'shop'@'%' IDENTIFIED BY 'shop'", "CREATE USER 'admin'@'10.0.0.%' IDENTIFIED BY 'admin'",
-        "CREATE DATABASE shop", "USE shop",
+        "CREATE DATABASE shop CHARACTER SET utf8mb4", "USE shop",
         "GRANT ALL ON shop.* TO 'shop'@'%'", "GRANT ALL ON *.* TO 'admin'@'10.0.0.%'", "SET NAMES utf8mb4",
         "CREATE TABLE customers (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(80) NOT NULL, note TEXT, picture BLOB,"
             + " KEY (name))",

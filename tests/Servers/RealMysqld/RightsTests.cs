@@ -153,17 +153,18 @@ public sealed class RightsTests(MysqldTemplate template)
     [Fact]
     public async Task What_the_applications_account_is_refused_is_documented_with_a_remedy_that_works()
     {
+        await using var nodes = await TestNodes.StartAsync(template, 1);
+        var leader = nodes[0];
+        await leader.LeadAsync(acknowledgements: 0);
+        var isMysql8 = (await leader.ClientReadsAsync("VERSION()")).StartsWith("8.", StringComparison.Ordinal);
         (string Statement, int Error, string Remedy)[] all =
         [
             ("SET PASSWORD FOR one = 'new'", 1044, "ALTER USER one IDENTIFIED BY 'new'"),
             ("REVOKE ALL PRIVILEGES, GRANT OPTION FROM one", 3879, "REVOKE ALL ON shop.* FROM one"),
-            ("REVOKE ALL PRIVILEGES ON *.* FROM one", 3879, "REVOKE SELECT ON *.* FROM one"),
+            ("REVOKE ALL PRIVILEGES ON *.* FROM one", 3879, isMysql8 ? "DROP USER one; CREATE USER one" : "REVOKE SELECT ON *.* FROM one"),
             ("GRANT ALL ON *.* TO one", 1045, "GRANT ALL ON shop.* TO one"),
             ("FLUSH LOGS", 1227, "FLUSH TABLES"),
         ];
-        await using var nodes = await TestNodes.StartAsync(template, 1);
-        var leader = nodes[0];
-        await leader.LeadAsync(acknowledgements: 0);
         await leader.ClientDoesAsync(
             "CREATE DATABASE shop", "CREATE USER one IDENTIFIED BY 'o'", "GRANT ALL ON shop.* TO one", "GRANT SELECT ON *.* TO one");
         var (user, password) = await AccountAsync(leader, Application);

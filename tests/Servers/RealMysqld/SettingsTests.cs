@@ -46,6 +46,7 @@ public sealed class SettingsTests(MysqldTemplate template)
     public async Task What_can_be_set_live_is_and_the_rest_is_named()
     {
         await using var node = await TestNode.StartAsync(template, 1);
+        var builtIn = (await ReadAsync(node)).Split(' ')[^1]; // depends on the build of mysqld
         var values = new Dictionary<string, string?>
         {
             ["max_connections"] = "444",
@@ -70,7 +71,7 @@ public sealed class SettingsTests(MysqldTemplate template)
             ["character_set_server"] = null,
         };
         Assert.Empty((await node.Server.ApplySettingsAsync(back, TestNode.Within(10))).OrThrow().NotTaken);
-        Assert.Equal("300 134217728 0 10.000000 utf8mb4", await ReadAsync(node));
+        Assert.Equal($"300 134217728 0 10.000000 {builtIn}", await ReadAsync(node));
     }
 
     [Theory]
