@@ -71,7 +71,8 @@ public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHel
         await Task.Delay(1000); // the login takes this long
         _ = Signal.Send(slow, Signal.Continue);
 
-        _ = (await forgetting).OrThrow();
+        var outcome = await forgetting;
+        Assert.True(outcome is Outcome<Nothing>.Done, $"{outcome}\n{await File.ReadAllTextAsync(now.Options.ErrorLog)}");
         Assert.Equal(ReplicationState.None, (await now.StatusAsync()).Receiver.State);
     }
 }
