@@ -9,9 +9,10 @@ namespace MySqlHa.Tests.Clusters.Applications;
 /// <c>mysqlbinlog</c> on one node after another, with the account for readers of changes: each time it goes on behind the transactions that
 /// it has printed whole. What it has seen of the table <c>orders.orders</c> is in <see cref="Orders"/>.
 /// </summary>
-internal sealed partial class ChangeReader(Terminal terminal)
+/// <param name="before">Transactions that it does not read.</param>
+internal sealed partial class ChangeReader(Terminal terminal, GtidSet before)
 {
-    private GtidSet _seen = GtidSet.Empty;
+    private GtidSet _seen = before;
 
     /// <summary>Each row as often as it was read.</summary>
     public ConcurrentQueue<long> Orders { get; } = new();

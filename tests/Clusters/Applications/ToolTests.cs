@@ -1,4 +1,5 @@
 using System.Globalization;
+using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Unit.House;
 using MySqlHa.Tests.Unit.Transport;
@@ -231,7 +232,10 @@ public sealed class ToolTests(SandboxCluster cluster)
         try
         {
             var (second, third) = (SandboxCluster.Numbers.First(n => n != first), SandboxCluster.Numbers.Last(n => n != first));
-            var reader = new ChangeReader(terminal);
+            // The binary logs also have the orders of earlier tests, with the same numbers.
+            var earlier = await terminal.RunAsync(
+                FormattableString.Invariant($"mysql --defaults-file=cdc{first}.cnf -N --raw -e 'SELECT @@global.gtid_executed'"));
+            var reader = new ChangeReader(terminal, GtidSet.Parse(earlier));
             using var enough = new CancellationTokenSource();
             long last;
             Task<string> reading;
