@@ -23,9 +23,12 @@ internal static class LinuxScheduler
         var before = await Task.Factory.StartNew(() => Runnable(pid), cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         var started = Stopwatch.GetTimestamp();
         await Task.Delay(period, cancellation);
-        var half = Stopwatch.GetElapsedTime(started) / 2;
-        return before.Any(first => TimeIfRunnable(pid, first.Thread) - first.Time < half);
+        var elapsed = Stopwatch.GetElapsedTime(started);
+        return before.Any(first => WaitedMostly(first.Time, TimeIfRunnable(pid, first.Thread), elapsed));
     }
+
+    /// <summary>Compares the processor times of a thread at two looks; null: it was not runnable at that look.</summary>
+    internal static bool WaitedMostly(TimeSpan? first, TimeSpan? last, TimeSpan between) => last - first < between / 2;
 
     private static List<(int Thread, TimeSpan? Time)> Runnable(int pid)
     {

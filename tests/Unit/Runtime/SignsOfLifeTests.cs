@@ -68,6 +68,19 @@ public sealed class SignsOfLifeTests : IDisposable
         Assert.False(await GivesSignAsync(pid, Timing.Lease));
     }
 
+    /// <summary>A real loop would not do here, because on a busy machine it waits for a processor too.</summary>
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(90, true)]
+    [InlineData(100, false)]
+    [InlineData(200, false)]
+    public void A_thread_that_ran_for_half_of_the_time_as_in_an_endless_loop_does_not_wait_for_a_processor(int ran, bool waited)
+    {
+        var before = TimeSpan.FromHours(1);
+
+        Assert.Equal(waited, LinuxScheduler.WaitedMostly(before, before + TimeSpan.FromMilliseconds(ran), TimeSpan.FromMilliseconds(200)));
+    }
+
     public void Dispose()
     {
         foreach (var process in _processes)
