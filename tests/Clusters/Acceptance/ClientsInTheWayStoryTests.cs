@@ -47,6 +47,42 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
+    public async Task Stalled_runs_of_mysqldump_on_both_followers_do_not_keep_a_failover_from_happening()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        await MakeTableAsync(leader, "dumped");
+        _ = await cluster.DoAsync(
+            leader, "CREATE TABLE dumped.notes (id INT PRIMARY KEY) SELECT 1 AS id, REPEAT('x', 500000) AS note", within: 20);
+        var dumps = new List<StalledDump>();
+        try
+        {
+            foreach (var follower in SandboxCluster.Numbers.Where(n => n != leader))
+            {
+                await UntilAsync("the follower has the table", async () => (await cluster.ReadAsync(
+                    follower, "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'dumped'"))[0] == 3);
+                dumps.Add(await StalledDump.StartAsync(SandboxCluster.AddressOf(follower), cluster.Client!, "dumped"));
+            }
+
+            _ = await cluster.DoAsync(leader, "INSERT INTO dumped.orders VALUES (2, 1)", within: 20);
+            await UntilAsync("explain names who is in the way", async () =>
+                (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
+            await SandboxCluster.RunAsync("kill", $"{leader}");
+            var next = (await cluster.OtherLeaderAsync(than: leader, within: 25)).LeaderNumber;
+            Assert.Equal([2], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM dumped.orders"));
+
+            // The dump of the new leader is incomplete, and its script has to learn that.
+            Assert.NotEqual(0, await dumps.Single(d => d.Host == SandboxCluster.AddressOf(next)).FinishAsync());
+        }
+        finally
+        {
+            dumps.ForEach(d => d.Dispose());
+            await SandboxCluster.RunAsync("start", $"{leader}");
+        }
+
+        _ = await cluster.WholeAsync(within: 60);
+    }
+
+    [Fact]
     public async Task An_account_statement_waits_for_followers_that_restart_and_the_leader_is_not_killed()
     {
         const string Held = "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_NAME = 'columns_priv'";

@@ -20,6 +20,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         (["LOCK TABLES shop.orders READ LOCAL", "SELECT * FROM shop.orders"], "INSERT INTO shop.orders (id, n) VALUES (4, 1)"),
         (["START TRANSACTION", "SELECT * FROM shop.orders WHERE id = 1 AND n <> 4711 FOR SHARE"], "UPDATE shop.orders SET n = 2 WHERE id = 1"),
         (["FLUSH TABLES WITH READ LOCK"], "INSERT INTO shop.orders (id, n) VALUES (3, 1)"),
+        (["FLUSH TABLES shop.orders FOR EXPORT"], "INSERT INTO shop.orders (id, n) VALUES (5, 1)"),
         (["LOCK INSTANCE FOR BACKUP"], "CREATE TABLE shop.late (id INT PRIMARY KEY)"),
     ];
 
@@ -197,6 +198,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         [
             ("START TRANSACTION WITH CONSISTENT SNAPSHOT", "COMMIT"), ("LOCK TABLES shop.orders READ LOCAL", "UNLOCK TABLES"),
             ("FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES"), ("FLUSH TABLES shop.orders WITH READ LOCK", "UNLOCK TABLES"),
+            ("FLUSH TABLES shop.orders FOR EXPORT", "UNLOCK TABLES"),
         ];
         foreach (var (begins, ends) in dumps)
         {
