@@ -73,6 +73,7 @@ internal static class Errants
 
     /// <summary>
     /// For the controller: an XA transaction ended on a member that is to be removed, and the leader is about to commit that too.
+    /// A report for an earlier leader leaves out the ends which that leader had committed. Its ackers hold them, so none is lost.
     /// </summary>
     public static bool AreTakenInSoon(ControllerInput seen, EpochRecord open, NodeId member) =>
         seen.Reports.GetValueOrDefault(member) is { Errants: { } errants } report && ToldOfEnds(report)
