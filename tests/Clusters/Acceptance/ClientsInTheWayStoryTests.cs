@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
+using MySqlHa.Tests.Clusters.Applications;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -53,6 +54,7 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
         await MakeTableAsync(leader, "dumped");
         _ = await cluster.DoAsync(
             leader, "CREATE TABLE dumped.notes (id INT PRIMARY KEY) SELECT 1 AS id, REPEAT('x', 500000) AS note", within: 20);
+        using var terminal = ClusterTerminal.Of(cluster);
         var dumps = new List<StalledDump>();
         try
         {
@@ -60,7 +62,7 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
             {
                 await UntilAsync("the follower has the table", async () => (await cluster.ReadAsync(
                     follower, "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'dumped'"))[0] == 3);
-                dumps.Add(await StalledDump.StartAsync(SandboxCluster.AddressOf(follower), cluster.Client!, "dumped"));
+                dumps.Add(await StalledDump.StartAsync(terminal, follower, "dumped"));
             }
 
             _ = await cluster.DoAsync(leader, "INSERT INTO dumped.orders VALUES (2, 1)", within: 20);
@@ -71,7 +73,7 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
             Assert.Equal([2], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM dumped.orders"));
 
             // The dump of the new leader is incomplete, and its script has to learn that.
-            Assert.NotEqual(0, await dumps.Single(d => d.Host == SandboxCluster.AddressOf(next)).FinishAsync());
+            Assert.NotEqual(0, await dumps.Single(d => d.Node == next).FinishAsync());
         }
         finally
         {

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Clusters.Applications;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -8,25 +8,19 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// A mysqldump with its default table locks whose output is not read, as behind an upload that hangs. It stands still if the first table
 /// of the schema is larger than a pipe's buffer.
 /// </summary>
-internal sealed class StalledDump(string host, Process process, string optionFile) : IDisposable
+internal sealed class StalledDump(int node, Process process) : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
     private readonly Task<string> _errors = process.StandardError.ReadToEndAsync();
 
-    public string Host => host;
+    public int Node => node;
 
     /// <summary>Returns when the dump has locked the schema's tables.</summary>
-    public static async Task<StalledDump> StartAsync(string host, SandboxStatus.Account account, string schema)
+    /// <param name="terminal">One of <see cref="ClusterTerminal.Of"/>, which has an option file for each node.</param>
+    public static async Task<StalledDump> StartAsync(Terminal terminal, int node, string schema)
     {
-        var file = Path.GetTempFileName();
-        await File.WriteAllTextAsync(file, $"[client]\nuser={account.User}\npassword=\"{account.Password}\"\nhost={host}\nprotocol=tcp\n");
-        string[] words = [$"--defaults-file={file}", "--set-gtid-purged=OFF", "--no-tablespaces", schema];
-        var process = Process.Start(new ProcessStartInfo(MysqldOnThisMachine.Mysqldump, words)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        var dump = new StalledDump(host, process, file);
+        var process = terminal.Start($"exec mysqldump --defaults-file=node{node}.cnf --set-gtid-purged=OFF --no-tablespaces {schema}");
+        var dump = new StalledDump(node, process);
         while (await process.StandardOutput.ReadLineAsync().WaitAsync(Deadline) is { } line)
         {
             if (line.StartsWith("-- Dumping data", StringComparison.Ordinal))
@@ -54,6 +48,5 @@ internal sealed class StalledDump(string host, Process process, string optionFil
     {
         process.Kill();
         process.Dispose();
-        File.Delete(optionFile);
     }
 }
