@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Acceptance;
 
@@ -18,7 +19,6 @@ internal sealed class GroupReplication(BenchmarkNetwork network, string home, pa
     private const string GroupName = "9a5e6b1c-3d52-4c1e-8f07-5b1f0c2d7a10";
     private const string Members = "performance_schema.replication_group_members";
     private readonly Dictionary<int, CancellationTokenSource> _joining = [];
-    private int _primary = 1;
 
     // Read-only until the group opens its primary: a server that was started again and is not back yet would take writes of its own.
     protected override IEnumerable<string> Settings(int node) =>
@@ -36,10 +36,16 @@ internal sealed class GroupReplication(BenchmarkNetwork network, string home, pa
     public override async Task StartAsync()
     {
         await StartServersAsync();
-        // The group died as a whole and quietly, so the last primary has all there is.
-        foreach (var node in Nodes.OrderBy(n => n != _primary))
+        // A member that has more transactions than the group cannot join it, so the one with the most begins.
+        var counts = await Task.WhenAll(Nodes.Select(async node =>
         {
-            await JoinAsync(node, bootstrap: node == _primary, CancellationToken.None);
+            await using var root = await RootAsync(node);
+            return (Node: node, GtidSet.Parse(await SingleAsync(root, "SELECT @@global.gtid_executed")).Count);
+        }));
+        var order = counts.OrderByDescending(c => c.Count).Select(c => c.Node).ToList();
+        foreach (var node in order)
+        {
+            await JoinAsync(node, bootstrap: node == order[0], CancellationToken.None);
         }
 
         _ = await ReadyAsync(within: 90);
@@ -93,7 +99,7 @@ internal sealed class GroupReplication(BenchmarkNetwork network, string home, pa
             return 0;
         }
 
-        return _primary = Nodes.Single(n => primaries.Contains(BenchmarkNetwork.Address(n)));
+        return Nodes.Single(n => primaries.Contains(BenchmarkNetwork.Address(n)));
     }
 
     public override async Task<bool> FollowsAsync(int node, int leader)
