@@ -88,6 +88,9 @@ internal sealed class WritersProbe : IAsyncDisposable
     /// <summary>Acknowledged rows.</summary>
     public int Count => Volatile.Read(ref _acknowledged);
 
+    /// <summary>When each row was acknowledged, and by which node.</summary>
+    public IEnumerable<(long At, int Node)> Acknowledgements => Acknowledged.Select(w => (w.Ended, w.Node));
+
     private IEnumerable<Write> Acknowledged => _writes.Where(w => w.Told == Told.Done);
 
     /// <summary>From here on each writer waits so long after a row.</summary>

@@ -62,6 +62,7 @@ internal static partial class BenchmarkReport
                 ["", ""],
                 Floor.Figures.Where(f => !f.In(raw).Empty).Select(f => (f.Name, (IEnumerable<string>)[f.In(raw) + f.Unit]))),
             "gap-table" => Contenders(raw, "gap", Faults, fault => fault),
+            "switchover-table" => Switchovers(raw),
             "lag-table" => Lags(raw),
             "return-table" => Contenders(raw, "return", Faults, fault => fault),
             "stall-table" => Contenders(raw, "stall", Faults, fault => fault),
@@ -141,6 +142,17 @@ internal static partial class BenchmarkReport
             (whose ?? Contender.All).Select(c => (c.Name, Cells: columns.Select(of => Of(raw, c.Id, kind, of)).ToList()))
                 .Where(line => line.Cells.Any(cell => !cell.Empty))
                 .Select(line => (line.Name, line.Cells.Select(cell => cell.ToString()))));
+
+    private static string Switchovers(IReadOnlyList<RawNumber> raw)
+    {
+        string[] kinds = ["gap", Pauses.Change, Pauses.Before, Pauses.Window];
+        return Table(
+            ["", "longest pause", "pause at the change", "longest pause before", "time watched"],
+            from fault in Fault.All
+            from contender in Contender.All
+            where fault.Planned && !Of(raw, contender.Id, Pauses.Change, fault.Name).Empty
+            select ($"{fault.Name}: {contender.Name}", kinds.Select(kind => Of(raw, contender.Id, kind, fault.Name).ToString())));
+    }
 
     /// <summary>A leader that was lost while its followers were behind.</summary>
     private static string Lags(IReadOnlyList<RawNumber> raw)

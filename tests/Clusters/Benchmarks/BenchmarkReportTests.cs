@@ -27,6 +27,19 @@ public sealed class BenchmarkReportTests
         """,
         BenchmarkReport.Fill("{gap-table}", "f", Machine, Raw));
 
+    [Fact]
+    public void A_switchover_is_shown_with_its_floor_where_that_was_measured() => Assert.EndsWith(
+        "| --- |\n| switchover: MySqlHaStack, lan | 0.030 | 0.019 | 0.024 | 0.500 |",
+        BenchmarkReport.Fill(
+            "{switchover-table}",
+            "f",
+            Machine,
+            [
+                .. Raw, new(1, "ours-lan", "gap", "switchover", 0.03), new(1, "ours-lan", Pauses.Change, "switchover", 0.019),
+                new(1, "ours-lan", Pauses.Before, "switchover", 0.024), new(1, "ours-lan", Pauses.Window, "switchover", 0.5),
+            ]),
+        StringComparison.Ordinal);
+
     [Theory]
     [InlineData("{gap ours-lan mysqld killed} s on {date}, {runs} runs", "0.200 s on 2026-11-22, 3 runs")]
     [InlineData("{stall ours-lan switchover}", "–")]

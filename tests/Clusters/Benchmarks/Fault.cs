@@ -29,7 +29,7 @@ internal sealed record Fault(
 
     public static Fault Switchover { get; } = new(
         "switchover", (cluster, leader) => cluster.SwitchoverAsync(leader, (leader % cluster.Nodes.Count) + 1))
-    { Times = 5 };
+    { Times = 5, Planned = true };
 
     /// <summary>The same, for writers that keep a connection to every node.</summary>
     public static Fault StandingSwitchover { get; } = Switchover with { Name = "switchover, standing connections", Standing = true };
@@ -50,6 +50,9 @@ internal sealed record Fault(
 
     /// <summary>Only a cluster that has proxies can be struck by it.</summary>
     public bool Proxied { get; init; }
+
+    /// <summary>Its pause is so short that ordinary pauses matter, so <see cref="Pauses"/> are measured too.</summary>
+    public bool Planned { get; init; }
 
     private bool Standing { get; init; }
 
@@ -107,7 +110,8 @@ internal sealed record Fault(
             ? await WritersProbe.StartAsync(
                 cluster.ConnectThroughAsync, [cluster.Nodes[0]], cluster.Nodes[0], whose: cluster.WhoseAsync, timeout: Timeout)
             : await WritersProbe.StartAsync(cluster.ConnectAsync, cluster.Nodes, leader, standing: Standing, timeout: Timeout);
-        await Task.Delay(1000); // as steady as a service that nobody touches
+        // As steady as a service that nobody touches. The random part keeps the event from meeting periodic work in every run, or in none.
+        await Task.Delay(Planned ? Random.Shared.Next(1500, 2500) : 1000);
         await using var load = HasLag ? await SerialLoad.StartAsync(cluster, leader) : null;
         var lag = load is null ? 0 : await load.UntilBehindAsync(probe, cluster.Nodes.Where(n => n != leader));
         var struck = Stopwatch.GetTimestamp();
@@ -154,7 +158,7 @@ internal sealed record Fault(
         return
         [
             ("gap", gap.TotalSeconds), ("return", back.TotalSeconds), ("stall", stall.TotalSeconds), ("lost", await probe.LostAsync(next)),
-            .. more,
+            .. more, .. Planned ? new Pauses(probe.Acknowledgements).Of(leader, struck, over) : [],
         ];
     }
 }
