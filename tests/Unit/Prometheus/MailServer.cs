@@ -34,8 +34,8 @@ internal sealed class MailServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _ends.CancelAsync();
-        _listener.Stop();
         await _serving;
+        _listener.Stop();
         _ends.Dispose();
     }
 

@@ -60,8 +60,8 @@ internal sealed class GreetingServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
+        await _accepting; // first, because a stopped listener throws before it looks at the token
         _listener.Stop();
-        await _accepting;
     }
 
     private async Task AcceptAsync(bool greets)
@@ -73,7 +73,7 @@ internal sealed class GreetingServer : IAsyncDisposable
                 _ = ServeAsync(await _listener.AcceptSocketAsync(_end.Token), greets);
             }
         }
-        catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException)
+        catch (Exception e) when (e is OperationCanceledException or SocketException)
         {
             // The test is over.
         }

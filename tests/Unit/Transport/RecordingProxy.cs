@@ -33,8 +33,8 @@ internal sealed class RecordingProxy : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        _listener.Dispose();
         await _work;
+        _listener.Dispose();
         _stop.Dispose();
     }
 
