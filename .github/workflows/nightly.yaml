@@ -22,7 +22,7 @@ jobs:
           - MYSQLHA_BUCKET_GONE_MINUTES=60 ./test BucketTroubleTests.A_bucket_that_is_gone
           - ./test Containers
           - ./test Arm64Tests
-          - ./test Rolling
+          - ./test Rolling OldReaderTests
           - ./test SeedCourseTests PacketLossTests GossipScaleTests ChangedKeyTests ProvisioningPackageTests GitAddressTests
           - BELIEF_SECONDS=1800 ./test A_random_course
           - tests/applications
