@@ -24,8 +24,10 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
         using var stop = new CancellationTokenSource();
         var candidates = Enumerable.Range(0, 10)
             .Select(i => new Candidate(
-                "jobs", $"c{i}", lease, () => cluster.ConnectThroughAsync((i % 3) + 1, ReadWrite, within: 3), beliefs, seed: i))
-            .Select(c => Task.Run(() => c.RunAsync(stop.Token))).ToList();
+                "jobs", $"c{i}", lease, timeout: lease, () => cluster.ConnectThroughAsync((i % 3) + 1, ReadWrite, within: 3), beliefs,
+                seed: i))
+            .ToList();
+        var running = candidates.Select(c => Task.Run(() => c.RunAsync(stop.Token))).ToList();
         _ = await LedAsync(beliefs, since: 0, within: 15);
         foreach (var blow in (string[][])[["kill", "leader", "--mysqld"], ["switchover"], ["kill", "leader", "--mysqld"], ["switchover"]])
         {
@@ -47,9 +49,8 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
         }
 
         await stop.CancelAsync();
-        await Task.WhenAll(candidates);
-        output.WriteLine($"{beliefs.Count} beliefs, {beliefs.Max(b => b.Term)} terms; errors: "
-            + string.Join(", ", Candidate.Errors.Select(e => $"{e.Value} x {e.Key}")));
+        await Task.WhenAll(running);
+        output.WriteLine($"{beliefs.Count} beliefs, {beliefs.Max(b => b.Term)} terms; errors: {Candidate.ErrorsOf(candidates)}");
         Assert.Empty(BeliefCheck.Violations(beliefs));
     }
 

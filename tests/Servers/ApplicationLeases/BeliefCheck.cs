@@ -9,7 +9,7 @@ internal static class BeliefCheck
     public static IReadOnlyList<string> Violations(IEnumerable<Belief> beliefs)
     {
         var violations = new List<string>();
-        foreach (var service in beliefs.Where(b => b.Until > b.From).GroupBy(b => b.Service))
+        foreach (var service in beliefs.Where(b => b.Lasted).GroupBy(b => b.Service))
         {
             Belief? latest = null; // of those before, the one that ends last
             foreach (var belief in service.OrderBy(b => b.From).ThenBy(b => b.Until))

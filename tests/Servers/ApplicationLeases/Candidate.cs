@@ -7,16 +7,20 @@ namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
 /// <summary>
 /// A candidate as an application has it: it campaigns, now and then resigns or falls silent for longer than its lease, and notes what it
-/// believed. It takes any error for no answer.
+/// believed. It takes any error for no answer, and reconnects after an error or after <paramref name="timeout"/> without an answer.
 /// </summary>
 internal sealed class Candidate(
-    string service, string name, TimeSpan lease, Func<Task<DbConnection>> connect, ConcurrentQueue<Belief> beliefs, int seed)
+    string service, string name, TimeSpan lease, TimeSpan timeout, Func<Task<DbConnection>> connect, ConcurrentQueue<Belief> beliefs,
+    int seed)
 {
     private readonly Random _random = new(seed);
+    private readonly List<string> _errors = [];
     private DbConnection? _connection;
     private Belief? _belief;
 
-    public static ConcurrentDictionary<string, int> Errors { get; } = [];
+    /// <summary>The errors of candidates that have stopped, each with its count.</summary>
+    public static string ErrorsOf(IEnumerable<Candidate> candidates) =>
+        string.Join(", ", candidates.SelectMany(c => c._errors).CountBy(e => e).Select(e => $"{e.Value} x {e.Key}").DefaultIfEmpty("none"));
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -41,9 +45,9 @@ internal sealed class Candidate(
                 }
             }
             catch (Exception e) when (e is DbException or TimeoutException or IOException or InvalidOperationException
-                or NullReferenceException or System.Net.Sockets.SocketException)
+                or OperationCanceledException or NullReferenceException or System.Net.Sockets.SocketException)
             {
-                _ = Errors.AddOrUpdate(e.Message.Split('(')[0], 1, (_, count) => count + 1);
+                _errors.Add(e.Message.Split('(')[0]);
                 LetGo();
             }
 
@@ -82,9 +86,9 @@ internal sealed class Candidate(
 
     private async Task<Row> RowAsync(string sql)
     {
-        // Within a lease: what comes later is worth nothing to it. On a thread of its own: a driver's asynchronous call may block.
+        // On a thread of its own: a driver's asynchronous call may block.
         var connection = _connection ??= await connect();
-        return await Task.Run(() => connection.RowAsync(sql)).WaitAsync(lease);
+        return await Task.Run(() => connection.RowAsync(sql)).WaitAsync(timeout);
     }
 
     private void LetGo()

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
+using System.Data.Common;
 using MySqlHa.ApplicationLeases;
 using Xunit;
 using Xunit.Abstractions;
@@ -10,10 +10,20 @@ namespace MySqlHa.Tests.Servers.ApplicationLeases;
 [Collection(ElectionServer.Name)]
 public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper output)
 {
+    /// <summary>
+    /// Much longer than a lease. If candidates gave up a late call, their new logins and their abandoned calls would keep all answers late.
+    /// </summary>
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);
+
     [Fact]
     public async Task Of_64_who_campaign_at_once_for_20_services_one_wins_each_without_a_deadlock()
     {
-        var clients = await Task.WhenAll(Enumerable.Range(0, 64).Select(_ => server.ConnectAsync()));
+        var clients = new List<DbConnection>();
+        while (clients.Count < 64)
+        {
+            clients.Add(await server.ConnectAsync()); // one by one, because the deadline is meant for one login
+        }
+
         for (var service = 0; service < 20; service++)
         {
             using var gate = new Barrier(64);
@@ -42,30 +52,44 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
     }
 
     [Fact]
-    public async Task Candidates_that_resign_and_fall_silent_never_believe_two_at_once()
-    {
-        static int Terms(IEnumerable<Belief> all) => all.Select(b => (b.Service, b.Term)).Distinct().Count();
-        var (beliefs, took) = await RunAsync("calm", services: 5, candidatesEach: 8, seconds: 6, enough: all => Terms(all) >= 10);
-        var terms = Terms(beliefs);
-        output.WriteLine($"{beliefs.Count} beliefs, {terms} terms in {took.TotalSeconds:0.0} s");
-        Assert.Empty(BeliefCheck.Violations(beliefs));
-        Assert.True(terms >= 10, "hardly anybody was elected");
-    }
+    public Task Candidates_that_resign_and_fall_silent_never_believe_two_at_once() => ElectSafelyAsync();
+
+    /// <summary>Each answer takes longer than the first round's lease, as on a busy machine.</summary>
+    [Fact]
+    public Task Candidates_whose_answers_come_late_never_believe_two_at_once() =>
+        WithChangedSqlAsync("CALL _tell(service, won,", "DO SLEEP(0.7); CALL _tell(service, won,", ElectSafelyAsync);
 
     [Theory]
     [InlineData("SET won = the_holder IS NULL;", "SET won = NOT the_holder <=> candidate;")] // gives it without comparing
     [InlineData("began_us + length_ms * 1000 <= now_us THEN", "began_us + length_ms * 500 <= now_us THEN")] // half the lease
     [InlineData("candidate, the_term + 1, lease_ms", "candidate, the_term, lease_ms")] // the same term for the next one
-    public async Task A_procedure_that_is_wrong_is_found_by_what_candidates_believe(string right, string wrong)
+    public Task A_procedure_that_is_wrong_is_found_by_what_candidates_believe(string right, string wrong) =>
+        WithChangedSqlAsync(right, wrong, async () =>
+        {
+            var beliefs = await RunAsync(services: 2, candidatesEach: 6, enough: all => BeliefCheck.Violations(all).Count > 0);
+            Assert.NotEmpty(BeliefCheck.Violations(beliefs));
+        });
+
+    /// <summary>How often a term followed another of its service. Only there can two candidates lead at once.</summary>
+    private static int Successions(IEnumerable<Belief> beliefs) =>
+        beliefs.Where(b => b.Lasted).GroupBy(b => b.Service).Sum(service => service.DistinctBy(b => b.Term).Count() - 1);
+
+    private async Task ElectSafelyAsync()
     {
-        var mutant = ElectionSql.Statements.Select(s => s.Replace(right, wrong, StringComparison.Ordinal)).ToList();
-        Assert.NotEqual(ElectionSql.Statements, mutant);
+        static bool Enough(IEnumerable<Belief> all) => Successions(all) >= 5;
+        var beliefs = await RunAsync(services: 5, candidatesEach: 8, Enough);
+        Assert.Empty(BeliefCheck.Violations(beliefs));
+        Assert.True(Enough(beliefs), "hardly anybody was elected");
+    }
+
+    private async Task WithChangedSqlAsync(string original, string replacement, Func<Task> test)
+    {
+        var changed = ElectionSql.Statements.Select(s => s.Replace(original, replacement, StringComparison.Ordinal)).ToList();
+        Assert.NotEqual(ElectionSql.Statements, changed);
         try
         {
-            await server.OwnerAsync(mutant);
-            var (beliefs, _) = await RunAsync(
-                "mutant", services: 2, candidatesEach: 6, seconds: 4, enough: all => BeliefCheck.Violations(all).Count > 0);
-            Assert.NotEmpty(BeliefCheck.Violations(beliefs));
+            await server.OwnerAsync(changed);
+            await test();
         }
         finally
         {
@@ -73,27 +97,28 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
         }
     }
 
-    /// <param name="enough">A busy machine goes on until this holds, for a minute at most.</param>
-    private async Task<(IReadOnlyCollection<Belief> Beliefs, TimeSpan Took)> RunAsync(
-        string name, int services, int candidatesEach, double seconds, Func<IReadOnlyCollection<Belief>, bool> enough)
+    /// <summary>
+    /// Runs rounds of ten leases until the beliefs of all rounds are enough, and doubles the lease for each round. Nobody leads while
+    /// answers take longer than the lease, so a slow machine needs a longer lease, not only more time.
+    /// </summary>
+    private async Task<IReadOnlyCollection<Belief>> RunAsync(
+        int services, int candidatesEach, Func<IReadOnlyCollection<Belief>, bool> enough)
     {
         var beliefs = new ConcurrentQueue<Belief>();
-        var began = Stopwatch.GetTimestamp();
-        using var stop = new CancellationTokenSource();
-        var running = Task.WhenAll(
-            from service in Enumerable.Range(0, services)
-            from candidate in Enumerable.Range(0, candidatesEach)
-            select new Candidate(
-                $"{name}-{service}", $"c{candidate}", TimeSpan.FromMilliseconds(600), server.ConnectAsync, beliefs,
-                (service * 100) + candidate)
-                .RunAsync(stop.Token));
-        do
+        var run = Guid.NewGuid(); // no lease of an earlier test is in the way
+        for (var round = 0; round < 5 && !enough(beliefs); round++)
         {
-            await Task.Delay(TimeSpan.FromSeconds(seconds));
+            var lease = TimeSpan.FromMilliseconds(600 << round);
+            var candidates = Enumerable.Range(0, services * candidatesEach)
+                .Select(i => new Candidate(
+                    $"{run:N}-{i % services}", $"c{i}", lease, CallTimeout, server.ConnectAsync, beliefs, seed: (round * 100) + i))
+                .ToList();
+            using var stop = new CancellationTokenSource(lease * 10);
+            await Task.WhenAll(candidates.Select(c => c.RunAsync(stop.Token)));
+            output.WriteLine($"lease {lease.TotalMilliseconds} ms: {beliefs.Count} beliefs and {Successions(beliefs)} successions so far; "
+                + $"errors: {Candidate.ErrorsOf(candidates)}");
         }
-        while (!enough(beliefs) && Stopwatch.GetElapsedTime(began) < TimeSpan.FromMinutes(1));
-        await stop.CancelAsync();
-        await running;
-        return (beliefs, Stopwatch.GetElapsedTime(began));
+
+        return beliefs;
     }
 }
