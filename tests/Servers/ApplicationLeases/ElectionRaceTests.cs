@@ -70,13 +70,12 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
             Assert.NotEmpty(BeliefCheck.Violations(beliefs));
         });
 
-    /// <summary>How often a term followed another of its service. Only there can two candidates lead at once.</summary>
-    private static int Successions(IEnumerable<Belief> beliefs) =>
-        beliefs.Where(b => b.Lasted).GroupBy(b => b.Service).Sum(service => service.DistinctBy(b => b.Term).Count() - 1);
+    /// <summary>The terms in which a candidate led.</summary>
+    private static int Terms(IEnumerable<Belief> beliefs) => beliefs.Where(b => b.Lasted).DistinctBy(b => (b.Service, b.Term)).Count();
 
     private async Task ElectSafelyAsync()
     {
-        static bool Enough(IEnumerable<Belief> all) => Successions(all) >= 5;
+        static bool Enough(IEnumerable<Belief> all) => Terms(all) >= 10;
         var beliefs = await RunAsync(services: 5, candidatesEach: 8, Enough);
         Assert.Empty(BeliefCheck.Violations(beliefs));
         Assert.True(Enough(beliefs), "hardly anybody was elected");
@@ -115,7 +114,7 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
                 .ToList();
             using var stop = new CancellationTokenSource(lease * 10);
             await Task.WhenAll(candidates.Select(c => c.RunAsync(stop.Token)));
-            output.WriteLine($"lease {lease.TotalMilliseconds} ms: {beliefs.Count} beliefs and {Successions(beliefs)} successions so far; "
+            output.WriteLine($"lease {lease.TotalMilliseconds} ms: {beliefs.Count} beliefs and {Terms(beliefs)} terms so far; "
                 + $"errors: {Candidate.ErrorsOf(candidates)}");
         }
 
