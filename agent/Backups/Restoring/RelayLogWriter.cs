@@ -91,20 +91,32 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
     private void Write(string name, LogObject log, int start, int length, long sequence)
     {
         var format = $"{log.Head.Epoch} {log.Head.Server}";
+        var events = log.Events.AsSpan(start, length);
+        var isSeam = _large is null && (_format != format || sequence <= _sequence);
         if (_large is null && (_file is null || _format != format || _file.Length > LongestFile))
         {
             Begin(log.Events.AsSpan(0, LogEvents.HeadLength(name, log)));
             _format = format;
         }
-        else if (_large is null && sequence <= _sequence)
+        else if (isSeam)
         {
             // Each binary log counts its transactions anew. The format description event tells an applier with several workers that another
             // log begins. Without it, MySQL 8.4 stops with error 1755.
             _file!.Write(log.Events.AsSpan(BinlogReader.Magic.Length, LogEvents.HeadLength(name, log) - BinlogReader.Magic.Length));
         }
 
+        if (isSeam)
+        {
+            // The applier still knows the highest number of the previous log, and would take each dependency on a lower one as met.
+            var head = log.Events.AsSpan(0, LogEvents.HeadLength(name, log));
+            var barrier = BinlogGtids.AsBarrier(events, PreviousGtids.HasChecksums(head))
+                ?? throw new BackupDamagedException(name, "has a transaction that does not begin with a GTID event");
+            _file!.Write(barrier);
+            events = events[barrier.Length..];
+        }
+
         _sequence = sequence > 0 ? sequence : long.MaxValue;
-        _file!.Write(log.Events, start, length);
+        _file!.Write(events);
         Length += length;
     }
 

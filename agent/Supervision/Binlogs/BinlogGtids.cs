@@ -50,6 +50,63 @@ internal static class BinlogGtids
             : 0;
     }
 
+    /// <summary>
+    /// Returns a copy of the GTID event at the beginning of these bytes with <c>last_committed</c> 0. A parallel applier finishes all
+    /// earlier transactions before such an event, and resets its logical clock. Null: the bytes do not begin with a GTID event.
+    /// </summary>
+    public static byte[]? AsBarrier(ReadOnlySpan<byte> events, bool hasChecksum)
+    {
+        const int TypeAt = 4, LengthAt = 9, BodyAt = 19;
+        try
+        {
+            var copy = events[..BinaryPrimitives.ReadInt32LittleEndian(events[LengthAt..])].ToArray();
+            if (copy[TypeAt] == (byte)BinlogEvent.Gtid)
+            {
+                copy.AsSpan(BodyAt + 1 + UuidLength + 8 + 1, 8).Clear();
+            }
+            else if (copy[TypeAt] != (byte)BinlogEvent.TaggedGtid || !ClearTaggedDependency(copy.AsSpan(BodyAt)))
+            {
+                return null;
+            }
+
+            if (hasChecksum)
+            {
+                var sum = ~Crc32.Append(Crc32.Start, copy.AsSpan(..^ChecksumLength));
+                BinaryPrimitives.WriteUInt32LittleEndian(copy.AsSpan(^ChecksumLength), sum);
+            }
+
+            return copy;
+        }
+        catch (Exception e) when (e is ArgumentOutOfRangeException or IndexOutOfRangeException or OverflowException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Sets field 4 to 0. The number keeps its length, because the event and its transaction state their sizes.</summary>
+    private static bool ClearTaggedDependency(Span<byte> body)
+    {
+        ReadOnlySpan<byte> rest = body;
+        for (var i = 0; i < 3 + 2 + 1 + UuidLength + 2 + 1; i++)
+        {
+            _ = ReadNumber(ref rest); // the three numbers of the header, fields 0 to 2, and the number of field 3
+        }
+
+        var tagLength = checked((int)ReadNumber(ref rest));
+        rest = rest[tagLength..];
+        if (ReadNumber(ref rest) != 4)
+        {
+            return false;
+        }
+
+        var number = body[^rest.Length..];
+        _ = ReadNumber(ref rest);
+        number = number[..^rest.Length];
+        number.Clear();
+        number[0] = (byte)((1 << (number.Length - 1)) - 1);
+        return true;
+    }
+
     /// <summary>MySQL's encoding of a set: how many sources, then of each its intervals [from, to). Null for an unknown encoding.</summary>
     public static GtidSet? ReadSet(ReadOnlySpan<byte> body)
     {

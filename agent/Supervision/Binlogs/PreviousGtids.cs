@@ -14,7 +14,7 @@ internal static class PreviousGtids
     /// <summary>"None", to be put behind <paramref name="head"/>: the magic bytes and the format description of a log.</summary>
     public static byte[] None(ReadOnlySpan<byte> head)
     {
-        var hasChecksum = head[^(ChecksumLength + 1)] == 1; // 1 is CRC-32
+        var hasChecksum = HasChecksums(head);
         var body = HeaderLength + sizeof(ulong); // the number of sources: 0
         var bytes = new byte[body + (hasChecksum ? ChecksumLength : 0)];
         // time 4, type 1, server 4, length 4 (with the header), next position 4, flags 2
@@ -30,4 +30,7 @@ internal static class PreviousGtids
 
         return bytes;
     }
+
+    /// <summary>Whether the events after this format description end with a CRC-32.</summary>
+    public static bool HasChecksums(ReadOnlySpan<byte> head) => head[^(ChecksumLength + 1)] == 1;
 }

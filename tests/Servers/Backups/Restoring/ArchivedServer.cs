@@ -17,7 +17,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
     private readonly BackupKeys _keys = new([BackupKey.Make()]);
     private readonly TestNode _node;
     private LogArchiver? _archiver;
-    private ArchivedServer(TestNode node, string home) => (_node, Home) = (node, home);
+    private ArchivedServer(TestNode node, string home) => (_node, Node, Home) = (node, node, home);
 
     public const string Cluster = "c1";
 
@@ -28,7 +28,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
     /// <summary>Has what <see cref="RestoreAsync"/> made.</summary>
     public string Restored => Path.Combine(Home, "restored");
 
-    public TestNode Node => _node;
+    public TestNode Node { get; private set; }
 
     public static async Task<ArchivedServer> StartAsync(MysqldTemplate template, int number)
     {
@@ -53,9 +53,10 @@ internal sealed class ArchivedServer : IAsyncDisposable
     public BackupVault Vault(string? store = null) => new(new FolderStorage(store ?? Store), _keys, Cluster);
 
     /// <summary>The next leader: here the same server, which archives from its log what the archive lacks.</summary>
-    public void Lead(long epoch)
+    public void Lead(long epoch, TestNode? successor = null)
     {
-        _archiver = new LogArchiver(Vault(), new LogCutter(_node.Options.DataDirectory), epoch, "8.4.0", TimeProvider.System);
+        Node = successor ?? _node;
+        _archiver = new LogArchiver(Vault(), new LogCutter(Node.Options.DataDirectory), epoch, "8.4.0", TimeProvider.System);
     }
 
     /// <summary>
@@ -63,13 +64,13 @@ internal sealed class ArchivedServer : IAsyncDisposable
     /// </summary>
     public async Task<GtidSet> DoAsync(params string[] statements)
     {
-        await _node.ClientDoesAsync(statements);
+        await Node.ClientDoesAsync(statements);
         return await ArchiveAsync();
     }
 
     public async Task<GtidSet> ArchiveAsync()
     {
-        var executed = (await _node.StatusAsync()).Executed;
+        var executed = (await Node.StatusAsync()).Executed;
         await _archiver!.ArchiveAsync(new Executed(executed, GtidSet.Empty), DateTimeOffset.UtcNow, TestNode.Within(300));
         return executed;
     }
@@ -99,10 +100,11 @@ internal sealed class ArchivedServer : IAsyncDisposable
             RestorePoint.Parse(point, before, out var why) ?? throw new ArgumentException(why), null, TestNode.Within(120));
 
     /// <summary>Into a new directory, by small batches, so that there are several.</summary>
-    public async Task<(string Directory, ImmutableArray<string> Notes)> RestoreAsync(RestorePlan plan, string? store = null)
+    public async Task<(string Directory, ImmutableArray<string> Notes)> RestoreAsync(
+        RestorePlan plan, string? store = null, long batchLength = 20_000)
     {
         var directory = Path.Combine(Restored, $"{Random.Shared.Next():x8}");
-        var run = new RestoreRun(Vault(store), MysqldOnThisMachine.Mysqld, directory) { BatchLength = 20_000 };
+        var run = new RestoreRun(Vault(store), MysqldOnThisMachine.Mysqld, directory) { BatchLength = batchLength };
         return (directory, await run.RunAsync(plan, new Progress<RestoreProgress>(), TestNode.Within(600)));
     }
 

@@ -1,0 +1,46 @@
+using MySqlHa.Tests.Servers.RealMysqld;
+using Xunit;
+
+namespace MySqlHa.Tests.Servers.Backups.Restoring;
+
+/// <summary>A replay enters the next leader's binary log in its middle, at lower sequence numbers than those of the log before.</summary>
+[Collection(RealMysqld.RealMysqld.Name)]
+public sealed class LogSeamTests(MysqldTemplate template)
+{
+    [Theory]
+    [InlineData("AUTOMATIC")]
+    [InlineData("AUTOMATIC:tagged")]
+    public async Task Dependent_transactions_after_a_change_of_leader_are_replayed_in_order(string firstGtid)
+    {
+        await using var server = await ArchivedServer.StartAsync(template, 76);
+        await using var next = await TestNode.StartAsync(template, 77);
+        _ = await next.FollowAsync(server.Node, acknowledge: false);
+        _ = await server.DoAsync("CREATE DATABASE shop", "CREATE TABLE shop.n (id INT PRIMARY KEY, n INT)", "INSERT shop.n VALUES (1, 0)");
+        await CountAsync(300);
+        await next.AgentDoesAsync("FLUSH LOCAL BINARY LOGS");
+        await CountAsync(70); // a tagged event needs two bytes for this sequence number
+
+        await next.AgentDoesAsync("STOP REPLICA");
+        await next.LeadAsync(0);
+        server.Lead(2, next);
+        await next.ClientDoesAsync($"SET gtid_next = '{firstGtid}'", "UPDATE shop.n SET n = n + 1");
+        for (var i = 0; i < 12; i++)
+        {
+            await next.ClientDoesAsync(
+                $"CREATE TABLE shop.t{i} (id INT PRIMARY KEY)", $"INSERT shop.t{i} VALUES (1), (2)", $"DELETE FROM shop.t{i} WHERE id = 1",
+                $"UPDATE shop.t{i} SET id = 3", "UPDATE shop.n SET n = n + 1");
+        }
+
+        _ = await server.ArchiveAsync();
+        var (directory, _) = await server.RestoreAsync(await server.PlanAsync("latest"), batchLength: 1 << 30);
+        var tables = string.Concat(Enumerable.Range(0, 12).Select(i => $" UNION ALL SELECT id FROM shop.t{i}"));
+        var rows = await server.AskAsync(directory, $"SELECT n FROM shop.n{tables}");
+        Assert.Equal(["383", .. Enumerable.Repeat("3", 12)], rows.Select(row => row.Text("n")));
+
+        async Task CountAsync(int times)
+        {
+            var all = await server.DoAsync([.. Enumerable.Repeat("UPDATE shop.n SET n = n + 1", times)]);
+            _ = await next.UntilAsync("the follower has applied the updates", status => status.Executed.Contains(all));
+        }
+    }
+}
