@@ -23,6 +23,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     private DateTimeOffset _told;
     private DateTimeOffset _asked; // or when a member last supplied something
     private int _supplied;
+    private (GtidSet Executed, DateTimeOffset Read) _round = (GtidSet.Empty, default);
 
     /// <summary>
     /// How long this leader waits for other members to supply transactions that its own log lacks. Nothing is archived meanwhile, because
@@ -76,10 +77,11 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     private async Task ArchiveAllAsync(Executed server, DateTimeOffset read, CancellationToken cancellation)
     {
         var executed = server.All;
+        _round = (executed, read);
         var end = _end ?? await BeginAsync(executed, read, cancellation);
         if (server.Purged.Minus(end.Transactions) is { IsEmpty: false } gone)
         {
-            if (await FillAsync(end, gone, read, cancellation) is not { } filled)
+            if (await FillAsync(end, gone, cancellation) is not { } filled)
             {
                 return;
             }
@@ -91,7 +93,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
         {
             while (cutter.Next(end.Transactions, executed, cancellation) is { } piece)
             {
-                var head = Head(end, read) with
+                var head = Head(end) with
                 {
                     Holds = piece.Holds,
                     First = piece.First,
@@ -119,14 +121,14 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
             cutter.SearchAgain(); // they may be before the position where the last search ended
             if (searched)
             {
-                end = await LoseAsync(end, missing, read, cancellation);
+                end = await LoseAsync(end, missing, cancellation);
                 break;
             }
         }
 
         if (read - _told >= Idle)
         {
-            _ = await WriteAsync(end, Head(end, read), [], cancellation);
+            _ = await WriteAsync(end, Head(end), [], cancellation);
         }
 
         Until = read;
@@ -136,7 +138,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     /// Archives missing transactions that other members have supplied. Returns null while the members still have time to answer.
     /// Transactions that no member has are recorded as lost.
     /// </summary>
-    private async Task<ArchiveEnd?> FillAsync(ArchiveEnd end, GtidSet gone, DateTimeOffset read, CancellationToken cancellation)
+    private async Task<ArchiveEnd?> FillAsync(ArchiveEnd end, GtidSet gone, CancellationToken cancellation)
     {
         var (names, holds, supplied) = await LogFill.FindAsync(vault, epoch, cancellation);
         if (Wanted.IsEmpty || supplied > _supplied)
@@ -160,7 +162,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
                 continue; // archived before an interruption
             }
 
-            var head = Head(end, read) with
+            var head = Head(end) with
             {
                 Holds = given.Holds,
                 First = given.First,
@@ -173,7 +175,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
 
         if (gone.Minus(end.Transactions) is { IsEmpty: false } lost)
         {
-            end = await LoseAsync(end, lost, read, cancellation);
+            end = await LoseAsync(end, lost, cancellation);
         }
 
         Wanted = GtidSet.Empty;
@@ -182,10 +184,10 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     }
 
     /// <summary>Records transactions that no node has as lost, and continues after them.</summary>
-    private Task<ArchiveEnd> LoseAsync(ArchiveEnd end, GtidSet lost, DateTimeOffset read, CancellationToken cancellation)
+    private Task<ArchiveEnd> LoseAsync(ArchiveEnd end, GtidSet lost, CancellationToken cancellation)
     {
         end = end with { Transactions = end.Transactions.Union(lost), Lost = end.Lost.Union(lost) };
-        return WriteAsync(end, Head(end, read), [], cancellation);
+        return WriteAsync(end, Head(end), [], cancellation);
     }
 
     /// <summary>Finds the end of the archive, or begins a new archive.</summary>
@@ -197,15 +199,15 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
         if (end is null)
         {
             end = new ArchiveEnd(executed, "", 0, read);
-            return await WriteAsync(end, Head(end, read), [], cancellation);
+            return await WriteAsync(end, Head(end), [], cancellation);
         }
 
         // Everything that was archived had been acknowledged, so a leader has it, unless an operator accepted a data loss.
         var undone = end.Transactions.Minus(executed);
-        return undone.IsEmpty ? _end = end : await WriteAsync(end, Head(end, read) with { Undone = undone }, [], cancellation);
+        return undone.IsEmpty ? _end = end : await WriteAsync(end, Head(end) with { Undone = undone }, [], cancellation);
     }
 
-    private LogHead Head(ArchiveEnd end, DateTimeOffset until) => new()
+    private LogHead Head(ArchiveEnd end) => new()
     {
         Epoch = epoch,
         Number = end.Number + 1,
@@ -213,12 +215,16 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
         Before = end.Transactions,
         Holds = GtidSet.Empty,
         Lost = end.Lost,
-        Until = until,
+        Until = end.Until,
         Server = server,
     };
 
     private async Task<ArchiveEnd> WriteAsync(ArchiveEnd end, LogHead head, byte[] events, CancellationToken cancellation)
     {
+        // Only the object that completes a round may claim the round's time: the cluster can be lost after any object of a backlog.
+        var reached = head.Last > end.Until && !head.Holds.IsEmpty ? head.Last.Value : end.Until;
+        var completes = head.Before.Union(head.Holds).Contains(_round.Executed);
+        head = head with { Until = completes || reached > _round.Read ? _round.Read : reached };
         var content = LogObjectFormat.Write(new LogObject(head, events));
         await vault.WriteAsync(ObjectNames.Log(head.Epoch, head.Number), content, cancellation);
         _told = clock.GetUtcNow();

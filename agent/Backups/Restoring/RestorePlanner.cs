@@ -71,7 +71,8 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
     /// The log does not tell when the transactions before its first object were committed. Unless a base copy had them all by this time,
     /// some may be later.
     /// </summary>
-    private bool IsBeforeLog(DateTimeOffset time, Place place) => place.Last is null && time < Log[0].Head.Until
+    private bool IsBeforeLog(DateTimeOffset time, Place place) => place.Last is null
+        && (time < Log[0].Head.Until || !Log[0].Head.Lost.IsEmpty)
         && !Usable().Any(c => c.Copy.Ended <= time && c.Copy.Transactions.Contains(_sets.Start(0)));
 
     private string CopyBefore(DateTimeOffset? time) => Usable().Where(c => c.Copy.Ended <= time).MaxBy(c => c.Copy.Ended) is { } copy
