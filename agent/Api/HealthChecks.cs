@@ -109,7 +109,7 @@ internal static class HealthChecks
             reasons.Add(new Reason("applier-stopped", "what is received is not applied"));
         }
 
-        reasons.AddRange(me.Problems.Where(p => p.Code == "catching-up"));
+        reasons.AddRange(me.Problems.Where(p => p.Code is "catching-up" or "configuration-refused"));
         if (me.Maintenance is { } maintenance)
         {
             reasons.Add(new Reason("maintenance", string.Create(CultureInfo.InvariantCulture, $"in maintenance until {maintenance.Until.UtcDateTime:s}Z")));

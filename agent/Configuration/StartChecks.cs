@@ -42,6 +42,17 @@ public static class StartChecks
             problems.Add(new ConfigurationProblem("memory", $"{memory >> 20}M", "is more than this machine has", ValueText.Memories));
         }
 
+        // Existing data may have zones that this machine lacks.
+        if (!Directory.Exists(Path.Combine(options.MysqldDirectory, "mysql")) && (options.Mysqld ?? FindMysqld()) is { } server)
+        {
+            problems.AddRange(
+                from setting in options.Settings
+                where NamedTimeZones.IsSetBy(setting) && NamedTimeZones.Read(server, setting.Value).Length == 0
+                select new ConfigurationProblem(
+                    $"settings.{setting.Key}", setting.Value, "is not a time zone that this machine can load",
+                    $"an offset like +01:00, or a zone in {NamedTimeZones.Folder}; install tzdata and {NamedTimeZones.Tool} for that"));
+        }
+
         problems.AddRange(options.Webhooks.SelectMany((hook, i) => hook.Problems($"webhooks[{i}].secret-file")));
         problems.AddRange(options.Backup?.Problems() ?? []);
         return problems;

@@ -73,6 +73,9 @@ public sealed record ControllerRules
     /// <summary>R13: tags and maintenance count.</summary>
     public bool HonourPreferences { get; init; } = true;
 
+    /// <summary>R13: a node that runs without the cluster's settings leads only if no other node can.</summary>
+    public bool RequireClusterSettings { get; init; } = true;
+
     /// <summary>R13: while the cluster is paused, only an operator's request changes the leader.</summary>
     public bool HonourPause { get; init; } = true;
 

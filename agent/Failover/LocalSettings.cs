@@ -77,4 +77,7 @@ public sealed record SettingsReport(long Version)
 
     /// <summary>The settings that did not work, and why.</summary>
     public ImmutableArray<MySqlHa.Model.Reason> Problems { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Whether mysqld did not start with the cluster's settings, and runs with earlier ones.</summary>
+    public bool AreRefused() => Problems.Any(p => p.Code == "configuration-refused");
 }

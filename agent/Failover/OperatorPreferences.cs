@@ -24,6 +24,8 @@ internal static class OperatorPreferences
             ? new Reason("maintenance", $"{seen.State.NameOf(node)} is in maintenance")
         : Tags(seen.State, node).NoFailover
             ? new Reason("nofailover", $"{seen.State.NameOf(node)} is tagged nofailover")
+        : seen.Rules.RequireClusterSettings && seen.Reports.GetValueOrDefault(node)?.Settings?.AreRefused() == true
+            ? new Reason("configuration-refused", $"{seen.State.NameOf(node)} runs without the cluster's settings (see 'mysqlha config')")
         : null;
 
     public static NodeTags Tags(ClusterState state, NodeId node) => state.Members.GetValueOrDefault(node)?.Tags ?? NodeTags.None;

@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using MySqlHa.Replication;
+using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 
@@ -8,8 +7,6 @@ namespace MySqlHa.Runtime;
 /// <param name="mysqld">The path of mysqld, in whose folder MySQL's other tools may be.</param>
 internal sealed class EventUpkeep(string mysqld)
 {
-    private const string ZoneTool = "mysql_tzinfo_to_sql";
-    private const string ZoneFiles = "/usr/share/zoneinfo";
     private LocalServer? _zoned;
     private bool _leftGarbage;
 
@@ -25,39 +22,11 @@ internal sealed class EventUpkeep(string mysqld)
 
         if (await server.SettleEventsAsync(life) is Outcome<int>.Done && server != _zoned)
         {
-            var loaded = await server.LoadTimeZonesAsync(ReadZonesAsync, life);
+            var loaded = await server.LoadTimeZonesAsync(() => Task.Run(() => NamedTimeZones.ReadAll(mysqld)), life);
             _zoned = loaded is Outcome<int>.Done ? server : null;
             _leftGarbage = loaded is Outcome<int>.Done { Value: > 0 };
         }
 
         return "";
-    }
-
-    /// <summary>Empty: this machine has no such tool, or no time zones.</summary>
-    private async Task<string> ReadZonesAsync()
-    {
-        var beside = Path.GetDirectoryName(mysqld) ?? "";
-        string[] places = [Path.Combine(beside, ZoneTool), Path.Combine(beside, "..", "bin", ZoneTool), $"/usr/bin/{ZoneTool}"];
-        var tool = Array.Find(places, File.Exists);
-        if (tool is null || !Directory.Exists(ZoneFiles))
-        {
-            return "";
-        }
-
-        try
-        {
-            var start = new ProcessStartInfo(tool) { RedirectStandardOutput = true, RedirectStandardError = true };
-            start.ArgumentList.Add(ZoneFiles);
-            using var process = Process.Start(start)!;
-            var warnings = process.StandardError.ReadToEndAsync(); // of files there that are no zones
-            var statements = await process.StandardOutput.ReadToEndAsync();
-            _ = await warnings;
-            await process.WaitForExitAsync();
-            return process.ExitCode == 0 ? statements : "";
-        }
-        catch (Win32Exception)
-        {
-            return "";
-        }
     }
 }

@@ -32,7 +32,8 @@ public static class MysqldProcess
         {
             RunFolder.MakeClean(options);
             _ = Directory.CreateDirectory(Path.GetDirectoryName(options.ErrorLog)!);
-            SecretFile.Write(options.ConfigFile, MysqldSettings.Render(options) + OwnAccounts.Write(options));
+            var (configured, timeZone) = NamedTimeZones.MoveToInitFile(options);
+            SecretFile.Write(options.ConfigFile, MysqldSettings.Render(configured) + OwnAccounts.Write(options, timeZone));
             // A killed mysqld leaves these; their process number may be somebody else's by now.
             File.Delete(options.Socket);
             File.Delete(options.Socket + ".lock");

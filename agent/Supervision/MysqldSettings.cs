@@ -209,7 +209,8 @@ public static partial class MysqldSettings
 
     /// <summary>For <see cref="PrivateMysqld"/>: the cluster's settings, but out of everyone's reach and open to changes.</summary>
     internal static string RenderPrivate(MysqldOptions options) =>
-        Render(options) + "skip_networking = ON\nskip_grant_tables = ON\nread_only = OFF\nsuper_read_only = OFF\noffline_mode = OFF\n";
+        Render(NamedTimeZones.Without(options))
+        + "skip_networking = ON\nskip_grant_tables = ON\nread_only = OFF\nsuper_read_only = OFF\noffline_mode = OFF\n";
 
     /// <summary>For <see cref="ScratchMysqld"/>: none of the cluster's settings.</summary>
     internal static string RenderScratch(MysqldOptions options, IReadOnlyDictionary<string, string> settings) => Text(
@@ -297,7 +298,7 @@ public static partial class MysqldSettings
         $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     /// <summary>One spelling for the many that mysqld takes: dashes, prefixes, and the older words for source and replica.</summary>
-    private static string Plain(string key)
+    internal static string Plain(string key)
     {
         var plain = key.ToLowerInvariant().Replace('-', '_').Replace("slave", "replica", StringComparison.Ordinal)
             .Replace("master", "source", StringComparison.Ordinal);

@@ -17,10 +17,10 @@ internal static class OwnAccounts
         """;
 
     /// <summary>Lays the file down; returns its line for my.cnf.</summary>
-    public static string Write(MysqldOptions options)
+    public static string Write(MysqldOptions options, string timeZone = "")
     {
         var path = Path.Combine(options.RunDirectory, "start.sql");
-        SecretFile.Write(path, Text + string.Concat(options.StartStatements.Select(s => $"{s};\n")) + ClassicHashing.Install);
+        SecretFile.Write(path, Text + string.Concat(options.StartStatements.Select(s => $"{s};\n")) + ClassicHashing.Install + timeZone);
         return $"init_file = {path}\n";
     }
 }

@@ -151,7 +151,12 @@ internal sealed class MysqldEffects(NodeContext node)
             case ReseedServer reseed:
                 // No data was deleted, so the clone that the operator requested is tried again.
                 node.Mysql.ReinitAsked |= result is { Ok: false, DataLost: false } && reseed.Why.Code == "reinit";
-                node.KeepLocal(node.Local with { Archived = result.Archived ?? node.Local.Archived, Unchecked = LocalRecord.Cloned });
+                node.KeepLocal(node.Local with
+                {
+                    Archived = result.Archived ?? node.Local.Archived,
+                    Unchecked = LocalRecord.Cloned,
+                    Settings = result.Ok ? node.Local.Settings.TriedAgain() : node.Local.Settings, // they may depend on the data
+                });
                 break;
             case StopReceiving when result.Failure is { Code: "unknown" } && ++_stopsInVain < MostStops && node.Options.Rules.RetrySlowStop:
                 break; // it is told again, and nothing was promised yet

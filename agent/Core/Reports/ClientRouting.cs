@@ -87,6 +87,7 @@ internal sealed class ClientRouting(NodeContext node)
     /// <param name="unbounded">The leader is changing, so receivers wait, and no server has newer data.</param>
     private bool MayBeRead(MemberReport report, bool unbounded) =>
         report is { CatchingUp: false, Leading: false, Status.Writable: false, Tags.NoLoad: false }
+        && report.Settings?.AreRefused() != true
         && !node.State.Maintenance.ContainsKey(report.Node) && (unbounded
             || (report.Status is { ReceiverRunning: true, ApplierRunning: true, LagSeconds: { } lag }
                 && lag <= node.Options.MostLag.TotalSeconds));

@@ -129,6 +129,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
     {
         { Liveness: MemberLiveness.Confirmed or MemberLiveness.Departed } => MemberHealth.Critical,
         { Mysqld: MysqldState.Unknown } => MemberHealth.Unknown,
+        { Mysqld: MysqldState.Running } when member.Problems.Any(p => p.Code == "configuration-refused") => MemberHealth.Warning,
         { Role: MemberRole.Leader, Writable: true } => MemberHealth.Ok,
         { Role: MemberRole.Follower, ApplierRunning: true, LagSeconds: null or <= 10 } => MemberHealth.Ok,
         { Role: MemberRole.Follower } => MemberHealth.Warning,

@@ -370,6 +370,7 @@ internal static class RuleTable
         ["ControllerRules.LookBeforeNextRestart"] = "Simulation/Scenarios/RollingScenarioTests.Ends",
         ["ControllerRules.RestartOneAtATime"] = "Simulation/Scenarios/SettingsScenarioTests",
         ["ControllerRules.StopWithLostDriver"] = "Simulation/Scenarios/RollingScenarioTests",
+        ["ControllerRules.RequireClusterSettings"] = "Simulation/Scenarios/SettingsScenarioTests",
         ["NodeRules.FallBackToGoodSettings"] = "Simulation/Scenarios/SettingsScenarioTests",
     };
 

@@ -196,6 +196,46 @@ public sealed class SettingsScenarioTests
         Settle(s);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_node_without_the_clusters_settings_is_last_in_line_only_with_the_rule(bool rule)
+    {
+        var s = WithRefusedSettings(new Mutation { Controller = new ControllerRules { RequireClusterSettings = rule } });
+        var dryRun = Ask(s, new PlanSwitchoverRequest(s[0].Core!.State.Current!.Number, s[1].Id, null, null, DryRun: true));
+        Assert.Equal(rule, dryRun.Reason.Code == "configuration-refused");
+        Assert.Equal(rule, dryRun.Outcome == OperatorOutcome.Refused);
+        if (rule)
+        {
+            s[0].KillMysqld("killed");
+            s.Until("a follower leads", () => Script.Writable(s[1]) || Script.Writable(s[2]), seconds: 30);
+            Assert.True(Script.Writable(s[2]));
+        }
+    }
+
+    [Fact]
+    public void A_node_without_the_clusters_settings_gets_no_readers_and_tries_them_again_after_a_clone()
+    {
+        var s = WithRefusedSettings();
+        Assert.Equal([s[2].Id], s[0].Core!.Routes.Readers.Select(r => r.Node));
+        Assert.Equal(MemberHealth.Warning, s[0].Core!.View(s[0].LocalNow).Member(s[1].Id)!.Health);
+        Assert.False(s[1].Mysqld.Variables.ContainsKey("live"));
+        _ = Ask(s, new ReinitRequest(0, s[1].Id));
+        s.Until("n1 has the live setting", () => s[1].Mysqld.Variables.GetValueOrDefault("live") == "2", seconds: 60);
+    }
+
+    /// <summary>Returns a cluster whose node n1 follows with the settings of version 0.</summary>
+    private static Script WithRefusedSettings(Mutation? mutation = null)
+    {
+        var s = Founded(mutation);
+        _ = Ask(s, Set((AtStart, SimMysqld.Deadly), ("live", "2")));
+        s.Until("n1 has the live setting", () => s[1].Mysqld.Variables.ContainsKey("live"));
+        s[1].KillMysqld("killed");
+        s.Until("n1 refuses the settings", () => s[1].Core!.Local.Settings.Refused > 0 && Script.Follows(s[1], s[0]), seconds: 60);
+        _ = s.Within("the reports have spread", () => false, seconds: 5);
+        return s;
+    }
+
     private static Script Founded(Mutation? mutation = null, int nodes = 3)
     {
         var script = new Script(nodes, seed: 7, mutation, verbose: false);
