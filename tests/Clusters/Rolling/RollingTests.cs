@@ -26,10 +26,6 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
 
     public static TheoryData<Release> Releases => [.. Release.All];
 
-    public static TheoryData<Release> OldestAndNewest => [Release.All[0], Release.All[^1]];
-
-    public static TheoryData<Release> InBetween => [.. Release.All.Skip(1).SkipLast(1)];
-
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
@@ -43,15 +39,8 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     }
 
     [ReleasesTheory]
-    [MemberData(nameof(OldestAndNewest))]
-    public Task A_cluster_is_rolled_over_to_this_version_under_writes(Release release) => RollOverAsync(release);
-
-    [ReleasesTheory]
-    [MemberData(nameof(InBetween))]
-    [Trait("Length", "long")]
-    public Task So_is_a_cluster_of_each_release_in_between(Release release) => RollOverAsync(release);
-
-    private async Task RollOverAsync(Release release)
+    [MemberData(nameof(Releases))]
+    public async Task A_cluster_is_rolled_over_to_this_version_under_writes(Release release)
     {
         await FoundAsync(release);
         await using var writers = await WriteAsync();

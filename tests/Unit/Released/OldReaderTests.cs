@@ -13,21 +13,11 @@ public sealed class OldReaderTests
 {
     private delegate object Reader(ReadOnlySpan<byte> bytes);
 
-    public static TheoryData<string> OldestAndNewest => [Built.All[0].Version, Built.All[^1].Version];
-
-    public static TheoryData<string> InBetween => [.. Built.All.Skip(1).SkipLast(1).Select(r => r.Version)];
+    public static TheoryData<string> Versions => [.. Built.All.Select(r => r.Version)];
 
     [ReleasesTheory]
-    [MemberData(nameof(OldestAndNewest))]
-    public void The_agent_of_a_release_reads_what_todays_sends(string version) => AssertReads(version);
-
-    /// <summary>Long, because each agent has to be built first.</summary>
-    [ReleasesTheory]
-    [MemberData(nameof(InBetween))]
-    [Trait("Length", "long")]
-    public void So_does_the_agent_of_each_release_in_between(string version) => AssertReads(version);
-
-    private static void AssertReads(string version)
+    [MemberData(nameof(Versions))]
+    public void The_agent_of_a_release_reads_what_todays_sends(string version)
     {
         var folder = Built.All.Single(r => r.Version == version).Folder();
         var agent = new AssemblyLoadContext(version).LoadFromAssemblyPath(Path.Combine(folder, "mysqlha.dll"));
