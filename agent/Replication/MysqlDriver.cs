@@ -1,9 +1,5 @@
 using System.Data.Common;
-#if STANDIN_DRIVER
-using MySql.Data.MySqlClient;
-#else
 using MySqlConnector;
-#endif
 
 namespace MySqlHa.Replication;
 
@@ -19,11 +15,7 @@ internal static class MysqlDriver
         var text = Common(user, password);
         text.Server = socket;
         text.ConnectionProtocol = MySqlConnectionProtocol.UnixSocket;
-#if STANDIN_DRIVER
-        text.SslMode = MySqlSslMode.Disabled;
-#else
         text.SslMode = MySqlSslMode.Preferred;
-#endif
         return new MySqlConnection(text.ConnectionString);
     }
 
@@ -37,19 +29,11 @@ internal static class MysqlDriver
         return new MySqlConnection(text.ConnectionString);
     }
 
-    /// <summary>
-    /// Opens a connection, also after a failure. MySql.Data's OpenAsync cannot open a Unix socket, and its Open blocks if the server hangs,
-    /// so it runs on a thread of its own. MySqlConnector opens only closed connections, and one that broke or found no socket is not
-    /// closed.
-    /// </summary>
+    /// <summary>Opens a connection, also after a failure: the driver opens only closed ones, and a broken one is not closed.</summary>
     public static async Task OpenAsync(DbConnection connection)
     {
-#if STANDIN_DRIVER
-        await Task.Factory.StartNew(connection.Open, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-#else
         await connection.CloseAsync();
         await connection.OpenAsync();
-#endif
     }
 
     /// <summary>The same, but it blocks the thread.</summary>

@@ -10,8 +10,6 @@ namespace MySqlHa.Infra.Build;
 /// </summary>
 public sealed class AgentSources
 {
-    private const string StandardDriver = "MySqlConnector";
-
     private static readonly string[] Single = ["Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj"];
 
     // Everything else below agent/ is no part of a build: notes, what editors and file managers leave, lists for analyzers.
@@ -28,16 +26,6 @@ public sealed class AgentSources
 
     /// <summary>The agent's version, as its releases have it.</summary>
     public string Release => Value(Path.Combine(Root, "agent", "agent.csproj"), "VersionPrefix") ?? "0.0.0";
-
-    /// <summary>The MySQL driver's package: another one where the package feed lacks the standard one.</summary>
-    public string Driver
-    {
-        get
-        {
-            var local = Path.Combine(Root, "Local.props");
-            return (File.Exists(local) ? Value(local, "DriverPackage") : null) ?? StandardDriver;
-        }
-    }
 
     /// <summary>Looks upwards from where the program runs and from where it lies. Null: there are none.</summary>
     public static AgentSources? Find()
@@ -72,11 +60,6 @@ public sealed class AgentSources
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Add(hash, "runtime", Encoding.UTF8.GetBytes(runtime));
-        if (Driver != StandardDriver)
-        {
-            Add(hash, "driver", Encoding.UTF8.GetBytes(Driver));
-        }
-
         foreach (var file in Files())
         {
             Add(hash, Key(file), Content(file));

@@ -30,7 +30,7 @@ internal sealed class Publisher : IDisposable
             "publish", Path.Combine(copy, "agent", "agent.csproj"), "--configuration", "Release", "--runtime", runtime, "--self-contained",
             "--artifacts-path", Path.Combine(work, "a"), "--output", _output, "--nologo", "--verbosity", "minimal",
             "-p:PublishReadyToRun=true", "-p:DebugType=none", "-p:IncludeSourceRevisionInInformationalVersion=false",
-            $"-p:VersionSuffix=g{version}", $"-p:DriverPackage={sources.Driver}", "-p:UseSharedCompilation=false",
+            $"-p:VersionSuffix=g{version}", "-p:UseSharedCompilation=false",
             // For who changes the sources. A newer SDK may know more to say, and that is no reason to have no agent.
             "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false",
         ];

@@ -66,9 +66,6 @@ public sealed class AgentSourcesTests : IDisposable
                 File.Move(Place("agent/Model/gtidSet.cs2"), Place("agent/Model/gtidSet.cs"));
                 break;
             case "what ./test writes":
-                Write(
-                    "Local.props",
-                    "<Project><PropertyGroup><DriverPackage>MySqlConnector</DriverPackage></PropertyGroup></Project>");
                 Write("agent/obj/project.assets.json", "{}");
                 Write("agent/obj/Release/Made.cs", "class Made;");
                 Write("agent/bin/Release/mysqlha.dll", "x");
@@ -95,7 +92,6 @@ public sealed class AgentSourcesTests : IDisposable
     [InlineData("agent/Api/Page/words.js", "//")]
     [InlineData("agent/ApplicationLeases/election.sql", "-- ")]
     [InlineData("Directory.Packages.props", "<Project />")]
-    [InlineData("Local.props", "<Project><PropertyGroup><DriverPackage>MySql.Data</DriverPackage></PropertyGroup></Project>")]
     public void Another_agent_has_another_version(string file, string text)
     {
         var sources = Copy();
