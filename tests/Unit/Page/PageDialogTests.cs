@@ -228,7 +228,7 @@ public sealed class PageDialogTests(Chromium browser)
         await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
         door.Closed = true;
         await using var tab = await browser.OpenAsync();
-        _ = await tab.AskAsync("Page.navigate", new() { ["url"] = new Uri(door.Address, "/census").ToString() });
+        await tab.NavigateAsync(door.Address);
 
         await tab.ShowsAsync("#verdict", "This node asks for a token");
         await tab.ClickAsync("#actions button");

@@ -32,7 +32,7 @@ internal enum EventWay
 /// </summary>
 internal sealed class PageDoor : IAsyncDisposable
 {
-    public const string Host = "127.0.61.21";
+    public const string Host = Chromium.Host;
 
     /// <summary>What counts as an operator's token here.</summary>
     public const string Token = "a-token-of-the-test";

@@ -1,68 +1,63 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
-using System.Text.Json.Nodes;
+using PuppeteerSharp;
+using PuppeteerSharp.Input;
 using Xunit;
 
 namespace MySqlHa.Tests.Unit.Page;
 
-/// <summary>One tab of a real browser: what a person sees, presses and types.</summary>
-internal sealed class Tab(Chromium browser, string session, string context) : IAsyncDisposable
+/// <summary>The web page in a browser tab, with the errors and requests that it has caused.</summary>
+internal sealed class Tab : IAsyncDisposable
 {
     private readonly ConcurrentQueue<string> _complaints = new();
     private readonly ConcurrentQueue<string> _requests = new();
+    private readonly IPage _page;
+
+    public Tab(IPage page)
+    {
+        _page = page;
+        page.PageError += (_, e) => _complaints.Enqueue(e.Message);
+        page.Request += (_, e) => _requests.Enqueue(e.Request.Url);
+        page.Console += (_, e) =>
+        {
+            if (e.Message.Type == ConsoleType.Error)
+            {
+                _complaints.Enqueue($"{e.Message.Text} {e.Message.Location?.URL}");
+            }
+        };
+    }
 
     /// <summary>Errors on the page's console, refusals of its policy, and exceptions.</summary>
     public IReadOnlyCollection<string> Complaints => _complaints;
 
-    /// <summary>Every address that was asked for.</summary>
+    /// <summary>All URLs that the page has requested.</summary>
     public IReadOnlyCollection<string> Requests => _requests;
 
-    public async Task BeginAsync()
-    {
-        browser.Listen(session, Hear);
-        foreach (var domain in (string[])["Page", "Runtime", "Log", "Network"])
-        {
-            _ = await AskAsync($"{domain}.enable", []);
-        }
-    }
-
-    /// <summary>A tab that is left open goes on asking and moving.</summary>
-    public async ValueTask DisposeAsync() =>
-        _ = await browser.AskAsync(null, "Target.disposeBrowserContext", new() { ["browserContextId"] = context });
+    /// <summary>Closes the tab, which would otherwise keep polling.</summary>
+    public async ValueTask DisposeAsync() => await _page.BrowserContext.CloseAsync();
 
     public async Task SizeAsync(int width, int height, bool dark = false, bool still = false)
     {
-        _ = await AskAsync("Emulation.setDeviceMetricsOverride", new()
-        {
-            ["width"] = width, ["height"] = height, ["deviceScaleFactor"] = 1, ["mobile"] = width < 500,
-        });
-        _ = await AskAsync("Emulation.setEmulatedMedia", new()
-        {
-            ["features"] = new JsonArray(
-                new JsonObject { ["name"] = "prefers-color-scheme", ["value"] = dark ? "dark" : "light" },
-                new JsonObject { ["name"] = "prefers-reduced-motion", ["value"] = still ? "reduce" : "no-preference" }),
-        });
+        await _page.SetViewportAsync(new ViewPortOptions { Width = width, Height = height, IsMobile = width < 500 });
+        await _page.EmulateMediaFeaturesAsync(
+        [
+            new() { MediaFeature = MediaFeature.PrefersColorScheme, Value = dark ? "dark" : "light" },
+            new() { MediaFeature = MediaFeature.PrefersReducedMotion, Value = still ? "reduce" : "no-preference" },
+        ]);
     }
 
-    /// <summary>Opens it and waits until it shows a picture of the cluster.</summary>
+    public Task NavigateAsync(Uri address) => _page.GoToAsync(new Uri(address, "/census").ToString(), timeout: 120_000);
+
+    /// <summary>Opens the page and waits until it shows a picture of the cluster.</summary>
     public async Task GoAsync(Uri address)
     {
-        _ = await AskAsync("Page.navigate", new() { ["url"] = new Uri(address, "/census").ToString() });
+        await NavigateAsync(address);
         await UntilAsync("a picture", "document.readyState === 'complete' && document.querySelector('#topology svg') !== null");
     }
 
     /// <summary>The value of an expression; a promise is waited for.</summary>
-    public async Task<JsonElement> ValueAsync(string expression)
-    {
-        var answer = await AskAsync("Runtime.evaluate", new()
-        {
-            ["expression"] = expression, ["awaitPromise"] = true, ["returnByValue"] = true,
-        });
-        return answer["exceptionDetails"] is { } thrown
-            ? throw new InvalidOperationException($"{expression}: {thrown.ToJsonString()}")
-            : answer["result"]!["value"] is { } value ? JsonSerializer.SerializeToElement(value) : default;
-    }
+    public async Task<JsonElement> ValueAsync(string expression) => await _page.EvaluateExpressionAsync(expression) ?? default;
 
     public async Task<string> TextAsync(string selector) =>
         (await ValueAsync($"document.querySelector({Quoted(selector)}).innerText")).GetString()!;
@@ -96,35 +91,11 @@ internal sealed class Tab(Chromium browser, string session, string context) : IA
         UntilAsync(
             $"{selector} shows '{words}'", $"document.querySelector({Quoted(selector)})?.innerText.includes({Quoted(words)})", within);
 
-    public async Task PressAsync(string key)
-    {
-        var (code, text) = key switch
-        {
-            "Tab" => (9, ""),
-            "Enter" => (13, "\r"),
-            "Escape" => (27, ""),
-            " " => (32, " "),
-            "ArrowDown" => (40, ""),
-            _ => throw new ArgumentOutOfRangeException(nameof(key), key, "a key that no test pressed yet"),
-        };
-        foreach (var type in (string[])["keyDown", "keyUp"])
-        {
-            var sent = new JsonObject
-            {
-                ["type"] = type, ["key"] = key, ["code"] = key == " " ? "Space" : key, ["windowsVirtualKeyCode"] = code,
-            };
-            if (type == "keyDown" && text.Length > 0)
-            {
-                sent["text"] = text;
-            }
+    public Task PressAsync(string key) => _page.Keyboard.PressAsync(key);
 
-            _ = await AskAsync("Input.dispatchKeyEvent", sent);
-        }
-    }
+    public Task TypeAsync(string words) => _page.Keyboard.SendCharacterAsync(words);
 
-    public async Task TypeAsync(string words) => _ = await AskAsync("Input.insertText", new() { ["text"] = words });
-
-    /// <summary>Tab by Tab, as who has no pointer; fails where it is not reached.</summary>
+    /// <summary>Presses the Tab key until the element has the focus; fails if it never has.</summary>
     public async Task TabToAsync(string selector)
     {
         for (var step = 0; step < 80; step++)
@@ -139,23 +110,11 @@ internal sealed class Tab(Chromium browser, string session, string context) : IA
         Assert.Fail($"{selector} is not reached by the Tab key");
     }
 
-    public async Task ClickAsync(string selector, int times = 1)
-    {
-        var at = await MiddleAsync(selector);
-        for (var click = 1; click <= times; click++)
-        {
-            await MouseAsync("mousePressed", at, click);
-            await MouseAsync("mouseReleased", at, click);
-        }
-    }
+    public Task ClickAsync(string selector, int times = 1) => _page.ClickAsync(selector, new ClickOptions { Count = times });
 
-    public async Task HoverAsync(string selector)
-    {
-        var at = await MiddleAsync(selector);
-        await MouseAsync("mouseMoved", at, 0);
-    }
+    public Task HoverAsync(string selector) => _page.HoverAsync(selector);
 
-    /// <summary>Into the folder of MYSQLHA_PAGE_SHOTS, for people to look at; without it nothing is kept.</summary>
+    /// <summary>Saves a screenshot in the folder that MYSQLHA_PAGE_SHOTS names, if it is set.</summary>
     public async Task ShootAsync(string name, bool whole = false)
     {
         if (Environment.GetEnvironmentVariable("MYSQLHA_PAGE_SHOTS") is not { Length: > 0 } folder)
@@ -163,56 +122,9 @@ internal sealed class Tab(Chromium browser, string session, string context) : IA
             return;
         }
 
-        var wanted = new JsonObject();
-        if (whole)
-        {
-            var size = (await AskAsync("Page.getLayoutMetrics", []))["cssContentSize"]!;
-            wanted["captureBeyondViewport"] = true;
-            wanted["clip"] = new JsonObject
-            {
-                ["x"] = 0, ["y"] = 0, ["scale"] = 1,
-                ["width"] = size["width"]!.GetValue<double>(), ["height"] = size["height"]!.GetValue<double>(),
-            };
-        }
-
-        var shot = await AskAsync("Page.captureScreenshot", wanted);
         _ = Directory.CreateDirectory(folder);
-        await File.WriteAllBytesAsync(Path.Combine(folder, $"{name}.png"), Convert.FromBase64String(shot["data"]!.GetValue<string>()));
+        await _page.ScreenshotAsync(Path.Combine(folder, $"{name}.png"), new ScreenshotOptions { FullPage = whole });
     }
-
-    public Task<JsonNode> AskAsync(string method, JsonObject parameters) => browser.AskAsync(session, method, parameters);
 
     internal static string Quoted(string text) => JsonSerializer.Serialize(text);
-
-    /// <summary>Of an element, which comes into the window for it.</summary>
-    private Task<JsonElement> MiddleAsync(string selector) => ValueAsync(
-        $"(() => {{ const e = document.querySelector({Quoted(selector)}); e.scrollIntoView({{ block: 'center' }}); "
-        + "const r = e.getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2]; })()");
-
-    private Task<JsonNode> MouseAsync(string type, JsonElement at, int click) => AskAsync("Input.dispatchMouseEvent", new()
-    {
-        ["type"] = type, ["x"] = at[0].GetDouble(), ["y"] = at[1].GetDouble(), ["clickCount"] = click,
-        ["button"] = click > 0 ? "left" : "none",
-    });
-
-    private void Hear(string method, JsonNode said)
-    {
-        switch (method)
-        {
-            case "Runtime.exceptionThrown":
-                _complaints.Enqueue(said["exceptionDetails"]!.ToJsonString());
-                break;
-            case "Runtime.consoleAPICalled" when said["type"]!.GetValue<string>() == "error":
-                _complaints.Enqueue(said["args"]!.ToJsonString());
-                break;
-            case "Log.entryAdded" when said["entry"]!["level"]!.GetValue<string>() == "error":
-                _complaints.Enqueue(said["entry"]!.ToJsonString());
-                break;
-            case "Network.requestWillBeSent":
-                _requests.Enqueue(said["request"]!["url"]!.GetValue<string>());
-                break;
-            default:
-                break;
-        }
-    }
 }
