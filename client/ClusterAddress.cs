@@ -3,7 +3,7 @@ using MySqlConnector;
 
 namespace MySqlHa.Client;
 
-/// <summary>What the options say about where the cluster is, with this package's defaults, and all that is wrong with them.</summary>
+/// <summary>The cluster's address from the options, with this package's defaults and any validation errors.</summary>
 internal sealed class ClusterAddress
 {
     /// <summary>A new connection waits for the next leader for up to two seconds.</summary>
@@ -17,19 +17,19 @@ internal sealed class ClusterAddress
     {
         if (options.ReadOnlyPort is < 1 or > 65535)
         {
-            Refuse($"ReadOnlyPort is {options.ReadOnlyPort}; allowed is a port from 1 to 65535");
+            Refuse($"ReadOnlyPort is {options.ReadOnlyPort}; use a port from 1 to 65535");
         }
 
         if (options.RetryTimeout < TimeSpan.Zero || options.RetryTimeout > LongestRetry)
         {
-            Refuse($"RetryTimeout is {options.RetryTimeout}; allowed is a time from 0 to {LongestRetry.TotalHours} hours");
+            Refuse($"RetryTimeout is {options.RetryTimeout}; use a time from 0 to {LongestRetry.TotalHours} hours");
         }
 
         Settings = Parse(options.ConnectionString);
         Nodes = Settings.Server.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
     }
 
-    /// <summary>One sentence for each.</summary>
+    /// <summary>One sentence per validation error.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
     public MySqlConnectionStringBuilder Settings { get; }
@@ -41,7 +41,7 @@ internal sealed class ClusterAddress
     public int FirstNode => Settings.LoadBalance == MySqlLoadBalance.FailOver ? 0 : Random.Shared.Next(Nodes.Count);
 #pragma warning restore CA5394
 
-    /// <summary>Leads to this node, and to the others in turn if it refuses connections.</summary>
+    /// <summary>A connection string that tries this node first, then the others if it refuses connections.</summary>
     public string StringFor(int node) => new MySqlConnectionStringBuilder(Settings.ConnectionString)
     {
         Server = string.Join(',', Nodes.Skip(node).Concat(Nodes.Take(node))),
@@ -52,7 +52,7 @@ internal sealed class ClusterAddress
     {
         if (string.IsNullOrWhiteSpace(text))
         {
-            Refuse("ConnectionString is empty; it names the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13;User ID=app;…'");
+            Refuse("ConnectionString is empty; list the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13;User ID=app;…'");
             return [];
         }
 
@@ -85,20 +85,20 @@ internal sealed class ClusterAddress
     {
         if (settings.Server.Trim(',', ' ').Length == 0)
         {
-            Refuse("ConnectionString has no Server; it names the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13'");
+            Refuse("ConnectionString has no Server; list the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13'");
         }
 
         if (settings.ConnectionTimeout < ShortestConnectionTimeout)
         {
             Refuse(string.Create(
                 CultureInfo.InvariantCulture,
-                $"Connection Timeout is {settings.ConnectionTimeout}; allowed are {ShortestConnectionTimeout} seconds or more, "
+                $"Connection Timeout is {settings.ConnectionTimeout}; use {ShortestConnectionTimeout} seconds or more, "
                     + $"because a connection may have to wait for the next leader"));
         }
 
         if (settings.SslCa is { Length: > 0 } authority && !File.Exists(authority))
         {
-            Refuse($"SSL CA is '{authority}', which does not exist; 'mysqlha dsn --write-ca FILE' writes the cluster's certificate");
+            Refuse($"SSL CA is '{authority}', which does not exist; write the cluster's certificate with 'mysqlha dsn --write-ca FILE'");
         }
     }
 

@@ -6,8 +6,8 @@ namespace MySqlHa.Client;
 /// The connection was lost after a commit was sent and before it was answered, so the transaction may have been committed or not.
 /// </summary>
 /// <remarks>
-/// Whoever repeats the transaction without a look at the data may write twice. <see cref="MySqlHaDataSource"/> looks by itself if its
-/// caller says how.
+/// Retrying the transaction without checking the data may write twice. <see cref="MySqlHaDataSource"/> does this check if the caller
+/// supplies a callback for it.
 /// </remarks>
 public sealed class CommitUnknownException : DbException
 {
@@ -19,13 +19,13 @@ public sealed class CommitUnknownException : DbException
     {
     }
 
-    /// <summary>Creates the exception with a text of its own.</summary>
+    /// <summary>Creates the exception with a custom message.</summary>
     public CommitUnknownException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Creates the exception with a text of its own and its cause.</summary>
+    /// <summary>Creates the exception with a custom message and its cause.</summary>
     public CommitUnknownException(string message, Exception innerException)
         : base(message, innerException)
     {
@@ -38,6 +38,6 @@ public sealed class CommitUnknownException : DbException
     {
     }
 
-    /// <summary>False: to repeat the transaction without a look may write twice.</summary>
+    /// <summary>False: retrying without checking the data may write twice.</summary>
     public override bool IsTransient => false;
 }

@@ -4,11 +4,11 @@ using MySqlConnector;
 
 namespace MySqlHa.Client;
 
-/// <summary>What an error of MySqlConnector says about the transaction that it ended.</summary>
+/// <summary>Classifies MySqlConnector errors by the outcome of the transaction.</summary>
 internal static class Failures
 {
-    /// <summary>A transaction that ended like this was rolled back, and may succeed when it is repeated.</summary>
-    /// <param name="error">Not of a commit.</param>
+    /// <summary>Whether the transaction was rolled back and may succeed on a retry.</summary>
+    /// <param name="error">An error from any operation but a commit.</param>
     public static bool IsTransient(Exception error) => error switch
     {
         CommitUnknownException => false,
@@ -22,18 +22,20 @@ internal static class Failures
     /// <summary>Whether the transaction may have been committed although its commit ended with this error.</summary>
     public static bool MayBeCommitted(Exception error) => error switch
     {
-        // The only answers with which a server says that it rolled back. After any other error, it is not certain.
+        // Only these errors confirm a rollback. After any other error, the outcome is unknown.
         MySqlException { ErrorCode: MySqlErrorCode.LockDeadlock } => false,
         MySqlException refused => !IsReadOnlyServer(refused),
         _ => !IsNotSent(error),
     };
 
-    /// <summary>The connection was lost, or nobody waited any longer, after a statement was sent.</summary>
+    /// <summary>The connection was lost, or the command timed out, after a statement was sent.</summary>
     public static bool IsUnanswered(Exception error) =>
         error is IOException or SocketException or MySqlException { ErrorCode: MySqlErrorCode.CommandTimeoutExpired }
             || (error.InnerException is { } inner && IsUnanswered(inner));
 
-    /// <summary>A write reached a follower, or a leader that was about to hand over. Other options of a server refuse for good.</summary>
+    /// <summary>
+    /// A write reached a follower, or a leader that was about to hand over. Errors from other server options are permanent.
+    /// </summary>
     private static bool IsReadOnlyServer(MySqlException error) =>
         error.ErrorCode == MySqlErrorCode.OptionPreventsStatement && error.Message.Contains("read-only", StringComparison.Ordinal);
 

@@ -7,10 +7,10 @@ namespace MySqlHa.Client;
 
 public sealed partial class MySqlHaDataSource
 {
-    /// <summary>Reads on a new connection, and does so again if that is lost.</summary>
-    /// <typeparam name="T">What is read.</typeparam>
+    /// <summary>Reads on a new connection, and retries if the connection is lost.</summary>
+    /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="read">May be called several times, so it must not write.</param>
-    /// <param name="cancellationToken">Ends all tries.</param>
+    /// <param name="cancellationToken">Cancels all attempts.</param>
     public Task<T> ReadAsync<T>(Func<MySqlConnection, CancellationToken, Task<T>> read, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(read);
@@ -31,19 +31,19 @@ public sealed partial class MySqlHaDataSource
     }
 
     /// <summary>
-    /// Works in a transaction and commits it. If it was certainly not committed, for example because of a deadlock or a new leader, it is
-    /// done again on another connection.
+    /// Runs the work in a transaction and commits it. If it was certainly not committed, for example because of a deadlock or a leader
+    /// change, it is retried on another connection.
     /// </summary>
     /// <param name="work">
-    /// May be called several times, so it should do nothing that a rollback leaves behind. It must not commit, which DDL does too.
+    /// May be called several times, so it should have no effects that survive a rollback. It must not commit, and DDL commits implicitly.
     /// </param>
     /// <param name="wasCommitted">
-    /// Tells whether the rows are there that the work wrote. It is called if a connection was lost before its commit was answered, and has
-    /// to read in the transaction that it gets: that waits for a commit that is still under way. Null: the caller gets a
-    /// <see cref="CommitUnknownException"/> then.
+    /// Checks whether the rows that the work wrote exist. Called if the connection was lost before the commit was answered. It must read in
+    /// the supplied transaction, which waits for a commit that is still in progress. If null, the caller gets a
+    /// <see cref="CommitUnknownException"/> instead.
     /// </param>
-    /// <param name="isolationLevel">Of the transaction. Default: repeatable read, as in MySqlConnector.</param>
-    /// <param name="cancellationToken">Ends all tries. A commit that was sent is not cancelled.</param>
+    /// <param name="isolationLevel">The isolation level. Default: repeatable read, as in MySqlConnector.</param>
+    /// <param name="cancellationToken">Cancels all attempts. A commit that was sent is not cancelled.</param>
     /// <exception cref="CommitUnknownException">The transaction may have been committed or not.</exception>
     public Task ExecuteInTransactionAsync(
         Func<MySqlConnection, MySqlTransaction, CancellationToken, Task> work,
@@ -63,8 +63,8 @@ public sealed partial class MySqlHaDataSource
             cancellationToken);
     }
 
-    /// <summary>Like the other method of this name, for work that returns something.</summary>
-    /// <typeparam name="T">What the work returns.</typeparam>
+    /// <summary>The overload for work that returns a result.</summary>
+    /// <typeparam name="T">The type of the result.</typeparam>
     /// <inheritdoc cref="ExecuteInTransactionAsync"/>
     public Task<T> ExecuteInTransactionAsync<T>(
         Func<MySqlConnection, MySqlTransaction, CancellationToken, Task<T>> work,
@@ -87,7 +87,7 @@ public sealed partial class MySqlHaDataSource
             cancellationToken);
     }
 
-    /// <summary>An exception that is returned, not thrown, ended a commit that may have taken place.</summary>
+    /// <summary>Runs one attempt. Returns the exception instead of throwing it if the commit's outcome is unknown.</summary>
     private async Task<(T Result, Exception? Lost)> TryAsync<T>(
         Func<MySqlConnection, MySqlTransaction, CancellationToken, Task<T>> work,
         bool looksFirst,
@@ -101,8 +101,8 @@ public sealed partial class MySqlHaDataSource
             var result = await work(connection, transaction, cancellationToken).ConfigureAwait(false);
             if (looksFirst)
             {
-                // Nobody can tell later whether it was committed. If a new leader closed the connection since the last statement, that is
-                // noticed here, and the transaction is repeated.
+                // The commit cannot be verified later. So check now whether a leader change has closed the connection since the last
+                // statement, while a retry is still safe.
                 using var nothing = new MySqlCommand("DO 0", connection, transaction);
                 _ = await nothing.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -162,7 +162,7 @@ public sealed partial class MySqlHaDataSource
         }
         catch (Exception e) when (Failures.IsTransient(e))
         {
-            // It is lost, as its last statement said or the next one on it will notice. The server rolls back.
+            // The connection is lost; its last statement reported that, or the next one will. The server rolls back.
         }
     }
 }

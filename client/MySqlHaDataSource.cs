@@ -7,16 +7,16 @@ using MySqlConnector;
 namespace MySqlHa.Client;
 
 /// <summary>
-/// Connections of MySqlConnector to the leader of a cluster, or to its followers. They go through one node, and through the next one if
-/// it does not answer.
+/// Provides MySqlConnector connections to a cluster's leader or followers. Connections go through one node, and through the next one if
+/// that node does not answer.
 /// </summary>
 /// <remarks>
-/// What opens connections by itself repeats that for <see cref="MySqlHaOptions.RetryTimeout"/> after errors that pass. A connection of
-/// <see cref="CreateConnection"/> is opened by its owner, who sees each error.
+/// Methods that open a connection retry transient errors for <see cref="MySqlHaOptions.RetryTimeout"/>. If you open a connection from
+/// <see cref="CreateConnection"/> yourself, nothing is retried.
 /// </remarks>
 public sealed partial class MySqlHaDataSource : DbDataSource
 {
-    /// <summary>The key of the services for connections that only read. They lead to a follower.</summary>
+    /// <summary>The service key for read-only connections, which go to a follower.</summary>
     public const string ReadOnly = "mysqlha-read-only";
 
     private readonly ClusterAddress _address;
@@ -34,9 +34,9 @@ public sealed partial class MySqlHaDataSource : DbDataSource
     }
 
     /// <summary>Creates a data source for the port that the connection string names, which is the leader's by default.</summary>
-    /// <param name="options">They are read once.</param>
+    /// <param name="options">The options, which are read once.</param>
     /// <param name="loggerFactory">For this data source and for MySqlConnector. Null: nothing is logged.</param>
-    /// <exception cref="OptionsValidationException">An option has a value that is not allowed. The message says what is.</exception>
+    /// <exception cref="OptionsValidationException">An option is invalid. The message gives the valid values.</exception>
     public MySqlHaDataSource(MySqlHaOptions options, ILoggerFactory? loggerFactory = null)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -63,7 +63,7 @@ public sealed partial class MySqlHaDataSource : DbDataSource
     public new MySqlConnection OpenConnection() => (MySqlConnection)base.OpenConnection();
 
     /// <summary>Opens a connection, and tries again while there is no leader or a node does not answer.</summary>
-    /// <param name="cancellationToken">Ends all tries.</param>
+    /// <param name="cancellationToken">Cancels all attempts.</param>
     public new async ValueTask<MySqlConnection> OpenConnectionAsync(CancellationToken cancellationToken = default) =>
         (MySqlConnection)await base.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
 
@@ -125,7 +125,7 @@ public sealed partial class MySqlHaDataSource : DbDataSource
         return builder.Build();
     }
 
-    /// <summary>Lets new connections go through the next node, unless another one left this node already.</summary>
+    /// <summary>Switches new connections to the next node, unless another connection has already done so.</summary>
     private void Leave(Node node)
     {
         var left = Array.FindIndex(_nodes, n => n.IsValueCreated && n.Value == node);

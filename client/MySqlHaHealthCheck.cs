@@ -21,12 +21,12 @@ internal sealed class MySqlHaHealthCheck(MySqlHaDataSource leader, MySqlHaDataSo
             : new HealthCheckResult(context.Registration.FailureStatus, $"No leader: {noWrites} No follower: {noReads}");
     }
 
-    /// <summary>Why it is not possible; null: it is.</summary>
+    /// <summary>Returns the reason for a failed check, or null on success.</summary>
     private static async Task<string?> AskAsync(MySqlHaDataSource source, bool writes, CancellationToken cancellationToken)
     {
         try
         {
-            // Once: a check tells how it is now.
+            // No retries: a health check reports the current state.
             var connection = source.CreateConnection();
             await using var closing = connection.ConfigureAwait(false);
             await connection.OpenAsync(cancellationToken).ConfigureAwait(false);

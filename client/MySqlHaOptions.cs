@@ -18,8 +18,8 @@ public sealed class MySqlHaOptions
     public int ReadOnlyPort { get; set; } = 6447;
 
     /// <summary>
-    /// How long opening a connection, a read or a transaction is repeated after errors that pass. The last error is thrown afterwards.
-    /// Default: 30 seconds. Zero: nothing is repeated.
+    /// How long to retry opening a connection, a read or a transaction after transient errors. The last error is then thrown. Default: 30
+    /// seconds. Zero disables retries.
     /// </summary>
     public TimeSpan RetryTimeout { get; set; } = TimeSpan.FromSeconds(30);
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Options;
 
 namespace MySqlHa.Client;
 
-/// <summary>Stops an application at its start, with everything that is wrong.</summary>
+/// <summary>Fails the application's startup with all validation errors.</summary>
 internal sealed class MySqlHaOptionsValidator : IValidateOptions<MySqlHaOptions>
 {
     public ValidateOptionsResult Validate(string? name, MySqlHaOptions options) =>

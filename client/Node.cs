@@ -3,9 +3,9 @@ using MySqlConnector;
 
 namespace MySqlHa.Client;
 
-/// <summary>Connections through one node, in a pool of their own. If it refuses them, the driver asks the others at once.</summary>
-/// <param name="name">Its host.</param>
-/// <param name="pool">Leads to this node first, then to the others.</param>
+/// <summary>The connection pool for one node. If the node refuses a connection, the driver tries the others at once.</summary>
+/// <param name="name">The node's host.</param>
+/// <param name="pool">Connects to this node first, then to the others.</param>
 /// <param name="failed">Called if a connection could not be opened.</param>
 internal sealed class Node(string name, MySqlDataSource pool, Action<Node> failed) : IAsyncDisposable, IDisposable
 {
@@ -37,7 +37,7 @@ internal sealed class Node(string name, MySqlDataSource pool, Action<Node> faile
         }
         else if (change.OriginalState == ConnectionState.Connecting && Volatile.Read(ref _open) < _poolSize)
         {
-            // With all connections in use, the wait for one of them ended, and another pool would exceed the limit.
+            // A timeout on a full pool is not a node failure: switching to another pool would exceed the limit.
             failed(this);
         }
     }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MySqlHa.Client;
 
-/// <summary>The tries of one task: whether there is time for another one, and when it begins.</summary>
+/// <summary>The retry deadline and backoff of one operation.</summary>
 internal sealed class Retries(TimeSpan limit, ILogger logger)
 {
     private const double FirstPause = 20;
@@ -12,10 +12,10 @@ internal sealed class Retries(TimeSpan limit, ILogger logger)
     private readonly long _since = Stopwatch.GetTimestamp();
     private int _failed;
 
-    /// <summary>Whether the task is to be repeated after this error, which is logged then.</summary>
+    /// <summary>Whether to retry after this error. Logs the error if so.</summary>
     public bool Allow(Exception error) => Failures.IsTransient(error) && Again(error);
 
-    /// <summary>The same for an error that may pass.</summary>
+    /// <summary>The same for an error that is known to be transient.</summary>
     public bool Again(Exception error)
     {
         if (Stopwatch.GetElapsedTime(_since) >= limit)
@@ -27,7 +27,7 @@ internal sealed class Retries(TimeSpan limit, ILogger logger)
         return true;
     }
 
-    /// <summary>Doubles with each try. Chance keeps the clients of a lost leader from coming back all at once.</summary>
+    /// <summary>Doubles with each attempt. Jitter keeps the clients of a lost leader from reconnecting all at once.</summary>
     public TimeSpan NextPause()
     {
         var longest = Math.Min(FirstPause * Math.Pow(2, Math.Min(_failed - 1, 10)), LongestPause);

@@ -5,7 +5,7 @@ using Pulumi;
 
 namespace MySqlHa.Infra;
 
-/// <summary>The stack of this repository: one cluster, as the stack's configuration wants it.</summary>
+/// <summary>The stack of this repository: one cluster, defined by the stack's configuration.</summary>
 public sealed class ClusterStack : Stack
 {
     public ClusterStack()
@@ -13,7 +13,7 @@ public sealed class ClusterStack : Stack
     {
     }
 
-    /// <param name="census">Whom to ask who leads; null: the nodes.</param>
+    /// <param name="census">Finds the leader; null: query the nodes.</param>
     public ClusterStack(ICensus? census, StackOptions? options = null)
         : base(options)
     {
@@ -54,23 +54,23 @@ public sealed class ClusterStack : Stack
     [Output("sshCommands")]
     public Output<ImmutableArray<string>> SshCommands { get; private set; }
 
-    /// <summary>host:port that leads to whoever leads; empty without a load balancer.</summary>
+    /// <summary>host:port of the current leader; empty without a load balancer.</summary>
     [Output("writerEndpoint")]
     public Output<string> WriterEndpoint { get; private set; }
 
-    /// <summary>host:port that leads to the followers; empty without a load balancer.</summary>
+    /// <summary>host:port of the followers; empty without a load balancer.</summary>
     [Output("readerEndpoint")]
     public Output<string> ReaderEndpoint { get; private set; }
 
-    /// <summary>A session on the leader.</summary>
+    /// <summary>A command that opens a session on the leader.</summary>
     [Output("mysqlCommand")]
     public Output<string> MysqlCommand { get; private set; }
 
-    /// <summary>Which newer MySQL there is, and how to take it; empty: none.</summary>
+    /// <summary>An available MySQL update and how to apply it; empty: none.</summary>
     [Output("mysqlUpdate")]
     public Output<string> MysqlUpdate { get; private set; }
 
-    /// <summary>Whose password <see cref="AdminPassword"/> is.</summary>
+    /// <summary>The account that <see cref="AdminPassword"/> belongs to.</summary>
     [Output("clientUser")]
     public Output<string> ClientUser { get; private set; }
 
@@ -78,7 +78,7 @@ public sealed class ClusterStack : Stack
     [Output("adminPassword")]
     public Output<string> AdminPassword { get; private set; }
 
-    /// <summary>PEM: by it clients know the servers, and <c>curl --cacert</c> the agents' API.</summary>
+    /// <summary>The CA certificate (PEM) that verifies the servers and, with <c>curl --cacert</c>, the agents' API.</summary>
     [Output("caCertificate")]
     public Output<string> CaCertificate { get; private set; }
 
@@ -92,11 +92,11 @@ public sealed class ClusterStack : Stack
     [Output("backupBucket")]
     public Output<string> BackupBucket { get; private set; }
 
-    /// <summary>Secret: what <see cref="SshCommands"/> need as a file of mode 0600.</summary>
+    /// <summary>Secret: the key that <see cref="SshCommands"/> need as a file of mode 0600.</summary>
     [Output("sshPrivateKey")]
     public Output<string> SshPrivateKey { get; private set; }
 
-    /// <summary>What it costs, with what that is reckoned by and what is not in it.</summary>
+    /// <summary>The estimated cost, with its basis and exclusions.</summary>
     [Output("monthlyCost")]
     public Output<string> MonthlyCost { get; private set; }
 }

@@ -4,7 +4,7 @@ using Pulumi;
 
 switch (args)
 {
-    // What an up from here would roll out.
+    // Prints the agent version that pulumi up would roll out.
     case ["agent-version", var runtime] when AgentSources.Find() is { } sources:
         Console.Out.Write(sources.Version(runtime) + "\n");
         return 0;

@@ -24,7 +24,7 @@ internal enum Need
 
 /// <summary>
 /// Authenticates and authorises requests. Tokens are accepted only over TLS or from this machine. Every change needs a token with the role
-/// admin, wherever the request comes from. Any thread may call.
+/// admin, wherever the request comes from. Thread-safe.
 /// </summary>
 internal sealed class Access(AccessOptions options, ILogger logger)
 {
@@ -80,7 +80,7 @@ internal sealed class Access(AccessOptions options, ILogger logger)
 
         if (need != Need.Check && options.TlsRequired && !context.Request.IsHttps)
         {
-            await RefuseAsync(context, 403, "tls-required", "this node answers over TLS only (api.tls: required): ask https://");
+            await RefuseAsync(context, 403, "tls-required", "this node answers over TLS only (api.tls: required): use https://");
         }
         else if (need != Need.Read || await CallerAsync(context, changes: false) is not null)
         {
@@ -105,8 +105,8 @@ internal sealed class Access(AccessOptions options, ILogger logger)
         {
             return changes || options.ReadNeedsToken
                 ? await RefuseAsync(context, 401, "token-missing", changes
-                    ? "a change needs a token of role admin: 'Authorization: Bearer TOKEN'; mysqlha with the ring key at hand (--ring-key FILE) sends one"
-                    : "this node asks for a token (api.read: token): 'Authorization: Bearer TOKEN'")
+                    ? "a change needs a token of role admin: 'Authorization: Bearer TOKEN'; mysqlha sends one if you pass --ring-key FILE"
+                    : "this node requires a token (api.read: token): send 'Authorization: Bearer TOKEN'")
                 : new Caller("", "", from);
         }
 
@@ -114,12 +114,12 @@ internal sealed class Access(AccessOptions options, ILogger logger)
         {
             return await RefuseAsync(
                 context, 403, "token-in-plain",
-                "a token is taken over TLS only, and this one came in plain: ask https://, and replace the token if others could hear it");
+                "the token was sent without TLS: use https://, and replace the token if it could have been intercepted");
         }
 
         if (Tokens.Find(TokenIn(given)) is not { } token)
         {
-            return await RefuseAsync(context, 401, "token-unknown", "no such token is in force here");
+            return await RefuseAsync(context, 401, "token-unknown", "this node does not know the token: send a valid one");
         }
 
         if (changes && token.Role != Caller.Admin)

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MySqlHa.Api;
 
-/// <summary>Who may read, who may change, and which certificate the API uses. Changed files are read again.</summary>
+/// <summary>The API's access rules and certificate. Changed files are read again.</summary>
 public sealed record AccessOptions
 {
     /// <summary>
@@ -35,6 +35,6 @@ public sealed record AccessOptions
     /// <summary>The private key as a PEM file.</summary>
     public string? KeyPath { get; init; }
 
-    /// <summary>Called with a sentence about what is wrong with the files, and with an empty text when all is well again.</summary>
+    /// <summary>Called with a description of a problem with the files, and with an empty string once it is resolved.</summary>
     public Action<string> OnProblem { get; init; } = _ => { };
 }

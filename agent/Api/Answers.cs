@@ -85,11 +85,11 @@ internal static class Answers
 
         if (context.Response is { HasStarted: false, StatusCode: StatusCodes.Status404NotFound, ContentType: null })
         {
-            await context.ProblemAsync(404, "no-such-resource", $"There is no {context.Request.Path} here; GET / lists what there is.");
+            await context.ProblemAsync(404, "no-such-resource", $"{context.Request.Path} does not exist; GET / lists all resources.");
         }
         else if (context.Response is { HasStarted: false, StatusCode: StatusCodes.Status405MethodNotAllowed })
         {
-            var detail = $"{context.Request.Path} does not take {context.Request.Method}; it takes {context.Response.Headers.Allow}.";
+            var detail = $"{context.Request.Path} does not support {context.Request.Method}; use {context.Response.Headers.Allow}.";
             await context.ProblemAsync(405, "no-such-method", detail);
         }
     }

@@ -9,7 +9,7 @@ public sealed record ApiOptions(string Host, int Port)
     public AccessOptions Access { get; init; } = new();
 
     /// <summary>
-    /// An event stream is closed if its client accepts no data for this time. If all places for streams are taken, a new stream replaces
+    /// An event stream is closed if its client accepts no data for this time. If all stream slots are taken, a new stream replaces
     /// one that is at least this old. Above zero.
     /// </summary>
     public TimeSpan StreamTimeout { get; init; } = TimeSpan.FromSeconds(30);

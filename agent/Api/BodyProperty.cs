@@ -34,12 +34,12 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
 
     /// <summary>The new leader, by its id only.</summary>
     public static BodyProperty To { get; } = new(
-        "to", e => IsNull(e) || IsNode(e), "the 32 hex digits of a node, or null for whoever is best", """{"type":["string","null"]}""");
+        "to", e => IsNull(e) || IsNode(e), "the 32 hex digits of a node, or null for the best follower", """{"type":["string","null"]}""");
 
     /// <summary>The new leader, by any name that people use for a member.</summary>
     public static BodyProperty ToMember { get; } = new(
         "to", e => IsNull(e) || (IsText(e) && e.GetString()!.Length is > 0 and <= 200),
-        "a member's number, name, address or id, or null for whoever is best",
+        "a member's number, name, address or id, or null for the best follower",
         """{"type":["string","null"],"minLength":1,"maxLength":200}""");
 
     public static BodyProperty Node { get; } = new(
@@ -60,7 +60,8 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
     public static BodyProperty Votes { get; } = Flag("votes") with { Needed = true };
 
     public static BodyProperty VotesOrNot { get; } = new(
-        "votes", e => IsNull(e) || e.ValueKind is JsonValueKind.True or JsonValueKind.False, "true, false, or null: as it is needed",
+        "votes", e => IsNull(e) || e.ValueKind is JsonValueKind.True or JsonValueKind.False,
+        "true, false, or null to let the cluster decide",
         """{"type":["boolean","null"]}""");
 
     /// <summary>Parses an address; without a port in the text it gets port 9638.</summary>
@@ -76,7 +77,8 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
     }
 
     public static BodyProperty ForMilliseconds { get; } = new(
-        "forMilliseconds", e => IsNumber(e) && e.TryGetInt64(out _), "a whole number of milliseconds", """{"type":"integer"}""", Needed: true);
+        "forMilliseconds", e => IsNumber(e) && e.TryGetInt64(out _), "a whole number of milliseconds", """{"type":"integer"}""",
+        Needed: true);
 
     /// <summary>How long the switchover may wait for clients of the leader.</summary>
     public static BodyProperty WaitMilliseconds { get; } = new(
@@ -93,11 +95,12 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         """{"type":["object","null"],"additionalProperties":{"type":"string","maxLength":500},"maxProperties":100}""");
 
     public static BodyProperty Unset { get; } = new(
-        "unset", e => IsNull(e) || (e.ValueKind == JsonValueKind.Array && e.GetArrayLength() <= MostSettings && e.EnumerateArray().All(IsText)),
+        "unset",
+        e => IsNull(e) || (e.ValueKind == JsonValueKind.Array && e.GetArrayLength() <= MostSettings && e.EnumerateArray().All(IsText)),
         "a list of at most 100 names of settings", """{"type":["array","null"],"items":{"type":"string"},"maxItems":100}""");
 
     public static BodyProperty IfVersion { get; } = new(
-        "ifVersion", e => IsNull(e) || IsEpoch(e), "a version of the configuration, or null for whichever it is",
+        "ifVersion", e => IsNull(e) || IsEpoch(e), "a version of the configuration, or null for any version",
         """{"type":["integer","null"],"minimum":0}""");
 
     /// <summary>The name of a tool's MySQL account.</summary>
@@ -112,7 +115,7 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
 
     public static BodyProperty Database { get; } = new(
         "schema", e => IsNull(e) || (IsText(e) && UserRules.AgainstSchema(e.GetString()!, UserRules.Exporter) is null),
-        "a schema of yours, or null: none", """{"type":["string","null"],"minLength":1,"maxLength":64}""");
+        "one of your schemas, or null for none", """{"type":["string","null"],"minLength":1,"maxLength":64}""");
 
     public static BodyProperty By { get; } = new(
         "by", e => IsText(e) && ServerLoad.Orders.Contains(e.GetString()!), string.Join(", ", ServerLoad.Orders),
@@ -123,13 +126,14 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         $"1 to {ServerLoad.MostStatements}", $$"""{"type":"integer","minimum":1,"maximum":{{ServerLoad.MostStatements}}}""");
 
     public static BodyProperty Session { get; } = new(
-        "session", e => IsNumber(e) && e.TryGetInt64(out var id) && id > 0, "the number of a session, as SHOW PROCESSLIST tells it",
+        "session", e => IsNumber(e) && e.TryGetInt64(out var id) && id > 0, "the number of a session, as shown by SHOW PROCESSLIST",
         """{"type":"integer","minimum":1}""", Needed: true);
 
     /// <summary>Proves that the sender has the backup key.</summary>
     public static BodyProperty KeyAnswer { get; } = new(
         "answer", e => IsText(e) && e.GetString() is { Length: 64 } text && text.All(char.IsAsciiHexDigitLower),
-        "the SHA-256 of what the backup key opens, in 64 hex digits", """{"type":"string","pattern":"^[0-9a-f]{64}$"}""", Needed: true);
+        "the SHA-256 of the question decrypted with the backup key, in 64 hex digits", """{"type":"string","pattern":"^[0-9a-f]{64}$"}""",
+        Needed: true);
 
     public JsonNode SchemaNode => JsonNode.Parse(Schema)!;
 

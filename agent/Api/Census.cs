@@ -73,7 +73,7 @@ internal static class Census
         WireNames.Of(p.Zero),
         p.Detect, p.Release, p.Close, p.Promise, p.Open, p.Apply, p.Writable, p.Established, p.Clients);
 
-    /// <summary>A view of another group of the ring. What gossip does not tell has the value that means unknown.</summary>
+    /// <summary>A view of another group of the ring. Values that gossip does not carry are set to unknown.</summary>
     private static ClusterView SeenByGossip(ClusterView view, GroupView group) => new()
     {
         ServiceGroup = group.Group,

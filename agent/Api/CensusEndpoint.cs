@@ -8,7 +8,8 @@ namespace MySqlHa.Api;
 internal static class CensusEndpoint
 {
     public static void Map(IEndpointRouteBuilder routes, IClusterPort port, Access access) =>
-        _ = routes.MapMethods("/census", Answers.Reading, context => AnswerAsync(context, port, access)).WithMetadata(new NeedOf(Need.Judged));
+        _ = routes.MapMethods("/census", Answers.Reading, context => AnswerAsync(context, port, access))
+            .WithMetadata(new NeedOf(Need.Judged));
 
     private static async Task AnswerAsync(HttpContext context, IClusterPort port, Access access)
     {

@@ -29,7 +29,8 @@ internal static class ChangeMetrics
                 (double?)changes.Outcomes.GetValueOrDefault(p))));
         text.Histograms(
             "mysqlha_failover_seconds",
-            "Seconds until clients could write again: from the end of mysqld (crash), the detection (loss) or the request (forced, switchover).",
+            "Seconds until clients could write again: "
+            + "from the end of mysqld (crash), the detection (loss) or the request (forced, switchover).",
             Causes.Select(c => (Labels: new[] { ("cause", Word(c)) }, changes.Whole.GetValueOrDefault(c, TimeHistogram.Empty))));
         text.Histograms(
             "mysqlha_failover_phase_seconds",

@@ -48,7 +48,7 @@ internal sealed class EventsEndpoint(
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         if (!_places.Take(end))
         {
-            var detail = $"{MostStreams} streams of events are open, as many as this node serves, none for {timeout.TotalSeconds:0} s yet";
+            var detail = $"all {MostStreams} event streams are in use, and none is {timeout.TotalSeconds:0} s old yet; try again later";
             await context.ProblemAsync(503, "too-many-streams", detail);
             return;
         }

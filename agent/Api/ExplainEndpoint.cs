@@ -28,7 +28,7 @@ internal static class ExplainEndpoint
     }
 
     private static string NotYet(ClusterView view) =>
-        $"This node is in no cluster yet{string.Concat(view.Reasons.Take(1).Select(r => ": " + PlainText.OneLine(r.Text)))}.";
+        $"This node is not in a cluster yet{string.Concat(view.Reasons.Take(1).Select(r => ": " + PlainText.OneLine(r.Text)))}.";
 
     private static bool AsksForText(HttpRequest request) => Browser.Asks(request)
         || request.GetTypedHeaders().Accept.Any(a => a.MediaType.Equals("text/plain", StringComparison.OrdinalIgnoreCase));

@@ -96,23 +96,24 @@ internal static class HealthChecks
         reasons.AddRange(AgainstHealthOf(me));
         if (!me.Readable)
         {
-            reasons.Add(new Reason("closed", "mysqld lets no clients in yet"));
+            reasons.Add(new Reason("closed", "mysqld does not accept clients yet"));
         }
 
         if (receives && !me.ReceiverRunning)
         {
-            reasons.Add(new Reason("receiver-stopped", "nothing is received from the leader"));
+            reasons.Add(new Reason("receiver-stopped", "this node is not receiving from the leader"));
         }
 
         if (!me.ApplierRunning)
         {
-            reasons.Add(new Reason("applier-stopped", "what is received is not applied"));
+            reasons.Add(new Reason("applier-stopped", "this node is not applying received transactions"));
         }
 
         reasons.AddRange(me.Problems.Where(p => p.Code is "catching-up" or "configuration-refused"));
         if (me.Maintenance is { } maintenance)
         {
-            reasons.Add(new Reason("maintenance", string.Create(CultureInfo.InvariantCulture, $"in maintenance until {maintenance.Until.UtcDateTime:s}Z")));
+            reasons.Add(new Reason(
+                "maintenance", string.Create(CultureInfo.InvariantCulture, $"in maintenance until {maintenance.Until.UtcDateTime:s}Z")));
         }
         else if (me.Tags.Contains("noload"))
         {
@@ -131,7 +132,7 @@ internal static class HealthChecks
     {
         if (lag is not { } seconds)
         {
-            reasons.Add(new Reason("lag-unknown", "how far this node is behind is not known"));
+            reasons.Add(new Reason("lag-unknown", "this node's replication lag is unknown"));
         }
         else if (seconds > limit.TotalSeconds)
         {

@@ -37,7 +37,7 @@ internal static class HealthEndpoints
         foreach (var path in paths)
         {
             _ = routes.MapMethods(path, Answers.Checking, context => UnknownKey(context) is { } key
-                ? context.ProblemAsync(400, "bad-query", $"{path} has no parameter '{key}'; it has none")
+                ? context.ProblemAsync(400, "bad-query", $"{path} has no parameter '{key}'; it takes no parameters")
                 : Answer(context, port, against)).WithMetadata(new NeedOf(Need.Check));
         }
     }
@@ -72,7 +72,7 @@ internal static class HealthEndpoints
     }
 
     private const string AllowedLag =
-        "allowed is a time, not a size: seconds or a number with a unit, at most a day, once: 5, 0.5, 5s, 500ms, 2m";
+        "pass a time, not a size: seconds or a number with a unit, at most a day, once: 5, 0.5, 5s, 500ms, 2m";
 
     private static string? UnknownKey(HttpContext context, params string[] known) => context.Request.Query.Keys
         .Where(key => !known.Contains(key, StringComparer.OrdinalIgnoreCase)).Select(PlainText.OneLine).FirstOrDefault();

@@ -8,7 +8,7 @@ namespace MySqlHa.Api;
 /// </summary>
 internal static class Metrics
 {
-    /// <param name="leaseLeft">The rest of this node's lease, by the clock; zero or less: no lease.</param>
+    /// <param name="leaseLeft">The time left on this node's lease, by the clock; zero or less: no lease.</param>
     /// <param name="lease">The length of a lease.</param>
     public static string Of(ClusterView view, TimeSpan leaseLeft, TimeSpan lease)
     {
@@ -97,7 +97,8 @@ internal static class Metrics
         ]);
         text.Gauge("mysqlha_healthy", "1 while /health answers 200.", HealthChecks.AgainstHealth(view, leaseLeft).IsEmpty ? 1 : 0);
         text.Gauge("mysqlha_leader", "1 while /leader answers 200.", HealthChecks.AgainstLeader(view, leaseLeft).IsEmpty ? 1 : 0);
-        text.Gauge("mysqlha_lease_seconds", "Seconds until this node's lease ends; 0 without a lease.", Math.Max(0, leaseLeft.TotalSeconds));
+        text.Gauge(
+            "mysqlha_lease_seconds", "Seconds until this node's lease ends; 0 without a lease.", Math.Max(0, leaseLeft.TotalSeconds));
         text.Gauge("mysqlha_raft_term", "Term of the Raft log.", view.Term);
         text.Gauge("mysqlha_raft_leader", "1 on the controller, which is the Raft leader.", view.Controller == view.Self ? 1 : 0);
         text.Gauge("mysqlha_raft_commit_index", "Last log entry known to be committed.", view.CommitIndex);
@@ -136,12 +137,16 @@ internal static class Metrics
         // On a standalone node these metrics would raise an alarm for ever.
         if (view is { Explanation: { } outlook, Standalone: false })
         {
-            text.Gauge("mysqlha_failover_possible", "1 while another node could take over automatically.", outlook.FailoverPossible ? 1 : 0);
-            text.Gauge("mysqlha_promises_needed", "Number of ackers that have to promise before another node can lead.", outlook.PromisesNeeded);
-            text.Gauge("mysqlha_promises_possible", "Number of ackers that could promise if the leader failed now.", outlook.PromisesPossible);
+            text.Gauge(
+                "mysqlha_failover_possible", "1 while another node could take over automatically.", outlook.FailoverPossible ? 1 : 0);
+            text.Gauge(
+                "mysqlha_promises_needed", "Number of ackers that have to promise before another node can lead.", outlook.PromisesNeeded);
+            text.Gauge(
+                "mysqlha_promises_possible", "Number of ackers that could promise if the leader failed now.", outlook.PromisesPossible);
         }
 
-        text.Gauges("mysqlha_reason", "Reasons for the state of the cluster, by code; 1 while the reason applies.", view.Reasons.Select(r => r.Code).Distinct()
+        text.Gauges("mysqlha_reason", "Reasons for the state of the cluster, by code; 1 while the reason applies.",
+            view.Reasons.Select(r => r.Code).Distinct()
             .Select(code => (Labels: new[] { ("code", code) }, (double?)1)));
     }
 
@@ -153,7 +158,8 @@ internal static class Metrics
 
         One("archived_timestamp_seconds", "Unix time up to which all commits are archived.", Seconds(backups.ArchivedUntil));
         One("copy_timestamp_seconds", "Unix time at which the newest base copy was begun.", Seconds(backups.Copied));
-        One("proof_timestamp_seconds", "Unix time at which the newest comparison of restored backups was begun.", Seconds(backups.Proof?.Begun));
+        One("proof_timestamp_seconds", "Unix time at which the newest comparison of restored backups was begun.",
+            Seconds(backups.Proof?.Begun));
         One("proof_duration_seconds", "How long the newest comparison of restored backups took.", backups.Proof?.Seconds);
         One("proof_success", "1 if the newest comparison found no difference.", backups.Proof is { } proof ? proof.Holds ? 1 : 0 : null);
         One("stored_bytes", "Bytes that the backups take in their storage.", backups.Stored?.Bytes);
@@ -167,7 +173,8 @@ internal static class Metrics
 
         text.Gauges("mysqlha_proxy_clients", "Clients connected to this node's proxy now, by port.",
             [Of("read-write", proxy.ReadWrite.Clients), Of("read-only", proxy.ReadOnly.Clients)]);
-        text.Gauge("mysqlha_proxy_max_clients", "Largest number of clients that the proxy accepts, both ports together.", proxy.MaxConnections);
+        text.Gauge(
+            "mysqlha_proxy_max_clients", "Largest number of clients that the proxy accepts, both ports together.", proxy.MaxConnections);
         text.Counters("mysqlha_proxy_accepted_total", "Clients accepted, by port.",
             [Of("read-write", proxy.ReadWrite.Accepted), Of("read-only", proxy.ReadOnly.Accepted)]);
         Count("waited", "Clients that had to wait for a server.", proxy.Waited);
@@ -197,10 +204,14 @@ internal static class Metrics
         Each("acker", "1 if the member's acknowledgements count for commits.", m => m.Acker ? 1 : 0);
         Each("receiver_running", "1 while the member receives changes from the leader.", m => m.ReceiverRunning ? 1 : 0);
         Each("applier_running", "1 while the member applies what it has received.", m => m.ApplierRunning ? 1 : 0);
-        Each("lag_seconds", "Seconds between a commit on the leader and its application on the member; missing if unknown.", m => m.LagSeconds);
-        Each("report_age_seconds", "Seconds since the member's last report; missing if this node never received one.", m => m.ReportAgeSeconds);
-        Each("gtids_missing", "Transactions of the leader that the member has not received; missing if unknown.", m => GtidGap.Of(view, m)?.Missing);
-        Each("gtids_behind", "Transactions of the leader that the member has not applied; missing if unknown.", m => GtidGap.Of(view, m)?.Behind);
+        Each("lag_seconds", "Seconds between a commit on the leader and its application on the member; missing if unknown.",
+            m => m.LagSeconds);
+        Each("report_age_seconds", "Seconds since the member's last report; missing if this node never received one.",
+            m => m.ReportAgeSeconds);
+        Each("gtids_missing", "Transactions of the leader that the member has not received; missing if unknown.",
+            m => GtidGap.Of(view, m)?.Missing);
+        Each("gtids_behind", "Transactions of the leader that the member has not applied; missing if unknown.",
+            m => GtidGap.Of(view, m)?.Behind);
         Each("problems", "Number of problems that the member reports.", m => m.Problems.Length);
         Each("voter", "1 if the member votes.", m => m.Voter ? 1 : 0);
         text.Gauges(

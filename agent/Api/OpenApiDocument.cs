@@ -67,7 +67,8 @@ internal static class OpenApiDocument
                     {
                         ["type"] = "http",
                         ["scheme"] = "bearer",
-                        ["description"] = "A token of role read or admin, over TLS or from the node itself. The ring's token has the role admin.",
+                        ["description"] =
+                            "A token of role read or admin, over TLS or from the node itself. The ring's token has the role admin.",
                     },
                 },
             },
@@ -92,7 +93,8 @@ internal static class OpenApiDocument
         var parameters = new JsonArray();
         if (operation.HasMember)
         {
-            parameters.Add((JsonNode)ParameterOf("path", "member", "Number, name, address, id, or the beginning of an id", """{"type":"string"}"""));
+            parameters.Add(
+                (JsonNode)ParameterOf("path", "member", "Number, name, address, id, or the beginning of an id", """{"type":"string"}"""));
         }
 
         foreach (var query in operation.Query)
@@ -122,13 +124,14 @@ internal static class OpenApiDocument
     {
         var answers = new JsonObject
         {
-            ["200"] = Answer(operation.Ask is null ? "As asked" : "Done", operation.Answer, Json, operation.AlsoAs),
+            ["200"] = Answer(operation.Ask is null ? "The requested resource" : "Done", operation.Answer, Json, operation.AlsoAs),
         };
         var problems = new SortedDictionary<int, string>(operation.Problems.ToDictionary())
         {
             [StatusCodes.Status400BadRequest] = "bad-query, bad-request: a part of the request is not understood",
             [StatusCodes.Status401Unauthorized] = "token-missing, token-unknown: a token is needed",
-            [StatusCodes.Status403Forbidden] = "role-missing, token-in-plain, tls-required, other-site: not allowed with this token, or not in this way",
+            [StatusCodes.Status403Forbidden] =
+                "role-missing, token-in-plain, tls-required, other-site: not allowed with this token, or not in this way",
         };
         if (operation.Ask is not null)
         {

@@ -49,7 +49,7 @@ internal static class OperatorBody
             BodyProperty.ForMilliseconds with
             {
                 Fits = e => BodyProperty.IsNull(e) || BodyProperty.ForMilliseconds.Fits(e),
-                Allowed = "a whole number of milliseconds, or null: it is over",
+                Allowed = "a whole number of milliseconds, or null to end the maintenance",
             },
             BodyProperty.Reason,
         ],
@@ -66,7 +66,7 @@ internal static class OperatorBody
 
         if (!BodyProperty.IsText(named) || named.GetString() is not { } verb || !Verbs.TryGetValue(verb, out var known))
         {
-            throw new FormatException($"verb: {RequestBody.Shown(named)} is none; allowed: {verbs}");
+            throw new FormatException($"verb: {RequestBody.Shown(named)} is unknown; allowed: {verbs}");
         }
 
         RequestBody.Check(root, verb, known, besides: "verb");

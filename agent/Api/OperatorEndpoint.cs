@@ -14,5 +14,6 @@ internal static class OperatorEndpoint
         .MapMethods("/operator", [HttpMethods.Post], context => door.HandleAsync(context, ReadAsync))
         .WithMetadata(new NeedOf(Need.Judged));
 
-    private static Task<OperatorRequest?> ReadAsync(ReadOnlyMemory<byte> body) => Task.FromResult<OperatorRequest?>(OperatorBody.Read(body));
+    private static Task<OperatorRequest?> ReadAsync(ReadOnlyMemory<byte> body) =>
+        Task.FromResult<OperatorRequest?>(OperatorBody.Read(body));
 }

@@ -45,7 +45,7 @@ internal sealed class OperatorGateway(IClusterPort port, ConnectionLimiter book,
         }
         catch (FormatException e)
         {
-            await context.ProblemAsync(400, "bad-request", $"The body is no operator request: {e.Message}");
+            await context.ProblemAsync(400, "bad-request", $"The body is not a valid operator request: {e.Message}");
             return;
         }
 

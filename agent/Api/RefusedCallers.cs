@@ -4,7 +4,7 @@ namespace MySqlHa.Api;
 
 /// <summary>
 /// Counts refused requests, and logs each pair of remote address and reason once in ten minutes. It remembers at most 256 pairs, and only
-/// counts any others, so that somebody who guesses tokens fills neither the memory nor the log. Any thread may call.
+/// counts any others, so that somebody who guesses tokens fills neither the memory nor the log. Thread-safe.
 /// </summary>
 internal sealed class RefusedCallers(ILogger logger, TimeProvider time)
 {

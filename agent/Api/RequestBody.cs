@@ -23,17 +23,18 @@ internal static class RequestBody
 
             var given = new HashSet<string>();
             return json.RootElement.EnumerateObject().Select(p => p.Name).FirstOrDefault(n => !given.Add(n)) is { } twice
-                ? throw new FormatException($"the property '{Shown(twice)}' is there twice")
+                ? throw new FormatException($"the property '{Shown(twice)}' appears twice")
                 : read(json.RootElement);
         }
         catch (JsonException e)
         {
             throw new FormatException(
-                $"it is no JSON, or too deep, at byte {e.BytePositionInLine ?? 0} of line {(e.LineNumber ?? 0) + 1}; allowed: {whole}", e);
+                $"the JSON is invalid or nested too deeply "
+                + $"at byte {e.BytePositionInLine ?? 0} of line {(e.LineNumber ?? 0) + 1}; allowed: {whole}", e);
         }
         catch (InvalidOperationException e)
         {
-            throw new FormatException("a text in it is not Unicode", e); // an unpaired surrogate, or invalid UTF-8
+            throw new FormatException("a string is not valid Unicode", e); // an unpaired surrogate, or invalid UTF-8
         }
     }
 
@@ -45,7 +46,7 @@ internal static class RequestBody
         foreach (var property in given)
         {
             var one = known.FirstOrDefault(k => k.Name == property.Name) ?? throw new FormatException(
-                $"{verb} knows no property '{Shown(property.Name)}'; allowed: {string.Join(", ", known.Select(k => k.Name))}");
+                $"{verb} has no property '{Shown(property.Name)}'; allowed: {string.Join(", ", known.Select(k => k.Name))}");
             if (!one.Fits(property.Value))
             {
                 throw new FormatException($"{one.Name}: {Shown(property.Value)} is not allowed; allowed: {one.Allowed}");

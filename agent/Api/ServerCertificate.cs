@@ -7,7 +7,7 @@ namespace MySqlHa.Api;
 
 /// <summary>
 /// The TLS certificate of the API: the configured one, which is read again when its files change, or the ring's. If the files cannot be
-/// used, the last certificate stays in force. Any thread may call.
+/// used, the last certificate stays in use. Thread-safe.
 /// </summary>
 internal sealed class ServerCertificate(AccessOptions options)
 {
@@ -55,8 +55,8 @@ internal sealed class ServerCertificate(AccessOptions options)
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException || IsNoCertificate(e))
             {
-                var force = _fromFile is not null ? "the one from before" : _ring is not null ? "the ring's own" : "none";
-                Problem = $"the certificate in {path} with the key in {keyPath} is not taken ({e.Message}); in force is {force}";
+                var force = _fromFile is not null ? "the previous one" : _ring is not null ? "the ring's own" : "none";
+                Problem = $"the certificate in {path} with the key in {keyPath} cannot be used ({e.Message}); active certificate: {force}";
             }
         }
     }

@@ -35,8 +35,8 @@ internal static class ServicesEndpoints
         var member = other.Members.FirstOrDefault(m => m.Id == other.Leader)
             ?? other.Members.FirstOrDefault(m => m.Liveness == MemberLiveness.Alive);
         return $"This node runs {view.ServiceGroup}; " + (member is null
-            ? $"of {other.Group}, which is of this ring, nobody is alive."
-            : $"{other.Group} is of this ring: ask {member.Name} at {member.Address.Host}:{member.Address.HttpPort}.");
+            ? $"{other.Group} is in this ring, but has no live member."
+            : $"{other.Group} is in this ring: ask {member.Name} at {member.Address.Host}:{member.Address.HttpPort}.");
     }
 
     /// <summary>The same status codes as in Habitat.</summary>

@@ -12,8 +12,8 @@ internal sealed class StreamPlaces(int most, TimeSpan atLeast, TimeProvider time
     private readonly Lock _lock = new();
     private readonly LinkedList<(CancellationTokenSource End, long Since)> _longestFirst = new();
 
-    /// <summary>False: all places are taken, and no stream is old enough to be replaced.</summary>
-    /// <param name="end">Cancelled when another stream takes the place; must not be disposed of before <see cref="Leave"/>.</param>
+    /// <summary>False: all slots are taken, and no stream is old enough to be replaced.</summary>
+    /// <param name="end">Cancelled when another stream takes the slot; must not be disposed of before <see cref="Leave"/>.</param>
     public bool Take(CancellationTokenSource end)
     {
         lock (_lock)

@@ -27,7 +27,7 @@ internal static partial class TokenFile
                 {
                     throw new FormatException(entries.Count == MostTokens
                         ? $"line {i + 1} is one too many; allowed: {MostTokens} tokens"
-                        : $"line {i + 1}: the name '{entry.Name}' is there twice; allowed: a name of its own for each token");
+                        : $"line {i + 1}: the name '{entry.Name}' appears twice; allowed: a unique name for each token");
                 }
             }
         }
@@ -39,7 +39,7 @@ internal static partial class TokenFile
     {
         if (Line().Match(line) is not { Success: true } found)
         {
-            throw new FormatException($"line {number} is none of a token; allowed: {Form}");
+            throw new FormatException($"line {number} is not a token entry; allowed: {Form}");
         }
 
         var (name, role) = (found.Groups[1].Value, found.Groups[2].Value);

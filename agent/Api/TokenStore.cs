@@ -7,7 +7,7 @@ namespace MySqlHa.Api;
 
 /// <summary>
 /// The accepted tokens. The file is read for each token that arrives, so that a removed token is refused at once. If the file cannot be
-/// read, the tokens from before stay in force. Any thread may call.
+/// read, the previous tokens stay valid. Thread-safe.
 /// </summary>
 internal sealed class TokenStore(AccessOptions options)
 {
@@ -73,8 +73,8 @@ internal sealed class TokenStore(AccessOptions options)
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or DecoderFallbackException)
             {
-                var why = e is DecoderFallbackException ? "it is no text" : e.Message;
-                Problem = $"the tokens in {path} are not taken ({why}); {_fromFile.Length} from before are in force, and the ring's";
+                var why = e is DecoderFallbackException ? "not UTF-8 text" : e.Message;
+                Problem = $"the tokens in {path} cannot be loaded ({why}); {_fromFile.Length} loaded earlier and the ring's stay valid";
             }
 
             return [.. _ring, .. _fromFile];

@@ -37,7 +37,8 @@ internal sealed class Trends(IClusterPort port)
             writes is { } rate ? Math.Round(rate, 1) : null,
             cluster.Where(m => m.Role == MemberRole.Follower).Max(m => m.LagSeconds),
             cluster.Any(m => m.Connections is not null) ? cluster.Sum(m => m.Connections ?? 0) : null,
-            cluster.Max(m => m is { DiskSize: > 0 and var size, DiskFree: { } free } ? Math.Round(1 - ((double)free / size), 3) : default(double?)));
+            cluster.Max(m =>
+                m is { DiskSize: > 0 and var size, DiskFree: { } free } ? Math.Round(1 - ((double)free / size), 3) : default(double?)));
         Points = [.. Points.Skip(Points.Length - Most + 1), point];
     }
 }

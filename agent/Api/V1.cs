@@ -12,7 +12,8 @@ internal static class V1
     private static readonly BodyProperty DryRun = BodyProperty.Flag("dryRun");
     private static readonly BodyProperty Count =
         BodyProperty.Count with { Fits = e => e.ValueKind == JsonValueKind.Number && e.TryGetInt32(out var count) && count is 3 or 5 or 7 };
-    private static readonly Dictionary<int, string> NoMember = new() { [404] = "no-such-member: no member has this name, or more than one" };
+    private static readonly Dictionary<int, string> NoMember =
+        new() { [404] = "no-such-member: no member has this name, or more than one" };
 
     public static readonly ImmutableArray<V1Operation> All =
     [
@@ -31,18 +32,20 @@ internal static class V1
             "explain", ExplainEndpoint.AnswerAsync) with
             {
                 AlsoAs = ["text/plain"],
-                Problems = new Dictionary<int, string> { [503] = "not-founded: this node is in no cluster yet" },
+                Problems = new Dictionary<int, string> { [503] = "not-founded: this node is not in a cluster yet" },
             },
         Looks("getAudit", "/v1/audit", "The requests of operators, oldest first: who, when, from where, and the result",
             nameof(AuditView) + "[]", "history",
             (desk, context) => context.JsonAsync(desk.Port.View.Audit, ViewJson.Default.ImmutableArrayAuditView)),
         Looks("getConfig", "/v1/config", "The settings of mysqld for all nodes, and how far each node has applied them",
             nameof(ConfigurationView), "config",
-            (desk, context) => context.JsonAsync(desk.Port.View.Configuration ?? new ConfigurationView(), ViewJson.Default.ConfigurationView)),
+            (desk, context) =>
+                context.JsonAsync(desk.Port.View.Configuration ?? new ConfigurationView(), ViewJson.Default.ConfigurationView)),
         Looks("getRollingRestart", "/v1/restart", "The rolling restart in progress, or the last one: its steps and its result",
             nameof(RollingView), "restart --rolling",
             (desk, context) => context.JsonAsync(desk.Port.View.Rolling ?? new RollingView(), ViewJson.Default.RollingView)),
-        Looks("getTrends", "/v1/trends", "The last hour as seen by this node: writes, lag, connections and disk, one point every ten seconds",
+        Looks(
+            "getTrends", "/v1/trends", "The last hour as seen by this node: writes, lag, connections and disk, one point every ten seconds",
             nameof(Trend) + "[]", null, (desk, context) => context.JsonAsync(desk.Trends.Points, ViewJson.Default.ImmutableArrayTrend)),
         Looks("getEvents", "/v1/events", "Events, as this node learned of them: the stored ones, or a continuous stream",
             nameof(ClusterEvent) + "[]", null, (desk, context) => desk.Events.AnswerAsync(context)) with
@@ -61,7 +64,9 @@ internal static class V1
         Asks("switchover", HttpMethods.Post, "/v1/switchover", "Makes another node leader, now or at a planned time; no commit is lost",
             "switchover",
             a => (a.At ?? (object?)a.InMilliseconds) is null
-                ? a.DryRun ? new SwitchoverCheckRequest(a.SeenEpoch, a.To) : new SwitchoverRequest(a.SeenEpoch, a.To, a.WaitMilliseconds, a.Force)
+                ? a.DryRun
+                    ? new SwitchoverCheckRequest(a.SeenEpoch, a.To)
+                    : new SwitchoverRequest(a.SeenEpoch, a.To, a.WaitMilliseconds, a.Force)
                 : a.At is null || a.InMilliseconds is null
                     ? new PlanSwitchoverRequest(a.SeenEpoch, a.To, a.At, a.InMilliseconds, a.DryRun)
                     : throw new FormatException("a planned switchover needs one of the properties 'at' and 'inMilliseconds', and not both"),
@@ -70,7 +75,8 @@ internal static class V1
         Asks("cancelSwitchover", HttpMethods.Delete, "/v1/switchover",
             "Cancels the switchover in progress, unless the leader has already handed over; else the planned one", "switchover --cancel",
             a => new CancelSwitchoverRequest(a.SeenEpoch)),
-        Asks("failover", HttpMethods.Post, "/v1/failover", "Replaces the leader now, without a handover; for a leader that is known to be lost", "failover",
+        Asks("failover", HttpMethods.Post, "/v1/failover",
+            "Replaces the leader now, without a handover; for a leader that is known to be lost", "failover",
             a => new FailoverRequest(a.SeenEpoch, a.To, a.AcceptDataLoss), BodyProperty.ToMember, BodyProperty.Flag("acceptDataLoss")),
         Asks("stepDown", HttpMethods.Post, "/v1/step-down", "Makes the leader hand over to the best follower", "step-down",
             a => new StepDownRequest(a.SeenEpoch, a.WaitMilliseconds, a.Force), BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")),
@@ -78,13 +84,16 @@ internal static class V1
             a => new PauseRequest(a.SeenEpoch, Paused: true)),
         Asks("resume", HttpMethods.Delete, "/v1/pause", "Switches automatic failover on again", "resume",
             a => new PauseRequest(a.SeenEpoch, Paused: false)),
-        Asks("reinitMember", HttpMethods.Post, "/v1/members/{member}/reinit", "Deletes a follower's data and clones it again from another member", "reinit",
+        Asks("reinitMember", HttpMethods.Post, "/v1/members/{member}/reinit",
+            "Deletes a follower's data and clones it again from another member", "reinit",
             a => new ReinitRequest(a.SeenEpoch, a.Member, a.WaitMilliseconds, a.Force),
             BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")),
-        Asks("addMember", HttpMethods.Post, "/v1/members", "Adds a node whose agent runs with the ring's key and has no peers configured", "add",
+        Asks("addMember", HttpMethods.Post, "/v1/members", "Adds a node whose agent runs with the ring's key and has no peers configured",
+            "add",
             a => new AddRequest(a.SeenEpoch, a.Address.Address.ToString(), a.Address.Port, a.VotesOrNot),
             BodyProperty.Address, BodyProperty.VotesOrNot),
-        Asks("setVote", HttpMethods.Put, "/v1/members/{member}/vote", "Sets whether a member votes; the number of voters stays the same", "add --voter",
+        Asks("setVote", HttpMethods.Put, "/v1/members/{member}/vote", "Sets whether a member votes; the number of voters stays the same",
+            "add --voter",
             a => new VotingRequest(a.SeenEpoch, a.Member, a.Votes), BodyProperty.Votes),
         Asks("removeMember", HttpMethods.Delete, "/v1/members/{member}", "Removes a member for good; its data is not deleted", "remove",
             a => new RemoveRequest(a.SeenEpoch, a.Member, a.DryRun), DryRun),
@@ -94,7 +103,7 @@ internal static class V1
             BodyProperty.ForMilliseconds, BodyProperty.Reason),
         Asks("endMaintenance", HttpMethods.Delete, "/v1/members/{member}/maintenance", "Ends the maintenance", "maintenance --end",
             a => new MaintenanceRequest(a.SeenEpoch, a.Member, null, null)),
-        Asks("setVoters", HttpMethods.Put, "/v1/voters", "How many members vote", "voters",
+        Asks("setVoters", HttpMethods.Put, "/v1/voters", "Sets the number of voters", "voters",
             a => new VotersRequest(a.SeenEpoch, a.Count), Count),
         Asks("changeConfig", HttpMethods.Patch, "/v1/config",
             "Changes settings of mysqld on all nodes: live if possible, else at each mysqld's next start", "config set",
@@ -113,22 +122,26 @@ internal static class V1
         Asks("repairUser", HttpMethods.Post, "/v1/users/repair",
             "Restores the application account's rights and the password that is in client.cnf",
             "user repair", a => new RepairUserRequest(a.SeenEpoch)),
-        Asks("listQueries", HttpMethods.Post, "/v1/members/{member}/queries", "The most expensive statements of a member's server, and its sessions that wait for others",
+        Asks("listQueries", HttpMethods.Post, "/v1/members/{member}/queries",
+            "The most expensive statements of a member's server, and its sessions that wait for others",
             "queries", a => new QueriesRequest(a.SeenEpoch, a.Member, a.By, a.Most), BodyProperty.By, BodyProperty.Most),
-        Asks("killSession", HttpMethods.Post, "/v1/members/{member}/kill", "Ends a client's session; its open transaction is rolled back", "kill",
+        Asks("killSession", HttpMethods.Post, "/v1/members/{member}/kill", "Ends a client's session; its open transaction is rolled back",
+            "kill",
             a => new KillRequest(a.SeenEpoch, a.Member, a.Session), BodyProperty.Session),
-        Asks("makeBackup", HttpMethods.Post, "/v1/members/{member}/backup", "Makes a base copy of a member's data now; done when it has begun", "backup now",
+        Asks("makeBackup", HttpMethods.Post, "/v1/members/{member}/backup",
+            "Makes a base copy of a member's data now; done when it has begun", "backup now",
             a => new BackupRequest(a.SeenEpoch, a.Member)),
         Asks("listBackups", HttpMethods.Post, "/v1/members/{member}/backups/list",
             "The base copies, and the moments that can be restored; the member reads them from their storage", "backup list",
             a => new ListBackupsRequest(a.SeenEpoch, a.Member)),
         Asks("checkBackupKey", HttpMethods.Post, "/v1/members/{member}/backups/key",
-            "Shows that somebody outside of the cluster has the backup key: the SHA-256 of what the question in the list of backups contains",
+            "Proves that the backup key is kept outside the cluster: send the SHA-256 of the decrypted question from the backup list",
             "backup key check", a => new KeepKeyRequest(a.SeenEpoch, a.Member, a.Answer), BodyProperty.KeyAnswer),
         Asks("verifyBackups", HttpMethods.Post, "/v1/members/{member}/backups/verify",
             "Restores the newest backup beside a follower, and compares all tables with its own; done when it has begun", "backup verify",
             a => new VerifyBackupsRequest(a.SeenEpoch, a.Member)),
-        Asks("restartMember", HttpMethods.Post, "/v1/members/{member}/restart", "Restarts the mysqld of a follower; the leader's only if no other node can lead", "restart",
+        Asks("restartMember", HttpMethods.Post, "/v1/members/{member}/restart",
+            "Restarts the mysqld of a follower; the leader's only if no other node can lead", "restart",
             a => new RestartRequest(a.SeenEpoch, a.Member, a.InterruptWrites, a.WaitMilliseconds, a.Force),
             BodyProperty.Flag("interruptWrites"), BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")),
         Asks("rollingRestart", HttpMethods.Post, "/v1/restart",

@@ -31,7 +31,7 @@ internal sealed record V1Asked(JsonElement Body, ClusterView View, NodeId Member
 
     public IPEndPoint Address => BodyProperty.TryRing(Given("address")!.Value.GetString()!, out var place)
         ? place
-        : throw new FormatException($"address: allowed is {BodyProperty.Address.Allowed}");
+        : throw new FormatException($"address: use {BodyProperty.Address.Allowed}");
 
     public int Count => Given("count")!.Value.GetInt32();
 
@@ -72,7 +72,7 @@ internal sealed record V1Asked(JsonElement Body, ClusterView View, NodeId Member
     public NodeId? To => Given("to")?.GetString() is not { } text ? null
         : MemberWords.Find(View, text) is ({ } member, _) ? member.Id
         : throw new FormatException(PlainText.OneLine(
-            $"to: '{text}' is none of the members, or more than one; allowed: the number, name, address or id of one of "
+            $"to: '{text}' does not match exactly one member; allowed: the number, name, address or id of one of "
             + string.Join(", ", View.Members.Select(m => m.Name).Take(7))));
 
     private bool Flag(string name) => Given(name)?.GetBoolean() ?? false;

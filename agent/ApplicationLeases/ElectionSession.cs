@@ -56,8 +56,8 @@ public sealed class ElectionSession : IAsyncDisposable
         if (tables.Except(["version", "lease", "leaders"]).FirstOrDefault() is { } foreign)
         {
             throw new ElectionException(
-                $"the schema {ElectionSql.Schema} is there already and holds something else ({foreign}): it is left alone, "
-                + "and this needs that name");
+                $"the schema {ElectionSql.Schema} already exists and contains another table ({foreign}), so it was not changed: "
+                + "move that table to another schema");
         }
 
         return tables.Contains("version")
@@ -71,14 +71,15 @@ public sealed class ElectionSession : IAsyncDisposable
     {
         if ((await AskAsync($"SELECT GET_LOCK('{ElectionSql.Schema}', 10) AS got"))[0]["got"] != "1")
         {
-            throw new ElectionException("somebody else installs it at this moment, and does not finish");
+            throw new ElectionException("another session is still installing elections: try again later");
         }
 
         var version = await VersionAsync();
         if (version > ElectionSql.Version)
         {
             throw new ElectionException(
-                $"version {version} is installed, and this program knows {ElectionSql.Version}: it was left as it is; use a newer mysqlha");
+                $"version {version} is installed, and this program supports {ElectionSql.Version}: "
+                + "nothing was changed; use a newer mysqlha");
         }
 
         if (version == ElectionSql.Version && await WholeAsync())
@@ -152,7 +153,7 @@ public sealed class ElectionSession : IAsyncDisposable
         if (apart > 2)
         {
             throw new ElectionException(
-                $"this server's UUID() does not tell the time: it is {apart} s from its clock; nothing was installed");
+                $"this server's UUID() does not contain the current time: it is {apart} s from its clock; nothing was installed");
         }
     }
 
@@ -167,16 +168,16 @@ public sealed class ElectionSession : IAsyncDisposable
         {
             throw e is DbException error && (MysqlSession.IsServersAnswer(e) || MysqlDriver.ErrorNumber(error) == 1044)
                 ? new ElectionException(Sentence(error, MysqlDriver.ErrorNumber(error)))
-                : new ElectionException($"the leader's mysqld was asked and did not answer: {e.Message}", unknown: true);
+                : new ElectionException($"the leader's mysqld did not answer the request: {e.Message}", unknown: true);
         }
     }
 
     private string Sentence(DbException e, int number) => number switch
     {
-        1049 or 1146 or 1305 => $"elections are not installed here ({e.Message}): mysqlha election install",
-        1044 or 1142 or 1143 or 1227 or 1370 => $"the account '{_user}' lacks a right ({number}: {e.Message}): to install it needs "
-            + $"{InstallerRights} on {ElectionSql.Schema}.*, to ask EXECUTE and SELECT",
-        1290 or 1836 => $"mysqld is read-only: it does not lead any more, or not yet ({e.Message})",
+        1049 or 1146 or 1305 => $"elections are not installed here ({e.Message}): run mysqlha election install",
+        1044 or 1142 or 1143 or 1227 or 1370 => $"the account '{_user}' lacks a privilege ({number}: {e.Message}): grant "
+            + $"{InstallerRights} on {ElectionSql.Schema}.* to install elections, or EXECUTE and SELECT to use them",
+        1290 or 1836 => $"mysqld is read-only: it is no longer the leader, or not yet ({e.Message})",
         1644 => e.Message,
         _ => $"mysqld refused: {e.Message}",
     };

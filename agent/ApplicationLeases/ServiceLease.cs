@@ -15,5 +15,5 @@ public sealed record ServiceLease(
 
 /// <summary>The result of making a candidate the leader.</summary>
 /// <param name="Former">The previous leader; null: there was none, or it was the same candidate.</param>
-/// <param name="FormerLeftMs">How long the previous leader may still believe that it leads, in milliseconds.</param>
+/// <param name="FormerLeftMs">How long the previous leader may still act as leader, in milliseconds.</param>
 public sealed record ForcedLeader(string Service, string Leader, long Term, string? Former, long FormerLeftMs);

@@ -49,7 +49,7 @@ internal static class AddCommand
         {
             if (result.GetValue(Voter) && result.GetValue(Follower))
             {
-                result.AddError("--voter and --follower: one of them is allowed, not both");
+                result.AddError("--voter and --follower: pass only one of them");
             }
         });
         command.Options.Add(ClientOptions.Json);
@@ -83,7 +83,8 @@ internal static class AddCommand
             || (link != text.Trim() && !PeerAddress.TryParse(place!.Host, new NodeAddress("").RingPort, out place)))
         {
             throw new ClientException(
-                ExitCodes.Usage, $"'{text}' is no address and no member; allowed: host or host:port of a new node, or one of the members");
+                ExitCodes.Usage,
+                $"'{text}' is neither an address nor a member; allowed: host or host:port of a new node, or one of the members");
         }
 
         return new AddRequest(0, await IpOfAsync(place!, cancellation), place!.Port, votes);
@@ -102,7 +103,7 @@ internal static class AddCommand
         }
         catch (Exception e) when (e is SocketException or InvalidOperationException)
         {
-            throw new ClientException(ExitCodes.Usage, $"'{place.Host}' is no member, and no host of that name is known: {e.Message}");
+            throw new ClientException(ExitCodes.Usage, $"'{place.Host}' is neither a member nor a known host name: {e.Message}");
         }
     }
 
@@ -117,7 +118,7 @@ internal static class AddCommand
             var (name, waits) = await LookAsync(client, request, cancellation);
             if (waits is null)
             {
-                await (quiet ? error : output).WriteLineAsync($"{name} is in order");
+                await (quiet ? error : output).WriteLineAsync($"{name} is ready");
                 return ExitCodes.Ok;
             }
 
@@ -130,7 +131,7 @@ internal static class AddCommand
             if (Environment.TickCount64 - since >= limit.TotalMilliseconds)
             {
                 var seconds = limit.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
-                await error.WriteLineAsync($"mysqlha: {name} made no progress for {seconds} s: {waits}; the cluster goes on with it");
+                await error.WriteLineAsync($"mysqlha: {name} made no progress for {seconds} s: {waits}; the cluster keeps trying");
                 return ExitCodes.Unknown;
             }
 
@@ -150,7 +151,7 @@ internal static class AddCommand
                 VotingRequest vote => m.Id == vote.Node,
                 _ => false,
             });
-            return member is null ? ("the node", "it is not seen yet") : (member.Name, Against(view, member, request));
+            return member is null ? ("the node", "the node is not listed yet") : (member.Name, Against(view, member, request));
         }
         catch (ClientException e)
         {
@@ -165,7 +166,7 @@ internal static class AddCommand
         var follows = member is { Mysqld: MysqldState.Running, Role: MemberRole.Follower, ReceiverRunning: true, ApplierRunning: true }
             && member.Epoch == view.Epoch && member.Health is MemberHealth.Ok or MemberHealth.Warning;
         var leads = view.Leader == member.Id && view.LeaderWritable;
-        return votes == false && member.Standing != MemberStanding.Learner ? $"{member.Name} votes still{Reasons(view)}"
+        return votes == false && member.Standing != MemberStanding.Learner ? $"{member.Name} still votes{Reasons(view)}"
             : member.Activity.Length > 0 ? $"{member.Name}: {member.Activity}"
             : !follows && !leads ? $"{member.Name} does not follow yet (mysqld is {ViewText.Word(member.Mysqld)})"
                 + string.Concat(member.Problems.Select(p => "; " + p.Text))

@@ -12,7 +12,7 @@ internal static class AdoptCheckCommand
     {
         var socket = new Option<string>("--socket") { Description = "Socket of the running server", HelpName = "FILE", Required = true };
         var user = Name("--user", "An administrator's account on that server", "root");
-        var client = Name("--client-user", "The key client-user of the future cluster", "app");
+        var client = Name("--client-user", "The client-user setting of the future cluster", "app");
         const string Description = "Lists what would not work if a cluster adopted the data of a running server; changes nothing";
         var command = new Command("adopt-check", Description) { socket, user, ElectionAccount.PasswordFile, client };
         command.SetAction(async parse =>

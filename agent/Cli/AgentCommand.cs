@@ -82,13 +82,13 @@ internal static class AgentCommand
             var options = AgentOptionsFile.Load(config, flags);
             if (run is null)
             {
-                var good = $"{options.Name} of group {options.Group}: the configuration is in order";
+                var good = $"{options.Name} of group {options.Group}: the configuration is valid";
                 await parse.InvocationConfiguration.Output.WriteLineAsync(good);
                 // The check may run on another machine, or before everything is installed, so these are not errors of the file.
                 var missing = StartChecks.Problems(options);
                 if (missing.Count > 0)
                 {
-                    await error.WriteLineAsync($"here it could not start yet:\n  {string.Join("\n  ", missing)}");
+                    await error.WriteLineAsync($"the agent cannot start on this machine yet:\n  {string.Join("\n  ", missing)}");
                 }
 
                 return ExitCodes.Ok;

@@ -32,8 +32,8 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
         if (Span().Match(given) is { Success: true } span)
         {
             var time = Units.Aggregate(TimeSpan.Zero, (sum, unit) => sum + Part(span, unit));
-            why = time <= TimeSpan.Zero ? $"'{text}' is no time from now; {Allowed}"
-                : time > Longest ? $"'{text}' is further away than {Longest.TotalDays:0} days, which is the most"
+            why = time <= TimeSpan.Zero ? $"'{text}' is not a valid time: it must be in the future; {Allowed}"
+                : time > Longest ? $"'{text}' is more than {Longest.TotalDays:0} days away; choose an earlier time"
                 : "";
             return why.Length > 0 ? null : new AppointmentText(null, (long)time.TotalMilliseconds);
         }
@@ -46,11 +46,11 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
         var written = given.EndsWith('Z') || given.EndsWith('z') ? $"{given[..^1]}+00:00" : given;
         if (!DateTimeOffset.TryParseExact(written, Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var at))
         {
-            why = $"'{text}' is no time{(Undecided().IsMatch(given) ? " without its offset from UTC, or Z" : "")}; {Allowed}";
+            why = $"'{text}' is not a valid time{(Undecided().IsMatch(given) ? " without its offset from UTC, or Z" : "")}; {Allowed}";
             return null;
         }
 
-        why = at <= now ? $"'{text}' is past: it is {now.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z now" : "";
+        why = at <= now ? $"'{text}' is in the past: it is {now.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z now" : "";
         return why.Length > 0 ? null : new AppointmentText(at, null);
     }
 
@@ -62,7 +62,7 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
         {
             if (zone.IsInvalidTime(day))
             {
-                why = $"'{text}' is left out on {day:yyyy-MM-dd}, when the clocks here are set forwards; {Allowed}";
+                why = $"'{text}' does not exist on {day:yyyy-MM-dd}, when local clocks go forward; {Allowed}";
                 return null;
             }
 
@@ -76,7 +76,7 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
             }
         }
 
-        why = $"'{text}' does not come within a day; {Allowed}";
+        why = $"'{text}' does not occur within a day; {Allowed}";
         return null;
     }
 

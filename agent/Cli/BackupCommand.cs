@@ -76,7 +76,7 @@ internal static class BackupCommand
         output.WriteLine($"key:    {backups.Key}");
         if (backups.Question is not null)
         {
-            output.WriteLine("        Is a copy of it outside of the cluster? Without it no backup can be restored. Check yours:");
+            output.WriteLine("        Keep a copy of this key outside the cluster. Without it no backup can be restored. Check yours:");
             output.WriteLine("        mysqlha backup key check FILE");
         }
 
@@ -121,7 +121,7 @@ internal static class BackupCommand
 
     private static string Time(DateTimeOffset at) => FormattableString.Invariant($"{at.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z");
 
-    private static Command Key() => new("key", "The key that seals and opens backups") { NewKey(), BackupKeyCheck.Build() };
+    private static Command Key() => new("key", "The key that encrypts and decrypts backups") { NewKey(), BackupKeyCheck.Build() };
 
     private static Command NewKey()
     {
@@ -130,7 +130,7 @@ internal static class BackupCommand
             Description = "File to create, readable only by its owner; an existing file is never overwritten. Default: standard output",
             HelpName = "FILE",
         };
-        var command = new Command("new", "Creates a backup key to copy to every node, and to keep outside too: no backup opens without it")
+        var command = new Command("new", "Creates a backup key. Copy it to every node and keep a copy elsewhere: every restore needs it")
         {
             path,
         };

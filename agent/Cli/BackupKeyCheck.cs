@@ -10,7 +10,7 @@ internal static class BackupKeyCheck
     public static Command Build()
     {
         var file = new Argument<string>("FILE") { Description = "Your copy of the backup key, from outside of the cluster" };
-        var command = new Command("check", "Checks that your copy of the backup key opens the backups; the cluster remembers it") { file };
+        var command = new Command("check", "Checks that your copy of the backup key decrypts the backups, and records the check") { file };
         return command.Client(async (parse, client, cancellation) =>
         {
             BackupKeys keys;
@@ -54,11 +54,11 @@ internal static class BackupKeyCheck
         var configuration = parse.InvocationConfiguration;
         if (isKey)
         {
-            await configuration.Output.WriteLineAsync($"the file has the backup key {key}, which seals the backups now");
+            await configuration.Output.WriteLineAsync($"the file has the backup key {key}, which encrypts the backups now");
             return ExitCodes.Ok;
         }
 
-        await configuration.Error.WriteLineAsync($"mysqlha: the file does not have the backup key {key}, which seals the backups now");
+        await configuration.Error.WriteLineAsync($"mysqlha: the file does not have the backup key {key}, which encrypts the backups now");
         return ExitCodes.Refused;
     }
 }

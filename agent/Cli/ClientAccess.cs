@@ -43,7 +43,7 @@ internal sealed class ClientAccess
         if (token is not null && (token.Length is 0 or > LongestToken || !token.All(c => c is > ' ' and <= '~')))
         {
             var where = tokenFile is null ? Variable : $"--token-file {tokenFile}";
-            throw new ClientException(ExitCodes.Usage, $"{where} holds no token: one line as 'mysqlha token new' prints it");
+            throw new ClientException(ExitCodes.Usage, $"{where} holds no token: use the line printed by 'mysqlha token new'");
         }
 
         return new ClientAccess(KeyOf(keyFile, addresses), token, authorityFile is null ? null : Authorities(authorityFile), plain);
@@ -163,7 +163,8 @@ internal sealed class ClientAccess
         if (SecretText.IsOne(path))
         {
             throw new ClientException(
-                ExitCodes.Usage, $"--token-file: this is a token itself; allowed: a file with a token in its first line, or {Variable}");
+                ExitCodes.Usage,
+                $"--token-file: this is a token, not a path; allowed: a file with a token in its first line, or {Variable}");
         }
 
         try

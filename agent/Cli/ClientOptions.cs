@@ -53,7 +53,7 @@ internal static class ClientOptions
     {
         if (result.GetValue(next) is { } one && result.GetValue(To) is { } other && one != other)
         {
-            result.AddError($"'{PlainText.OneLine(one)}' and --to '{PlainText.OneLine(other)}': one of them is allowed");
+            result.AddError($"'{PlainText.OneLine(one)}' and --to '{PlainText.OneLine(other)}': pass only one of them");
         }
     });
 
@@ -98,7 +98,7 @@ internal static class ClientOptions
         {
             try
             {
-                SystemCertificates.MayBeIgnored &= !RestoreSource.IsOf(command); // a bucket is verified by them
+                SystemCertificates.MayBeIgnored &= !RestoreSource.IsOf(command); // needed to verify a bucket
                 ClusterClient ClientOf(IReadOnlyList<PeerAddress> addresses) => new(addresses, ClientAccess.Of(
                     parse.GetValue(TokenFile), parse.GetValue(Authority), parse.GetValue(RingKey), parse.GetValue(Plain), addresses));
                 var given = command.Options.Contains(Address) ? parse.GetValue(Address) ?? [] : [];

@@ -107,12 +107,12 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
             }
             catch (OperationCanceledException e) when (e.InnerException is TimeoutException && !timeout.IsCancellationRequested)
             {
-                failures.Add($"{address} accepts no connection in time"); // ConnectTimeout: nothing was sent
+                failures.Add($"{address} did not accept the connection in time"); // ConnectTimeout: nothing was sent
             }
             catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
             {
                 // The node may have received the request.
-                var why = e is OperationCanceledException ? "nobody waits any longer" : PlainText.OneLine(e.Message);
+                var why = e is OperationCanceledException ? "timed out or cancelled" : PlainText.OneLine(e.Message);
                 return Unknown($"{address} gave no answer ({why})");
             }
         }
@@ -131,16 +131,16 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
             {
                 var answer = ViewReader.Answer(body);
                 var said = status switch { 200 => OperatorOutcome.Done, 409 => OperatorOutcome.Refused, _ => OperatorOutcome.Unknown };
-                return answer.Outcome == said ? answer : throw new JsonException("the status says something else");
+                return answer.Outcome == said ? answer : throw new JsonException("the outcome contradicts the HTTP status");
             }
 
             // An RFC 9457 problem: the request was refused before it reached the cluster. Agents send these only with a client error (4xx).
-            var problem = status is >= 400 and < 500 ? ViewReader.Problem(body) : throw new JsonException("no agent says so");
+            var problem = status is >= 400 and < 500 ? ViewReader.Problem(body) : throw new JsonException("unexpected HTTP status");
             return new OperatorAnswer(OperatorOutcome.Refused, problem);
         }
         catch (JsonException)
         {
-            return Unknown($"{address} answered with HTTP status {status} and nothing that can be read");
+            return Unknown($"{address} answered with HTTP status {status} and an unreadable body");
         }
     }
 
@@ -152,7 +152,7 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
         using var document = JsonDocument.Parse(body);
         return document.RootElement.ValueKind is JsonValueKind.Object or JsonValueKind.Array
             ? new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true).GetString(body)
-            : throw new JsonException($"{document.RootElement.ValueKind} is no document");
+            : throw new JsonException($"{document.RootElement.ValueKind} is not an object or array");
     }
 
     private static ClientException NobodyAnswers(List<string> failures) =>
@@ -175,7 +175,7 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
         HttpRequestError.ConfigurationLimitExceeded =>
             $"does not answer like a mysqlha agent: with more than {ViewReader.LongestAnswer} bytes",
         HttpRequestError.SecureConnectionError when access.TurnedAway =>
-            "shows a certificate that is not the ring's, or that nobody known vouches for: --ring-key or --ca says whom to take",
+            "presents a certificate that neither the ring's CA nor a trusted CA issued: pass the right --ring-key or --ca",
         HttpRequestError.SecureConnectionError =>
             $"does not speak TLS ({e.InnerException?.Message ?? e.Message}); --plain connects without TLS, and sends no token",
         _ => e.InnerException?.Message ?? e.Message,

@@ -46,7 +46,7 @@ internal static class ConfigCommand
             var known = await KnownAsync(client, cancellation);
             if (!known.Settings.TryGetValue(key, out var value))
             {
-                var there = known.Settings.IsEmpty ? "none is" : string.Join(", ", known.Settings.Keys);
+                var there = known.Settings.IsEmpty ? "none" : string.Join(", ", known.Settings.Keys);
                 throw new ClientException(ExitCodes.Error, $"{key} is not set for all nodes; set: {there}");
             }
 

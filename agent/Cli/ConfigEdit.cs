@@ -56,7 +56,7 @@ internal static partial class ConfigEdit
         }
     }
 
-    private static string Kept(string file) => $"what you wrote is in {file}";
+    private static string Kept(string file) => $"your edits are saved in {file}";
 
     private static async Task EditAsync(string file, CancellationToken cancellation)
     {
@@ -71,16 +71,16 @@ internal static partial class ConfigEdit
         {
             throw new ClientException(
                 ExitCodes.Error,
-                $"the editor '{editor}' ended with {process.ExitCode}: nothing was changed. VISUAL or EDITOR names another one");
+                $"the editor '{editor}' exited with {process.ExitCode}: nothing was changed. Set VISUAL or EDITOR to use another editor");
         }
     }
 
     private static string TextOf(ConfigurationView known)
     {
-        var example = known.Settings.IsEmpty ? "# None is set yet. One a line, like\n# max_connections: 500\n" : "";
+        var example = known.Settings.IsEmpty ? "# No settings yet. Write one per line, like\n# max_connections: 500\n" : "";
         return $"""
             # Settings of mysqld for all nodes, version {known.Version}.
-            # What you change here is set, what you delete is unset. Nothing happens where you change nothing.
+            # Changed lines are set and deleted lines are unset. An unchanged file has no effect.
             {example}{string.Concat(known.Settings.Select(s => $"{s.Key}: {Quoted(s.Value)}\n"))}
             """.ReplaceLineEndings("\n").TrimEnd('\n') + "\n";
     }

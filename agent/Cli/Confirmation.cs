@@ -19,7 +19,7 @@ internal static class Confirmation
         if (!parse.GetValue(Yes) && Person() is null)
         {
             parse.InvocationConfiguration.Error.WriteLine(
-                $"mysqlha: refused: nobody can be asked here {may}; --yes says so [not-confirmed]");
+                $"mysqlha: refused: there is no terminal to confirm {may}; pass --yes [not-confirmed]");
             return false;
         }
 
@@ -42,7 +42,7 @@ internal static class Confirmation
             error.WriteLine(line);
         }
 
-        error.Write($"Type {whose} ({name}) to go on: ");
+        error.Write($"Type {whose} ({name}) to continue: ");
         if (person.ReadLine()?.Trim() == name)
         {
             return true;

@@ -47,7 +47,7 @@ internal static class DrillCommand
         {
             if (result.GetValue(User) is null != result.GetValue(ElectionAccount.PasswordFile) is null)
             {
-                result.AddError("--user and --password-file go together");
+                result.AddError("--user and --password-file must be used together");
             }
         });
         return command;

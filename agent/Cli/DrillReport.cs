@@ -40,10 +40,10 @@ internal sealed record DrillReport(
         yield return $"  {NewLeader} leads epoch {Epoch}";
         yield return OldLeaderBack is { } back
             ? $"  {OldLeader} is a healthy follower again after {Seconds(back)}"
-            : $"  {OldLeader} is no healthy follower yet; look at the census";
+            : $"  {OldLeader} is not a healthy follower yet; check the census";
         yield return Lost switch
         {
-            null => "  whether anything was lost is not known: the rows could not be read back",
+            null => "  data loss is unknown: the rows could not be read back",
             0 when Twice == 0 => $"  nothing lost: all {Acknowledged} acknowledged rows are on {NewLeader}",
             _ => $"  LOST: of {Acknowledged} acknowledged rows {NewLeader} lacks {Lost} and has {Twice} twice",
         };

@@ -23,7 +23,7 @@ internal sealed class DrillRun(ClusterClient cluster, ClusterView before, Member
         await UntilAsync(
             () => clients.AcknowledgedSince(started) >= 50 && Stopwatch.GetElapsedTime(started) >= Calm,
             ServiceTimeout,
-            "the clients cannot write, though nothing was done yet",
+            "the clients cannot write even before the drill begins",
             cancellation);
 
         var began = Stopwatch.GetTimestamp();
@@ -37,7 +37,7 @@ internal sealed class DrillRun(ClusterClient cluster, ClusterView before, Member
         await UntilAsync(
             () => clients.AcknowledgedSince(led) >= 50,
             ServiceTimeout,
-            $"{answer.Reason.Text}, but the clients cannot write there; look at the census",
+            $"{answer.Reason.Text}, but the clients cannot write there; check the census",
             cancellation);
         var (view, back) = await OldLeaderBackAsync(began, cancellation);
         await clients.StopAsync();

@@ -66,7 +66,7 @@ internal static class DsnCommand
         if (view.Proxy is not { } proxy)
         {
             var node = ViewText.NameOf(view, view.Self);
-            throw new ClientException(ExitCodes.Error, $"{node} offers clients no address: 'proxy: false', or an older agent");
+            throw new ClientException(ExitCodes.Error, $"{node} runs no proxy: remove 'proxy: false', or upgrade its agent");
         }
 
         IReadOnlyList<string> hosts =
@@ -86,7 +86,7 @@ internal static class DsnCommand
         }
 
         // Existing scripts use a single string, and do not have the CA file that a verifying one needs.
-        // As text in a program and as a word of a command: without backslashes, and without spaces that the folders around it may have.
+        // The path is used in source code and in shell commands, so avoid backslashes and spaces from parent directories.
         var full = path is null ? null : Path.GetFullPath(path).Replace('\\', '/');
         var authority = full is not null ? (full.Contains(' ', StringComparison.Ordinal) ? path : full)
             : only is null && others.Count == 0 ? UsualFile
@@ -107,9 +107,9 @@ internal static class DsnCommand
 
         table.WriteTo(output);
         await parse.InvocationConfiguration.Error.WriteLineAsync(
-            authority is null ? $"These encrypt and verify nothing: {NotClusters(others)}"
-            : path is null ? $"They verify the servers by {UsualFile}: 'mysqlha dsn {WriteAuthority.Name} {UsualFile}' writes it"
-            : $"They verify the servers by {authority}, which is written: copy it to where the clients are");
+            authority is null ? $"These strings encrypt, but do not verify the servers: {NotClusters(others)}"
+            : path is null ? $"These strings verify the servers with {UsualFile}: 'mysqlha dsn {WriteAuthority.Name} {UsualFile}' writes it"
+            : $"These strings verify the servers with {authority}: copy this file to the clients");
         return ExitCodes.Ok;
     }
 
@@ -124,7 +124,7 @@ internal static class DsnCommand
         {
             throw new ClientException(
                 ExitCodes.Usage,
-                $"{WriteAuthority.Name}: no ring key is at hand: give --ring-key FILE, or take what 'mysqlha ring ca' prints on a node");
+                $"{WriteAuthority.Name}: no ring key was found: pass --ring-key FILE, or run 'mysqlha ring ca' on a node");
         }
 
         try
@@ -138,6 +138,6 @@ internal static class DsnCommand
     }
 
     private static string NotClusters(List<string> members) =>
-        $"{string.Join(", ", members)} {(members.Count == 1 ? "shows" : "show")} clients no certificate of the cluster's:"
-        + " the server has one of yours, has not run yet, or its agent is older";
+        $"{string.Join(", ", members)} {(members.Count == 1 ? "does" : "do")} not present the cluster's certificate:"
+        + " the server uses your own certificate, has not run yet, or its agent is older";
 }

@@ -17,7 +17,7 @@ internal static class ElectionAccount
     public static Option<string?> User { get; } = new("--user")
     {
         Description = $"MySQL account to use on the leader. Default: the one in {Application} ({Installer} to install), "
-            + "which the agent on this machine or a sandbox keeps below its data",
+            + "which the agent on this machine or a sandbox keeps in its data directory",
         HelpName = "NAME",
     };
 
@@ -49,7 +49,7 @@ internal static class ElectionAccount
                 .FirstOrDefault()
             ?? throw new ClientException(
                 ExitCodes.Usage,
-                "whom to log in as is not known: run it as root on a machine of the cluster, or give --user NAME and --password-file FILE");
+                "no MySQL account was found: run this as root on a machine of the cluster, or pass --user NAME and --password-file FILE");
     }
 
     private static T Reading<T>(string what, Func<T> read)

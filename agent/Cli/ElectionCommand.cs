@@ -12,12 +12,12 @@ internal static class ElectionCommand
     private const string Leases = "100ms to 1d, like 10s";
 
     private static readonly Argument<string> Service = new("SERVICE") { Description = "Name of the service, as its candidates use it" };
-    private static readonly Argument<string> Candidate = new("CANDIDATE") { Description = "Name of the candidate, as it uses it itself" };
+    private static readonly Argument<string> Candidate = new("CANDIDATE") { Description = "Name under which the candidate campaigns" };
     private static readonly Option<bool> Yes = new("--yes") { Description = "Confirm that all leases and terms are removed" };
 
     private static readonly Argument<string?> AnyService = new("SERVICE")
     {
-        Description = "Only this one", Arity = ArgumentArity.ZeroOrOne,
+        Description = "Show only this service", Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string> Lease = new("--lease")
@@ -73,7 +73,7 @@ internal static class ElectionCommand
         {
             if (result.GetValue(ElectionAccount.User) is null != result.GetValue(ElectionAccount.PasswordFile) is null)
             {
-                result.AddError("--user and --password-file go together");
+                result.AddError("--user and --password-file must be used together");
             }
 
             if (symbols.Contains(Yes) && !result.GetValue(Yes))
@@ -135,8 +135,8 @@ internal static class ElectionCommand
         if (services.Count == 0)
         {
             return await SayAsync(parse, parse.GetValue(AnyService) is { } name
-                ? $"nobody ever campaigned for {PlainText.OneLine(name)}"
-                : "nobody ever campaigned");
+                ? $"no candidate has campaigned for {PlainText.OneLine(name)}"
+                : "no candidate has campaigned");
         }
 
         var table = new TextTable("SERVICE", "LEADER", "TERM", "LEFT", "OF", "SINCE", "");
@@ -159,7 +159,7 @@ internal static class ElectionCommand
         return await SayAsync(parse, parse.GetValue(ClientOptions.Json)
             ? JsonSerializer.Serialize(forced, ElectionJson.Default.ForcedLeader)
             : $"{forced.Leader} leads {forced.Service} in term {forced.Term}"
-                + (forced.Former is null ? "" : $"; {forced.Former} may believe that it does for {Seconds(forced.FormerLeftMs)} still"));
+                + (forced.Former is null ? "" : $"; {forced.Former} may act as leader for another {Seconds(forced.FormerLeftMs)}"));
     }
 
     private static async Task<int> ReelectAsync(ParseResult parse, ElectionSession session)
@@ -168,7 +168,7 @@ internal static class ElectionCommand
         await session.ReelectAsync(name);
         return await SayAsync(parse, await session.StatusAsync(name) is [{ Leader: { } leader } one]
             ? $"{leader} leads {name} for {Seconds(one.LeftMs)} at most; after that, or once it resigns, anybody may win"
-            : $"nobody leads {name}: the next who campaigns wins");
+            : $"{name} has no leader: the next candidate to campaign wins");
     }
 
     private static async Task<int> ResignAsync(ParseResult parse, ElectionSession session)
@@ -180,13 +180,13 @@ internal static class ElectionCommand
         }
 
         await session.ResignAsync(name, candidate, one.Term);
-        return await SayAsync(parse, $"{candidate} resigned from {name}; the next who campaigns begins term {one.Term + 1}");
+        return await SayAsync(parse, $"{candidate} resigned from {name}; the next candidate to campaign begins term {one.Term + 1}");
     }
 
     private static string Remark(ServiceLease one) => (one.Anew, one.Closing && one.Leader is not null) switch
     {
         (true, _) => "restarts with the next campaign: written under another leader of the cluster",
-        (_, true) => "re-election asked for",
+        (_, true) => "re-election requested",
         _ => "",
     };
 

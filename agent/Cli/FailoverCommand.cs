@@ -10,7 +10,7 @@ internal static class FailoverCommand
     {
         var loss = new Option<bool>("--accept-data-loss")
         {
-            Description = "Make the node of --to leader even if acknowledged commits are missing there; they are then lost",
+            Description = "Make the --to node leader even if acknowledged commits are missing there; they are then lost",
         };
         var next = ClientOptions.Next();
         const string Description = "Replaces the leader now, without a handover; for a leader that is known to be lost";
@@ -20,7 +20,7 @@ internal static class FailoverCommand
         {
             if (result.GetValue(loss) && (result.GetValue(ClientOptions.To) ?? result.GetValue(next)) is null)
             {
-                result.AddError("--accept-data-loss needs --to N: which member's data is to be kept");
+                result.AddError("--accept-data-loss needs --to N: name the member whose data to keep");
             }
         });
         return command.Asks(
@@ -40,7 +40,7 @@ internal static class FailoverCommand
         List<string> what = [];
         if (leader is not null)
         {
-            what.Add($"This gives up {leader.Name}, which leads. Its clients lose their connections, and nobody can commit until another"
+            what.Add($"This abandons the leader, {leader.Name}. Its clients lose their connections, and nobody can commit until another"
                 + " node leads. 'mysqlha switchover' changes the leader without that.");
         }
 

@@ -18,7 +18,7 @@ internal static class GuardCommand
             if (!Directory.Exists(directory))
             {
                 await parse.InvocationConfiguration.Error.WriteLineAsync(
-                    $"mysqlha: --data '{directory}' is no directory: what the agent is configured with as 'data' is allowed");
+                    $"mysqlha: --data '{directory}' is not a directory: pass the agent's 'data' directory");
                 return ExitCodes.Usage;
             }
 

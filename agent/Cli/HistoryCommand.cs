@@ -66,7 +66,7 @@ internal static class HistoryCommand
         }
         catch (JsonException e)
         {
-            throw new ClientException(ExitCodes.Error, $"no node tells what operators asked for: {e.Message}");
+            throw new ClientException(ExitCodes.Error, $"the audit log cannot be read: {e.Message}");
         }
     }
 

@@ -9,18 +9,18 @@ namespace MySqlHa.Cli;
 internal static class InstallCommand
 {
     private const string Description =
-        "Makes machines with Debian or Ubuntu a cluster, over ssh; repeat it to continue after an error or to add machines";
+        "Installs a cluster on Debian or Ubuntu machines over ssh; repeat it to continue after an error or to add machines";
 
     private static readonly Argument<string[]> Hosts = new("HOST[=ADDRESS]")
     {
-        Description = "Machine as ssh knows it, where the login is root or may use sudo without a password; "
-            + "and the IPv4 address at which the other nodes reach it. Default: that in the network which all share",
+        Description = "ssh host with a root login or passwordless sudo; "
+            + "and the IPv4 address at which the other nodes reach it. Default: its address in the network that all machines share",
         Arity = ArgumentArity.OneOrMore,
     };
 
     private static readonly Option<string[]> Package = new("--package")
     {
-        Description = "The agent's Debian package; may be repeated, for each architecture one", HelpName = "FILE",
+        Description = "The agent's Debian package; repeat it for each architecture", HelpName = "FILE",
     };
 
     private static readonly Option<string?> Group = new("--group")
@@ -40,7 +40,7 @@ internal static class InstallCommand
 
     private static readonly Option<string[]> SshOption = new("--ssh-option")
     {
-        Description = "Further option, as after 'ssh -o', like Port=2222; may be repeated", HelpName = "KEY=VALUE",
+        Description = "Extra option for 'ssh -o', like Port=2222; may be repeated", HelpName = "KEY=VALUE",
     };
 
     private static readonly Option<string> Timeout = new("--timeout")
@@ -173,7 +173,7 @@ internal static class InstallCommand
                 await error.WriteLineAsync("mysqlha: not finished: run the same command again to continue");
                 break;
             case InstallReport.Possible:
-                await output.WriteLineAsync("Nothing is in the way. Nothing was changed.");
+                await output.WriteLineAsync("All checks passed. Nothing was changed.");
                 break;
             default:
                 foreach (var line in Installer.HowToConnect(report, request, ssh))

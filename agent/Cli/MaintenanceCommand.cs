@@ -28,7 +28,7 @@ internal static class MaintenanceCommand
         {
             if (result.GetValue(time) is null == !result.GetValue(end))
             {
-                result.AddError("one of --for TIME and --end is needed, and not both");
+                result.AddError("pass either --for TIME or --end");
             }
 
             if (result.GetValue(time) is { } text && TimeOf(text) is null)
@@ -38,7 +38,7 @@ internal static class MaintenanceCommand
 
             if (result.GetValue(reason) is { } why && (why.Length > 200 || why.Any(char.IsControl)))
             {
-                result.AddError("--reason: one line of at most 200 characters is allowed");
+                result.AddError("--reason: use one line of at most 200 characters");
             }
         });
         return command.Asks((parse, view) => new MaintenanceRequest(

@@ -131,7 +131,7 @@ public static class MysqlhaCommand
         _ = await parse.InvokeAsync(configuration);
         var text = parse.Errors.Aggregate(said.ToString(), (text, e) => text.Replace(e.Message, Sentence(e), StringComparison.Ordinal));
         await error.WriteAsync(text.TrimStart('\n'));
-        await error.WriteLineAsync($"'{(isSandbox ? "./sandbox" : "mysqlha")} --help', and --help after a command, say what there is.");
+        await error.WriteLineAsync($"Run '{(isSandbox ? "./sandbox" : "mysqlha")} --help' for usage, or add --help to a command.");
         return ExitCodes.Usage;
     }
 

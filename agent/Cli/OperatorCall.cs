@@ -52,7 +52,7 @@ internal static class OperatorCall
         {
             await configuration.Error.WriteLineAsync(answer.Outcome == OperatorOutcome.Refused
                 ? $"mysqlha: refused: {answer.Reason.Text} [{answer.Reason.Code}]"
-                : $"mysqlha: outcome unknown: {answer.Reason.Text}; look ('mysqlha status') before trying again");
+                : $"mysqlha: outcome unknown: {answer.Reason.Text}; check 'mysqlha status' before trying again");
         }
 
         return answer.Outcome switch

@@ -79,7 +79,7 @@ internal static class QueriesCommand
     private static MemberView MemberOf(ClusterView view, string? named) =>
         named is not null ? MemberLookup.Find(view, named)
         : view.Members.FirstOrDefault(m => m.Id == view.Leader)
-            ?? throw new ClientException(ExitCodes.Refused, "nobody leads now; name a member");
+            ?? throw new ClientException(ExitCodes.Refused, "there is no leader; name a member");
 
     private static void Tell(TextWriter output, string node, ServerLoad load)
     {

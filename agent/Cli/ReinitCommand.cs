@@ -18,7 +18,7 @@ internal static class ReinitCommand
                     parse.GetValue(ClientsInTheWay.Force)),
                 (parse, view, request) => Confirmation.IsAgreed(
                     parse,
-                    ["This deletes all data of that node, and copies it anew from another one. Until that is done there is one copy less."],
+                    ["This deletes all data of that node, and clones it from another one. Until then the cluster has one copy fewer."],
                     "the node's name",
                     ViewText.NameOf(view, ((ReinitRequest)request).Node)));
     }

@@ -16,12 +16,12 @@ internal static class RestartCommand
         var rolling = new Option<bool>("--rolling")
         {
             Description = "Restart every mysqld with settings that need it: followers first, the leader's last, after a switchover."
-                + " The cluster does it, also if this command is interrupted."
+                + " The cluster continues even if this command is interrupted."
                 + " It stops at the first problem; repeat the command to continue",
         };
         var all = new Option<bool>("--all")
         {
-            Description = "With --rolling: also restart those that do not need it; repeated, it starts again with all",
+            Description = "With --rolling: also restart those that do not need it; repeating the command restarts all of them again",
         };
         var dryRun = new Option<bool>("--dry-run") { Description = "With --rolling: only print the order" };
         var cancel = new Option<bool>("--cancel") { Description = "With --rolling: stop the one in progress after its current step" };
@@ -38,38 +38,38 @@ internal static class RestartCommand
         {
             if (result.GetValue(node) is null == !result.GetValue(rolling))
             {
-                result.AddError("one of a member and --rolling is needed, and not both");
+                result.AddError("pass either a member or --rolling");
             }
 
             if (!result.GetValue(rolling) && (result.GetValue(all) || result.GetValue(dryRun) || result.GetValue(cancel)))
             {
-                result.AddError("--all, --dry-run and --cancel go with --rolling only");
+                result.AddError("--all, --dry-run and --cancel require --rolling");
             }
 
             if (result.GetValue(rolling) && result.GetValue(interrupt))
             {
-                result.AddError("--interrupt-writes goes with one member only: a rolling restart interrupts no writes");
+                result.AddError("--interrupt-writes requires a single member: a rolling restart interrupts no writes");
             }
 
             if (result.GetValue(Confirmation.Yes) && !result.GetValue(interrupt))
             {
-                result.AddError("--yes goes with --interrupt-writes only");
+                result.AddError("--yes requires --interrupt-writes");
             }
 
             if (result.GetValue(cancel) && (result.GetValue(all) || result.GetValue(dryRun)))
             {
-                result.AddError("--cancel goes with neither --all nor --dry-run");
+                result.AddError("--cancel cannot be used with --all or --dry-run");
             }
 
             if ((result.GetValue(cancel) || result.GetValue(dryRun))
                 && (result.GetValue(ClientsInTheWay.Force) || result.GetValue(ClientsInTheWay.Wait) is not null))
             {
-                result.AddError("--wait and --force go with neither --cancel nor --dry-run");
+                result.AddError("--wait and --force cannot be used with --cancel or --dry-run");
             }
 
             if (result.GetValue(rolling) && !result.GetValue(cancel) && result.GetValue(ClientOptions.Json))
             {
-                result.AddError("--rolling has no --json: it says what it does line by line; GET /v1/restart has it as JSON");
+                result.AddError("--rolling has no --json: it prints its progress as text; use GET /v1/restart for JSON");
             }
         });
         return ClientsInTheWay.With(command).Client(async (parse, client, cancellation) =>

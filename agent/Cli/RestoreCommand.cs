@@ -8,7 +8,7 @@ namespace MySqlHa.Cli;
 internal static class RestoreCommand
 {
     private const string Description =
-        "Restores a cluster's backups to a moment, into an empty data directory that a new cluster is created with ('adopt: true')";
+        "Restores a cluster's backups to a point in time, into an empty data directory for a new cluster ('adopt: true')";
 
     private static readonly Option<string?> Data = new("--data")
     {
@@ -17,7 +17,7 @@ internal static class RestoreCommand
 
     private static readonly Option<bool> DryRun = new("--dry-run")
     {
-        Description = "Only show what would be restored, and how much room and time it needs",
+        Description = "Only show what would be restored, and how much disk space and time it needs",
     };
 
     public static Command Build()
@@ -28,7 +28,7 @@ internal static class RestoreCommand
         {
             if (result.GetValue(Data) is null && !result.GetValue(DryRun))
             {
-                result.AddError("--data: is missing; needed: an empty directory, or a new one");
+                result.AddError("--data: is missing; pass an empty or new directory");
             }
         });
         command.SetAction(async (parse, cancellation) =>
@@ -93,6 +93,6 @@ internal static class RestoreCommand
         }
 
         await output.WriteLineAsync(
-            $"Restored to '{directory}'. A new cluster begins with it where one node's agent.yaml has 'adopt: true'.");
+            $"Restored to '{directory}'. To create a cluster from it, set 'adopt: true' in one node's agent.yaml.");
     }
 }

@@ -10,7 +10,7 @@ namespace MySqlHa.Cli;
 /// <param name="Copy">The base copy that is restored first.</param>
 /// <param name="Transactions">The GTID set of the restored data.</param>
 /// <param name="Replayed">Number of transactions that are replayed from the log.</param>
-/// <param name="Last">The last transaction that is included; null: the log does not tell.</param>
+/// <param name="Last">The last transaction that is included; null: the log does not show it.</param>
 /// <param name="Next">The first transaction that is left out; null: nothing later was archived.</param>
 /// <param name="ArchiveEnds">The archive contains everything that was committed until then.</param>
 /// <param name="Notes">Remarks for the user, one sentence each.</param>
@@ -18,7 +18,7 @@ internal sealed record RestoreReport(
     string Outcome, string Cluster, string Copy, string Transactions, long Replayed, ReportedTransaction? Last, ReportedTransaction? Next,
     DateTimeOffset? ArchiveEnds, long CopyBytes, long LogBytes, long NeededBytes, IReadOnlyList<string> Notes)
 {
-    /// <summary>Of a dry run: about how long the restore takes.</summary>
+    /// <summary>Estimated duration of the restore; set only in a dry run.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EstimatedSeconds { get; init; }
 

@@ -9,7 +9,7 @@ namespace MySqlHa.Cli;
 internal static class RestoreSchemaCommand
 {
     private const string Description =
-        "Restores one schema, or some of its tables, into a running cluster, as a new schema; nothing that is there is changed";
+        "Restores one schema, or some of its tables, into a running cluster, as a new schema; existing data is not changed";
 
     private static readonly string[] OfServer = ["mysql", "sys", "information_schema", "performance_schema"];
 
@@ -41,14 +41,14 @@ internal static class RestoreSchemaCommand
         {
             if (result.GetValue(ElectionAccount.User) is null != result.GetValue(ElectionAccount.PasswordFile) is null)
             {
-                result.AddError("--user and --password-file go together");
+                result.AddError("--user and --password-file must be used together");
             }
 
             if (result.GetValue(Schema) is { } schema)
             {
                 if (OfServer.Contains(schema, StringComparer.OrdinalIgnoreCase))
                 {
-                    result.AddError($"SCHEMA: '{schema}' is the server's own; allowed: a schema of yours");
+                    result.AddError($"SCHEMA: '{schema}' is a system schema; allowed: one of your schemas");
                 }
 
                 if (result.GetValue(As) is var name && NewName(schema, name) is { Length: 0 or > 64 } wrong)
@@ -92,7 +92,7 @@ internal static class RestoreSchemaCommand
             var tables = 0;
             await new RestoreRun(source.Vault, mysqld, directory).VisitAsync(plan, async server =>
             {
-                // A long path goes through a handle of this process, which its children reach by its number.
+                // A long socket path uses a file descriptor of this process, which child processes must address by pid.
                 var socket = server.Socket.Replace("/proc/self/", $"/proc/{Environment.ProcessId}/", StringComparison.Ordinal);
                 MysqlPrograms.WriteOptions(restored, ("socket", socket), ("user", server.User), ("password", server.Password));
                 tables = await restore.RunAsync(restored, cancellation);

@@ -27,26 +27,26 @@ internal sealed class RestoreSource : IAsyncDisposable
         DefaultValueFactory = _ => "latest",
     };
 
-    private static readonly Option<bool> Before = new("--before") { Description = "Leave the transaction of --to out, and all after it" };
+    private static readonly Option<bool> Before = new("--before") { Description = "Stop just before the --to transaction" };
 
     private static readonly Option<string?> Cluster = new("--cluster")
     {
-        Description = "Cluster's id, where several keep their backups in one place", HelpName = "ID",
+        Description = "Cluster id, if several clusters share the backup location", HelpName = "ID",
     };
 
     private static readonly Option<string?> Endpoint = new("--endpoint")
     {
-        Description = "Address of a service with the protocol of S3. Default: AWS", HelpName = "URL",
+        Description = "URL of an S3-compatible service. Default: AWS", HelpName = "URL",
     };
 
     private static readonly Option<string?> Region = new("--region")
     {
-        Description = "Region of the bucket. Default: as AWS' tools find it", HelpName = "NAME",
+        Description = "Region of the bucket. Default: the same as for the AWS tools", HelpName = "NAME",
     };
 
     private static readonly Option<string?> Credentials = new("--credentials")
     {
-        Description = "Credentials file of AWS' tools. Default: as these tools find them", HelpName = "FILE",
+        Description = "AWS credentials file. Default: the same as for the AWS tools", HelpName = "FILE",
     };
 
     private static readonly Option<string?> Mysqld = new("--mysqld")
@@ -89,7 +89,7 @@ internal sealed class RestoreSource : IAsyncDisposable
             var isFolder = result.GetValue(From) is { } from && !BackupAddress.MeansBucket(from);
             foreach (var only in isFolder ? (Option<string?>[])[Endpoint, Region, Credentials] : [])
             {
-                Check(result, only, _ => "belongs to a bucket, and --from is a folder");
+                Check(result, only, _ => "applies only to a bucket, but --from is a folder");
             }
         });
     }
@@ -181,7 +181,7 @@ internal sealed class RestoreSource : IAsyncDisposable
             ([], _) => throw new ClientException(ExitCodes.Refused, $"there are no backups in {storage.Place}"),
             _ when clusters.Contains(ObjectNames.Logs.TrimEnd('/')) => throw new ClientException(
                 ExitCodes.Refused,
-                $"{storage.Place} is the place of one cluster; name the one above it with --from, and this cluster with --cluster"),
+                $"{storage.Place} is one cluster's folder; pass its parent as --from, and the cluster as --cluster"),
             (_, { } one) => clusters.Contains(one) ? one : throw new ClientException(
                 ExitCodes.Refused, $"--cluster: '{PlainText.OneLine(one)}' has no backups in {storage.Place}; there are: {all}"),
             ([var only], null) => only,

@@ -100,7 +100,7 @@ internal static class RingRotateCommand
         var word = step.ToString().ToLowerInvariant();
         if (after is null)
         {
-            output.WriteLine($"{file} was not changed: step {word} is done there");
+            output.WriteLine($"{file} was not changed: step {word} is already done");
         }
         else
         {
@@ -110,7 +110,7 @@ internal static class RingRotateCommand
             }
 
             RingKeyFile.Replace(file, after);
-            output.WriteLine($"step {word} is done for {file}; its agent follows within two seconds");
+            output.WriteLine($"step {word} is done for {file}; its agent applies it within two seconds");
         }
 
         RingCommand.WriteKeys(after ?? now, output);
@@ -144,7 +144,7 @@ internal static class RingRotateCommand
                     ExitCodes.Refused,
                     $"{file} was not changed: {string.Join("; ", missing.DefaultIfEmpty("no members are known yet"))}. "
                     + $"Do --step {(step == RotationStep.Use ? "accept" : "use")} on every node first; "
-                    + "a member that is gone for good is to be removed, or left out by --unchecked");
+                    + "remove a member that is permanently lost, or pass --unchecked");
             }
 
             await Task.Delay(TimeSpan.FromSeconds(0.5), cancellation);
@@ -189,11 +189,11 @@ internal static class RingRotateCommand
             try
             {
                 using var its = new ClusterClient(living, ClientAccess.Of(null, null, file, plain: false, living));
-                missing.AddRange(Missing(await its.ViewAsync(cancellation), fingerprint, step).Select(m => $"of {group.Group} {m}"));
+                missing.AddRange(Missing(await its.ViewAsync(cancellation), fingerprint, step).Select(m => $"{group.Group}: {m}"));
             }
             catch (ClientException e)
             {
-                missing.Add($"of {group.Group} {(living.Count == 0 ? "nobody is alive" : e.Message)}");
+                missing.Add($"{group.Group}: {(living.Count == 0 ? "no member is alive" : e.Message)}");
             }
         }
 

@@ -14,7 +14,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     /// <summary>How long to look for the rolling restart: it may have begun even if the answer was lost.</summary>
     private static readonly TimeSpan BeginTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long no node may answer; a node that is only busy answers sooner.</summary>
+    /// <summary>How long to retry if no node answers; a node that is only busy answers sooner.</summary>
     private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(5);
 
     private int _begun;
@@ -47,7 +47,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
 
         if (await BegunAsync(before.Rolling?.BegunAt, cancellation) is not { } rolling)
         {
-            var what = $"outcome unknown: {answer.Reason.Text}; look ('mysqlha status') before trying again";
+            var what = $"outcome unknown: {answer.Reason.Text}; check 'mysqlha status' before trying again";
             return await StopAsync(ExitCodes.Unknown, what);
         }
 
@@ -89,7 +89,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             }
             else if (rolling.BegunAt > began)
             {
-                const string Another = "another rolling restart has begun meanwhile; 'mysqlha history' says how this one ended";
+                const string Another = "another rolling restart has begun meanwhile; 'mysqlha history' shows how this one ended";
                 return await StopAsync(ExitCodes.Unknown, Another);
             }
 
@@ -101,7 +101,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             }
             else if (quorumSeen.Elapsed > QuorumTimeout)
             {
-                throw NotSeen($"nobody who answers has reached a majority for {QuorumTimeout.TotalSeconds:0} s");
+                throw NotSeen($"no reachable node has had a majority for {QuorumTimeout.TotalSeconds:0} s");
             }
 
             rolling = view.Rolling ?? rolling;
@@ -132,7 +132,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     }
 
     private static ClientException NotSeen(string why) =>
-        new(ExitCodes.Unknown, $"{why}; the cluster goes on without this command: 'mysqlha status' says how far it is");
+        new(ExitCodes.Unknown, $"{why}; the cluster continues without this command: 'mysqlha status' shows the progress");
 
     private async Task SayAsync(RollingView rolling)
     {
@@ -177,7 +177,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         };
         _ = await StopAsync(code, $"{end.Reason.Text} [{end.Reason.Code}]");
         var again = $"'restart --rolling{(rolling.All ? " --all" : "")}' {RollingView.AskedAgain(rolling.All)}";
-        await error.WriteLineAsync($"mysqlha: stopped here; asked again, {again}");
+        await error.WriteLineAsync($"mysqlha: stopped here; if you run it again, {again}");
         return code;
     }
 

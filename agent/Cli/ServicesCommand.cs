@@ -33,7 +33,7 @@ internal static class ServicesCommand
         }
         catch (JsonException e)
         {
-            throw new ClientException(ExitCodes.Error, $"no node tells of the ring's groups: {e.Message}");
+            throw new ClientException(ExitCodes.Error, $"the ring's groups cannot be read: {e.Message}");
         }
     }
 
@@ -82,7 +82,7 @@ internal static class ServicesCommand
 
         var group = groups.FirstOrDefault(g => wanted == g.Group.Group || wanted == g.Group.ToString())
             ?? throw new ClientException(
-                ExitCodes.Error, $"no group is '{wanted}'; the ring has {string.Join(", ", groups.Select(g => g.Group.Group))}");
+                ExitCodes.Error, $"there is no group '{wanted}'; the ring has {string.Join(", ", groups.Select(g => g.Group.Group))}");
         if (parse.GetValue(ClientOptions.Json))
         {
             await output.WriteLineAsync(JsonSerializer.Serialize(group, ViewJson.Default.GroupView));

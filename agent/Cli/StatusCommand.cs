@@ -70,7 +70,7 @@ internal static class StatusCommand
                 : proxy.Host;
             output.WriteLine(
                 $"clients: {host} port {proxy.ReadWrite.Port} to write ({proxy.ReadWrite.Clients} connected), "
-                + $"port {proxy.ReadOnly.Port} to read ({proxy.ReadOnly.Clients} connected); so on every node");
+                + $"port {proxy.ReadOnly.Port} to read ({proxy.ReadOnly.Clients} connected); the same ports on every node");
         }
     }
 
@@ -83,8 +83,8 @@ internal static class StatusCommand
                 ? [$"uses ring key {m.RingKeys[0]}, accepts {string.Join(" and ", m.RingKeys.Skip(1))} too"]
                 : [])
             .Concat(m.Activity.Length > 0 ? [m.Activity] : [])
-            .Concat(m is { Role: MemberRole.Follower, ReceiverRunning: false } ? ["receives nothing"] : [])
-            .Concat(m is { Role: MemberRole.Follower, ApplierRunning: false } ? ["applies nothing"] : []));
+            .Concat(m is { Role: MemberRole.Follower, ReceiverRunning: false } ? ["receiver stopped"] : [])
+            .Concat(m is { Role: MemberRole.Follower, ApplierRunning: false } ? ["applier stopped"] : []));
 
     private static string Maintained(MaintenanceView maintenance) =>
         $"in maintenance until {ViewText.Time(maintenance.Until)}{(maintenance.Reason.Length > 0 ? $" ({maintenance.Reason})" : "")}";

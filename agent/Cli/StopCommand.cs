@@ -34,7 +34,7 @@ internal static class StopCommand
 
     private static string FileIn(ParseResult parse, Option<string?> config) => Path.GetFullPath(
         parse.GetValue(config) ?? NodeAddresses.File ?? throw new ClientException(
-            ExitCodes.Usage, "there is neither ./agent.yaml nor /etc/mysqlha/agent.yaml: --config FILE says which node is meant"));
+            ExitCodes.Usage, "there is neither ./agent.yaml nor /etc/mysqlha/agent.yaml: pass --config FILE"));
 
     private static async Task<int> RunAsync(ParseResult parse, string file, ClusterClient client, CancellationToken cancellation)
     {
@@ -45,7 +45,7 @@ internal static class StopCommand
         var agent = AgentOf(file, me);
         if (agent is null && MysqldOf(data) is null)
         {
-            await output.WriteLineAsync("it does not run");
+            await output.WriteLineAsync("the node is not running");
             return ExitCodes.Ok;
         }
 
@@ -75,7 +75,7 @@ internal static class StopCommand
         }
         catch (SandboxException)
         {
-            throw new ClientException(ExitCodes.Error, "its processes belong to another user: run this as that user or as root");
+            throw new ClientException(ExitCodes.Error, "the node's processes belong to another user: run this as that user or as root");
         }
 
         await output.WriteLineAsync($"{me?.Name ?? "the node"} is stopped: agent and mysqld");
@@ -131,7 +131,7 @@ internal static class StopCommand
         }
         else if (await SystemctlAsync(cancellation, "stop", unit) is null)
         {
-            throw new ClientException(ExitCodes.Error, $"systemd runs the agent and did not stop it: 'systemctl stop {unit}' as root does");
+            throw new ClientException(ExitCodes.Error, $"systemd runs the agent and did not stop it: run 'systemctl stop {unit}' as root");
         }
 
         await GoneAsync(agent, "the agent", cancellation);
@@ -177,7 +177,8 @@ internal static class StopCommand
             if (Stopwatch.GetElapsedTime(began) > Timeout)
             {
                 throw new ClientException(
-                    ExitCodes.Unknown, $"{what} (process {process.Pid}) was told to end and runs on after {Timeout.TotalSeconds:0} s");
+                    ExitCodes.Unknown,
+                    $"{what} (process {process.Pid}) was asked to stop, but is still running after {Timeout.TotalSeconds:0} s");
             }
         }
     }

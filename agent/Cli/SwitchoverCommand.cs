@@ -27,7 +27,7 @@ internal static class SwitchoverCommand
         {
             if (result.GetValue(cancel) && (result.GetValue(at) ?? result.GetValue(ClientOptions.To) ?? result.GetValue(next)) is not null)
             {
-                result.AddError("--cancel goes with neither --at nor --to: there is one switchover at most");
+                result.AddError("--cancel cannot be used with --at or --to: there is one switchover at most");
             }
 
             if (result.GetValue(cancel) && result.GetValue(dryRun))

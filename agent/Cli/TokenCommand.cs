@@ -15,7 +15,7 @@ internal static class TokenCommand
         var name = new Option<string>("--name") { Description = $"Owner, as shown in the audit: {TokenText.Names}", Required = true };
         var role = new Option<string>("--role")
         {
-            Description = "admin: may change the cluster; read: may read where reading needs a token",
+            Description = "admin: may change the cluster; read: may read if reading needs a token",
             DefaultValueFactory = _ => Caller.Reader,
         };
         role.TakeOneOf(Caller.Admin, Caller.Reader);
@@ -34,7 +34,7 @@ internal static class TokenCommand
             var configuration = parse.InvocationConfiguration;
             var token = TokenText.Of(RandomNumberGenerator.GetBytes(32));
             configuration.Output.WriteLine(token);
-            configuration.Error.WriteLine("the line for the file that api.tokens names, on every node; the token itself is kept nowhere:");
+            configuration.Error.WriteLine("add this line to the api.tokens file on every node; the token itself is not stored:");
             configuration.Error.WriteLine(TokenText.Line(parse.GetRequiredValue(name), parse.GetRequiredValue(role), token));
             return ExitCodes.Ok;
         });

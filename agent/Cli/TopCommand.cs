@@ -82,7 +82,7 @@ internal static class TopCommand
                 }
                 catch (ClientException e)
                 {
-                    lines = [PlainText.OneLine(e.Message), "", "asking again; q ends"];
+                    lines = [PlainText.OneLine(e.Message), "", "retrying; q quits"];
                 }
 
                 // The rest of each line and of the screen is cleared after writing, which avoids flicker.

@@ -65,7 +65,7 @@ internal static class TopFrame
     private static string FailoverForecast(ClusterView view) => view.Explanation switch
     {
         null => "",
-        { Obstacles: [var first, ..] } explained => $"if the leader were lost now: nobody would follow by itself: {first.Text}"
+        { Obstacles: [var first, ..] } explained => $"if the leader were lost now: no automatic failover: {first.Text}"
             + (explained.Obstacles.Length > 1 ? $" (and {explained.Obstacles.Length - 1} more: mysqlha explain)" : ""),
         { Next: { } next } => $"if the leader were lost now: {ViewText.NameOf(view, next)} would lead",
         _ => "",

@@ -15,7 +15,7 @@ internal static class VotersCommand
         {
             if (result.GetValue(count) is { } text && text is not ("3" or "5" or "7"))
             {
-                result.AddError($"voters {text}: 3, 5 or 7 is allowed");
+                result.AddError($"voters {text}: use 3, 5 or 7");
             }
         });
 

@@ -90,7 +90,7 @@ internal static class WaitCommand
             var (name, reasons, activity) = await LookAsync(client, cancellation);
             if (reasons.Count == 0)
             {
-                parse.InvocationConfiguration.Output.WriteLine($"{name} is in order");
+                parse.InvocationConfiguration.Output.WriteLine($"{name} is ready");
                 return ExitCodes.Ok;
             }
 
@@ -104,7 +104,7 @@ internal static class WaitCommand
             {
                 var last = string.Join("; ", reasons);
                 await parse.InvocationConfiguration.Error.WriteLineAsync(
-                    $"mysqlha: {name} is not in order after {limit.TotalSeconds:0} s: {last}");
+                    $"mysqlha: {name} is not ready after {limit.TotalSeconds:0} s: {last}");
                 return ExitCodes.Error;
             }
 

@@ -58,7 +58,7 @@ public sealed record AgentOptions
 
     public Durability Durability { get; init; }
 
-    /// <summary>If all followers lag more than this, the leader delays its commits. Default: 10 s; zero: no limit.</summary>
+    /// <summary>If all followers lag more than this, the leader delays its commits. Default: 5 s; zero: no limit.</summary>
     public TimeSpan FlowControl { get; init; } = TimeSpan.FromSeconds(5);
 
     public GuardOwner Guard { get; init; }

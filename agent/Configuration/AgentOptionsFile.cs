@@ -124,7 +124,7 @@ public static class AgentOptionsFile
             given.Optional("mysql", ValueText.TryPort, ValueText.Ports, standard.Mysql));
         if (problems.Count == before && (ports.Ring == ports.Http || ports.Ring == ports.Mysql || ports.Http == ports.Mysql))
         {
-            var same = $"makes two of them the same (ring {ports.Ring}, http {ports.Http}, mysql {ports.Mysql})";
+            var same = $"uses a port twice (ring {ports.Ring}, http {ports.Http}, mysql {ports.Mysql})";
             read.Refuse("ports", same, "three different ports");
         }
 
@@ -133,7 +133,7 @@ public static class AgentOptionsFile
 
     private static ProxySettings? ProxyOf(OptionsReader read, string listen, NodePorts others, List<ConfigurationProblem> problems)
     {
-        const string Allowed = "false, or a mapping with keys of listen, read-write, read-only, max-connections, threads, max-lag";
+        const string Allowed = "false, or a mapping with optional keys listen, read-write, read-only, max-connections, threads, max-lag";
         var standard = new ProxySettings(listen, 6446, 6447, 10_000, Math.Min(Environment.ProcessorCount, 4), TimeSpan.FromSeconds(10));
         if (read.Has("proxy") && !read.IsMapping("proxy"))
         {
@@ -155,7 +155,7 @@ public static class AgentOptionsFile
         if (problems.Count == before
             && (proxy.ReadWrite == proxy.ReadOnly || taken.Contains(proxy.ReadWrite) || taken.Contains(proxy.ReadOnly)))
         {
-            var same = $"makes two ports the same (read-write {proxy.ReadWrite}, read-only {proxy.ReadOnly}, "
+            var same = $"uses a port twice (read-write {proxy.ReadWrite}, read-only {proxy.ReadOnly}, "
                 + $"ring {others.Ring}, http {others.Http}, mysql {others.Mysql})";
             read.Refuse("proxy", same, "ports of its own");
         }
@@ -165,7 +165,7 @@ public static class AgentOptionsFile
 
     private static HookSettings? HooksOf(OptionsReader read)
     {
-        const string Allowed = "a mapping with the key directory, and keys of timeout, suitability-every";
+        const string Allowed = "a mapping with the key directory, and optional keys timeout, suitability-every";
         if (read.Map("hooks", ["directory", "timeout", "suitability-every"], Allowed) is not { } given)
         {
             return null;
@@ -185,7 +185,7 @@ public static class AgentOptionsFile
 
     private static NodeTags TagsOf(OptionsReader read)
     {
-        const string Allowed = "a mapping with keys of nofailover, priority, nosync, clonefrom, noload";
+        const string Allowed = "a mapping with optional keys nofailover, priority, nosync, clonefrom, noload";
         return read.Map("tags", ["nofailover", "priority", "nosync", "clonefrom", "noload"], Allowed) is not { } given
             ? NodeTags.None
             : new NodeTags(
@@ -198,7 +198,8 @@ public static class AgentOptionsFile
 
     private static ApiSettings ApiOf(OptionsReader read)
     {
-        if (read.Map("api", ["tokens", "read", "tls", "certificate", "key"], "a mapping with keys of tokens, read, tls, certificate, key")
+        if (read.Map(
+            "api", ["tokens", "read", "tls", "certificate", "key"], "a mapping with optional keys tokens, read, tls, certificate, key")
             is not { } given)
         {
             return new ApiSettings();
@@ -229,7 +230,7 @@ public static class AgentOptionsFile
             read.Refuse(
                 "peers",
                 $"names {given.Length} nodes",
-                $"at most {NodeAddress.MostPeers}: one that runs is enough, it knows the others");
+                $"at most {NodeAddress.MostPeers}: one running node is enough to find the others");
         }
 
         foreach (var peer in given.Where(p => p.Host.Length > NodeAddress.LongestHost))
@@ -243,7 +244,7 @@ public static class AgentOptionsFile
         if (given.Length > 0 && topology == Topology.Standalone)
         {
             read.Refuse(
-                "peers", "names other nodes, and with topology standalone there are none", "none; or topology leader for one among others");
+                "peers", "names other nodes, but the topology is standalone", "no peers, or topology leader");
             return [];
         }
 
@@ -284,7 +285,7 @@ public static class AgentOptionsFile
         {
             if (!MysqldSettings.IsName(name))
             {
-                given.Refuse(name, "is no name of a setting", "letters, digits, _ and -, like max_connections");
+                given.Refuse(name, "is not a setting name", "letters, digits, _ and -, like max_connections");
             }
             else if (MysqldSettings.IsOwned(name))
             {
@@ -324,7 +325,7 @@ public static class AgentOptionsFile
         }
         else if (options.RingKeyPath.StartsWith(options.MysqldDirectory + "/", StringComparison.Ordinal))
         {
-            var wrong = $"lies in MySQL's own directory {options.MysqldDirectory}, which is deleted when the node is cloned";
+            var wrong = $"is in MySQL's own directory {options.MysqldDirectory}, which is deleted when the node is cloned";
             read.Refuse("ring-key", wrong, "a path outside of it");
         }
         else if (options.Backup is { } backup && new[] { backup.Key, backup.Scratch, backup.To.IsBucket ? "" : backup.To.Path }.Any(

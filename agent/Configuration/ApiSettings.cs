@@ -1,6 +1,6 @@
 namespace MySqlHa.Configuration;
 
-/// <summary>Who may use a node's API, and which certificate it has. Paths are absolute; changed files are read again.</summary>
+/// <summary>Access rules and certificate of a node's API. Paths are absolute; changed files are read again.</summary>
 /// <param name="Tokens">File with the lines that <c>mysqlha token new</c> prints; null: only the ring's own token is accepted.</param>
 /// <param name="ReadNeedsToken">Whether reading needs a token. Default: no.</param>
 /// <param name="TlsRequired">Whether requests without TLS are refused. Default: no.</param>

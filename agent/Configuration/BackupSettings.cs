@@ -15,7 +15,7 @@ public sealed record BackupSettings(BackupAddress To, string Key)
     private const string Windows = "a duration from 1d to 400d, like 7d";
     internal const string Endpoints = "an http or https address without user, password and path, like https://minio.example.com:9000";
     internal const string Regions = "letters, digits and -, like eu-central-1";
-    private const string Files = "a credentials file of AWS' tools, with a profile 'default'";
+    private const string Files = "an AWS credentials file with a profile 'default'";
     private const string Rates = "MiB per second, a number from 1 to 10000";
     private const string Periods = "a number from 0 to 520";
     private const string Folders = "a folder that only this node uses, and that its agent and mysqld may write to";
@@ -46,7 +46,7 @@ public sealed record BackupSettings(BackupAddress To, string Key)
     /// <summary>Null: the configuration has no key <c>backup</c>.</summary>
     internal static BackupSettings? Read(OptionsReader read)
     {
-        const string Allowed = "a mapping with the keys to, key, and keys of every, keep, endpoint, region, credentials, rate, "
+        const string Allowed = "a mapping with the keys to, key, and optional keys every, keep, endpoint, region, credentials, rate, "
             + "keep-weekly, keep-monthly, scratch";
         string[] known =
             ["to", "key", "every", "keep", "endpoint", "region", "credentials", "rate", "keep-weekly", "keep-monthly", "scratch"];
@@ -64,7 +64,8 @@ public sealed record BackupSettings(BackupAddress To, string Key)
 
         foreach (var only in to is { IsBucket: false } ? known[4..7].Where(given.Has) : [])
         {
-            given.Refuse(only, $"belongs to a bucket, and backup.to is the folder {to}", "nothing; or s3://BUCKET/PREFIX as backup.to");
+            given.Refuse(
+                only, $"applies only to a bucket, but backup.to is the folder {to}", "nothing; or s3://BUCKET/PREFIX as backup.to");
         }
 
         return new BackupSettings(to ?? BackupAddress.Parse("/backups"), key ?? "/")

@@ -47,7 +47,7 @@ public static class ClientNames
 
             if (!IsName(name))
             {
-                throw new FormatException($"line {i + 1}: '{PlainText.OneLine(name)}' is neither; allowed: {Allowed}");
+                throw new FormatException($"line {i + 1}: '{PlainText.OneLine(name)}' is not valid; allowed: {Allowed}");
             }
 
             names.Add(names.Count < Most ? name : throw new FormatException($"line {i + 1} is one too many; allowed: {Most} names"));

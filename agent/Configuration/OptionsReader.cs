@@ -153,8 +153,9 @@ internal sealed class OptionsReader(IReadOnlyDictionary<string, RawValue> values
         {
             if (known is not null && !known.Contains(key, StringComparer.Ordinal))
             {
-                var meant = NearestWord.Of(key, known) is { } word ? $", '{prefix}{word}' is near" : "";
-                problems.Add(new ConfigurationProblem(prefix + key, "", $"is no key{meant}", string.Join(", ", known), value.Where));
+                var meant = NearestWord.Of(key, known) is { } word ? $", did you mean '{prefix}{word}'?" : "";
+                problems.Add(
+                    new ConfigurationProblem(prefix + key, "", $"is not a known key{meant}", string.Join(", ", known), value.Where));
             }
             else
             {
@@ -183,10 +184,10 @@ internal sealed class OptionsReader(IReadOnlyDictionary<string, RawValue> values
         var wrong = raw switch
         {
             RawText { Text.Length: 0 } => "has no value",
-            RawText { Text: var wanted } when SecretText.IsOne(wanted) => "is a secret itself",
+            RawText { Text: var wanted } when SecretText.IsOne(wanted) => "looks like a secret",
             RawText => "is not allowed",
-            RawList => "is a list where one value belongs",
-            _ => "is a mapping where one value belongs",
+            RawList => "is a list, not a single value",
+            _ => "is a mapping, not a single value",
         };
         problems.Add(new ConfigurationProblem(key, raw.Shown, wrong, allowed, raw.Where));
         return false;

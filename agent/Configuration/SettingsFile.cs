@@ -28,14 +28,14 @@ public sealed record SettingsFile(ImmutableSortedDictionary<string, string> Set,
                     break;
                 case ("set", _):
                     problems.Add(new ConfigurationProblem(
-                        key, value.Shown, "is no mapping", "names and values, like max_connections: 500", value.Where));
+                        key, value.Shown, "is not a mapping", "names and values, like max_connections: 500", value.Where));
                     break;
                 case ("unset", RawList list):
                     ReadUnset(list, unset, problems);
                     break;
                 case ("unset", _):
                     problems.Add(new ConfigurationProblem(
-                        key, value.Shown, "is no list", "a list of names, like [max_connections]", value.Where));
+                        key, value.Shown, "is not a list", "a list of names, like [max_connections]", value.Where));
                     break;
                 default:
                     problems.Add(new ConfigurationProblem(key, "", "is not known", Allowed, value.Where));
@@ -46,7 +46,7 @@ public sealed record SettingsFile(ImmutableSortedDictionary<string, string> Set,
         problems.AddRange(new[] { ("set", set.Count), ("unset", unset.Count) }.Where(m => m.Item2 > MostKeys)
             .Select(m => new ConfigurationProblem(m.Item1, $"{m.Item2} names", "are too many", $"at most {MostKeys}", name)));
         problems.AddRange(unset.Where(set.ContainsKey)
-            .Select(u => new ConfigurationProblem(u, "", "is set and unset at once", "one of both", name)));
+            .Select(u => new ConfigurationProblem(u, "", "is set and unset at once", "only one of the two", name)));
         if (problems.Count == 0 && set.Count + unset.Count == 0)
         {
             problems.Add(new ConfigurationProblem(name, "", "has nothing to set or unset", Allowed));
@@ -85,7 +85,7 @@ public sealed record SettingsFile(ImmutableSortedDictionary<string, string> Set,
             }
             else if (name is not null && !set.TryAdd(name, text))
             {
-                problems.Add(new ConfigurationProblem(key, text, $"is not all that is set for {name}", "each name once", value.Where));
+                problems.Add(new ConfigurationProblem(key, text, $"is a second value for {name}", "each name once", value.Where));
             }
         }
     }
@@ -110,7 +110,7 @@ public sealed record SettingsFile(ImmutableSortedDictionary<string, string> Set,
         }
 
         problems.Add(new ConfigurationProblem(
-            key, "", "is no name of a setting", "at most 64 letters, digits, - and _, a letter first, like max_connections", where));
+            key, "", "is not a setting name", "at most 64 letters, digits, - and _, a letter first, like max_connections", where));
         return null;
     }
 }

@@ -30,7 +30,7 @@ public static class StartChecks
         CheckFile("api.key", options.Api.Key, "a PEM file that this user may read", problems);
         if (options.Mysqld is { } mysqld && !IsExecutable(mysqld))
         {
-            problems.Add(new ConfigurationProblem("mysqld", mysqld, "is no file that this user may run", Servers));
+            problems.Add(new ConfigurationProblem("mysqld", mysqld, "is not a file that this user may run", Servers));
         }
         else if (options.Mysqld is null && FindMysqld() is null)
         {
@@ -90,7 +90,7 @@ public static class StartChecks
         }
         catch (SocketException e)
         {
-            var wrong = $"is no address of this machine ({e.SocketErrorCode})";
+            var wrong = $"is not an address of this machine ({e.SocketErrorCode})";
             problems.Add(new ConfigurationProblem(key, address, wrong, "an address that 'ip address' shows here"));
         }
     }

@@ -11,7 +11,7 @@ public sealed record TelemetrySettings(Uri Traces, bool Grpc, ImmutableSortedDic
 {
     private const string Collectors = "an http or https address of a collector, like http://127.0.0.1:4318";
     private const string Protocols = "grpc or http/protobuf";
-    private const string HeaderValues = "one line of ASCII letters, digits and signs, as HTTP has it";
+    private const string HeaderValues = "one line of printable ASCII";
 
     /// <summary>
     /// Reads the key <c>telemetry</c>, or if it is missing, OpenTelemetry's environment variables. OTEL_EXPORTER_OTLP_TRACES_ENDPOINT is
@@ -48,7 +48,7 @@ public sealed record TelemetrySettings(Uri Traces, bool Grpc, ImmutableSortedDic
         foreach (var name in all.Keys.Where(k => !IsHeader(k)))
         {
             // The value is not shown, because it may be a secret.
-            problems.Add(new ConfigurationProblem($"telemetry.headers.{name}", "", "is no name of a header", "letters, digits and -"));
+            problems.Add(new ConfigurationProblem($"telemetry.headers.{name}", "", "is not a header name", "letters, digits and -"));
         }
 
         return new TelemetrySettings(WithPath(otlp, grpc), grpc, all);
@@ -86,7 +86,7 @@ public sealed record TelemetrySettings(Uri Traces, bool Grpc, ImmutableSortedDic
             if (!IsHeader(key) || !TryValue(value, out _))
             {
                 // The text is not shown, because it may be a secret.
-                const string Allowed = "name=value, by commas, values percent-encoded, of ASCII letters, digits and signs";
+                const string Allowed = "comma-separated name=value pairs, with percent-encoded values of printable ASCII";
                 const string Wrong = "contains something that is not a header";
                 problems.Add(new ConfigurationProblem(listed, "", Wrong, Allowed, "environment"));
                 break;

@@ -10,7 +10,7 @@ internal static class TimingText
 {
     public const string Presets = "fast (lease 500ms), lan (1s), balanced (3s), wan (10s)";
     public const string Leases = "a duration from 300ms to 60s, like 500ms or 1.5s";
-    public const string Drifts = "a share from 0 to 0.1, like 0.01";
+    public const string Drifts = "a fraction from 0 to 0.1, like 0.01";
 
     public static bool TryParsePreset(string text, out Timing timing)
     {

@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace MySqlHa.Consensus;
 
 /// <summary>
-/// What a disk holds after a sequence of <see cref="RaftOutput"/>s. The one place that says how records add up, so that
-/// every disk, real or simulated, loads the same. Entries always follow the snapshot without a gap; a record that
-/// would break that throws <see cref="InvalidOperationException"/>.
+/// The state on a disk after a sequence of <see cref="RaftOutput"/>s. Only this class combines the records, so real and simulated disks
+/// load the same state. Entries always follow the snapshot without a gap; a record that would leave one throws
+/// <see cref="InvalidOperationException"/>.
 /// </summary>
 public sealed class KeptState
 {
@@ -25,7 +25,7 @@ public sealed class KeptState
 
     public long LastIndex => Snapshot.Index + _entries.Count;
 
-    /// <summary>Everything one output wants kept, in the order that <see cref="RaftOutput"/> gives.</summary>
+    /// <summary>Applies the durable part of an output, in the order that <see cref="RaftOutput"/> specifies.</summary>
     public void Apply(RaftOutput output)
     {
         ArgumentNullException.ThrowIfNull(output);
@@ -82,7 +82,7 @@ public sealed class KeptState
 
     public RaftPersistent ToPersistent() => new(Hard, Snapshot, [.. _entries]);
 
-    /// <summary>The term of the entry at an index; null where it is not held.</summary>
+    /// <summary>The term of the entry at an index; null if the entry is not stored.</summary>
     public long? TermAt(long index) =>
         index == Snapshot.Index ? Snapshot.Term
         : index < Snapshot.Index || index > LastIndex ? null

@@ -3,8 +3,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Consensus;
 
 /// <summary>
-/// What a leader knows of one other member. It starts by probing, one message in flight, until it knows where the logs part;
-/// then it streams: entries are sent ahead of their acknowledgements. A refusal means that something was lost: back to probing.
+/// The leader's replication state for one member. The leader first probes, with one message in flight, until it knows where the logs
+/// diverge. Then it streams entries ahead of their acknowledgements. A refusal means that a message was lost, so it probes again.
 /// Invariant: Match &lt; Next; Match never shrinks within a term.
 /// </summary>
 internal sealed class Progress(NodeId member, long next, Instant since)
@@ -30,7 +30,7 @@ internal sealed class Progress(NodeId member, long next, Instant since)
     /// <summary>When the member was last heard in this term; null for never.</summary>
     public Instant? Heard { get; private set; }
 
-    /// <summary>For CheckQuorum: a member nobody has spoken to yet is not silent.</summary>
+    /// <summary>For CheckQuorum: if the member has not answered yet, its silence counts from when it was added.</summary>
     public Instant HeardOrNew => Heard ?? since;
 
     public long RoundSent { get; private set; }
@@ -58,7 +58,7 @@ internal sealed class Progress(NodeId member, long next, Instant since)
         RoundHeard = Math.Max(RoundHeard, round);
     }
 
-    /// <summary>Any message left, whatever it carries.</summary>
+    /// <summary>Records that a message of any kind was sent.</summary>
     public void OnSent(long round, long commit)
     {
         RoundSent = round;

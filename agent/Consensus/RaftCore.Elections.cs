@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Consensus;
 
-/// <summary>Elections: PreVote, the rule of silence, votes.</summary>
+/// <summary>Elections: PreVote, leader stickiness, votes.</summary>
 public sealed partial class RaftCore
 {
     private readonly SortedSet<NodeId> _votes = [];

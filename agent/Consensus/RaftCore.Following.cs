@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Consensus;
 
-/// <summary>How a follower takes entries and snapshots.</summary>
+/// <summary>How a follower accepts entries and snapshots.</summary>
 public sealed partial class RaftCore
 {
     /// <summary>The common part of all messages that only a leader sends. False: the sender no longer leads, and is told so.</summary>
@@ -37,7 +37,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        // What is committed here is in the leader's log too, wherever the message begins; our snapshot may hold it already.
+        // Committed entries always match the leader's log, even if this node's snapshot has already replaced them.
         var end = request.PrevIndex + request.Entries.Length;
         var known = Log.TermAt(request.PrevIndex);
         if (request.PrevIndex <= CommitIndex && known is not null && known != request.PrevTerm)
@@ -60,7 +60,7 @@ public sealed partial class RaftCore
         Send(from, new AppendResponse(Term, true, proven, 0, request.Round));
     }
 
-    /// <summary>Raft §5.3: entries that are there already stay; only one that differs cuts the log, and never below the commit.</summary>
+    /// <summary>Raft §5.3: matching entries stay. Only a conflicting entry truncates the log, and never its committed part.</summary>
     private void Keep(AppendRequest request)
     {
         var end = request.PrevIndex + request.Entries.Length;
@@ -108,7 +108,7 @@ public sealed partial class RaftCore
         {
             if (Log.TermAt(snapshot.Index) == snapshot.Term && Rules.KeepNewerEntries)
             {
-                // The log holds it, and maybe more that this node has acknowledged.
+                // The log already contains the snapshot's last entry, and perhaps later ones that this node has acknowledged.
                 CommitTo(snapshot.Index);
             }
             else

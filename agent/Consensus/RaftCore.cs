@@ -14,7 +14,7 @@ public sealed partial class RaftCore
     private readonly Random _random;
     private readonly RaftLeader _leader;
     private NodeId? _votedFor;
-    private HardState? _hard; // as it was made last
+    private HardState? _hard; // cached by HardToKeep
 
     /// <summary>How much of the committed log the caller was given to apply.</summary>
     private long _delivered;
@@ -50,7 +50,7 @@ public sealed partial class RaftCore
         ResetElectionTimer();
         if (Configuration.Voters.Count == 1 && IsVoter)
         {
-            _electionDue = now; // there is nobody to hear of first
+            _electionDue = now; // the only voter need not wait for another leader
         }
     }
 
@@ -69,14 +69,14 @@ public sealed partial class RaftCore
 
     public long SnapshotIndex => Log.Snapshot.Index;
 
-    /// <summary>In force: the newest in the log, committed or not.</summary>
+    /// <summary>The configuration in force: the newest in the log, committed or not.</summary>
     public RaftConfiguration Configuration => Log.Configuration;
 
     /// <summary>Leader only: an entry of the leader's own term is committed, so reads and configuration changes may start.</summary>
     public bool LeaderIsReady => Role == RaftRole.Leader && CommitIndex >= _leader.Start;
 
     /// <summary>
-    /// When <see cref="Tick"/> wants to be called next; <see cref="Instant.Never"/> for a node that neither leads nor votes.
+    /// When <see cref="Tick"/> must be called next; <see cref="Instant.Never"/> for a node that neither leads nor votes.
     /// </summary>
     public Instant NextDeadline => Role switch
     {
@@ -98,8 +98,8 @@ public sealed partial class RaftCore
     internal bool IsVoter => Configuration.Voters.Contains(Self);
 
     /// <summary>
-    /// A voter; and one whose removal is in its log but not known to be committed: of the old majority it may be the only one
-    /// that holds the entry, so that nobody else can win (thesis §4.2.2). It does not count itself.
+    /// A voter may campaign. So may a node whose removal is in its log but not known to be committed: it may be the only node of the old
+    /// majority that holds the entry, and then no other node can win (thesis §4.2.2). It does not count its own vote.
     /// </summary>
     private bool MayCampaign => IsVoter ||
         (Log.ConfigurationIndex > CommitIndex && Log.ConfigurationBefore.Voters.Contains(Self));
@@ -114,12 +114,12 @@ public sealed partial class RaftCore
 
     public ProposeOutcome ProposeConfiguration(Instant now, RaftConfiguration next) => _leader.ProposeConfiguration(now, next);
 
-    /// <summary>Hands leadership to a voter; false where this node does not lead or the target is no other voter.</summary>
+    /// <summary>Transfers leadership. Returns false if this node does not lead or the target is not another voter.</summary>
     public bool TransferLeadership(Instant now, NodeId to) => _leader.TransferLeadership(now, to);
 
     /// <summary>
-    /// Starts a quorum round; a <see cref="ReadConfirmed"/> with this context follows, or nothing ever does. False where this
-    /// node cannot start one.
+    /// Starts a quorum round. If it succeeds, a <see cref="ReadConfirmed"/> with this context follows; a failure is not reported. Returns
+    /// false if this node cannot start a round.
     /// </summary>
     public bool ReadIndex(Instant now, long context) => _leader.ReadIndex(now, context);
 
@@ -175,7 +175,7 @@ public sealed partial class RaftCore
                 OnTimeoutNow(from, request);
                 break;
             default:
-                throw new InvalidOperationException($"a {message.GetType().Name} is no message of Raft");
+                throw new InvalidOperationException($"a {message.GetType().Name} is not a Raft message");
         }
     }
 
@@ -248,7 +248,7 @@ public sealed partial class RaftCore
         if (Role == RaftRole.Leader)
         {
             _leader.End();
-            _leaderHeard = null; // it knows best that there was a leader until now, but its silence about itself serves nobody
+            _leaderHeard = null; // a leader that steps down may vote for a successor at once
             ResetElectionTimer();
         }
 

@@ -22,7 +22,7 @@ internal sealed class RaftLeader(RaftCore core)
     /// <summary>The first entry of this leader's own term.</summary>
     public long Start { get; private set; }
 
-    /// <summary>Why nothing can be proposed; null: something can.</summary>
+    /// <summary>Why proposals are refused; null: they are accepted.</summary>
     private ProposeOutcome? Obstacle => core.Role != RaftRole.Leader ? ProposeOutcome.NotLeader
         : _transferTo is not null ? ProposeOutcome.Transferring
         : null;
@@ -239,7 +239,7 @@ internal sealed class RaftLeader(RaftCore core)
 
     private bool Stream(Progress member)
     {
-        // Compaction may overtake a stream whose window is full: then nothing in the log can tell what was lost of it.
+        // Compaction may overtake a stream whose window is full. Lost entries can then no longer be resent from the log.
         var window = (long)MaxMessagesInFlight * core.Options.MaxEntriesPerMessage;
         var sent = false;
         while (member.Streaming && member.Next <= core.Log.LastIndex

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace MySqlHa.Consensus;
 
 /// <summary>
-/// The log of one node: a snapshot and the entries behind it, without a gap. Also knows which configuration is in force
-/// at any index, because that is a matter of what the log holds: cutting an entry takes its configuration back.
+/// The log of one node: a snapshot and the entries after it, without a gap. It also tracks the configuration in force at each index,
+/// because removing a configuration entry restores the previous configuration.
 /// </summary>
 internal sealed class RaftLog
 {
@@ -26,18 +26,18 @@ internal sealed class RaftLog
 
     public long LastTerm => _entries.Count == 0 ? Snapshot.Term : _entries[^1].Term;
 
-    /// <summary>The newest in the log, committed or not.</summary>
+    /// <summary>The newest configuration in the log, committed or not.</summary>
     public RaftConfiguration Configuration => _configurations.Count == 0 ? Snapshot.Configuration : _configurations[^1].Value;
 
-    /// <summary>Where <see cref="Configuration"/> entered the log.</summary>
+    /// <summary>The index at which <see cref="Configuration"/> entered the log.</summary>
     public long ConfigurationIndex => _configurations.Count == 0 ? Snapshot.Index : _configurations[^1].Index;
 
-    /// <summary>What was in force before <see cref="Configuration"/>.</summary>
+    /// <summary>The configuration that was in force before <see cref="Configuration"/>.</summary>
     public RaftConfiguration ConfigurationBefore => _configurations.Count < 2 ? Snapshot.Configuration : _configurations[^2].Value;
 
     public LogEntry this[long index] => _entries[Position(index)];
 
-    /// <summary>The term of the entry at an index; null where it is not there: cut off by the snapshot, or not yet written.</summary>
+    /// <summary>The term of the entry at an index; null if the entry was compacted or is not written yet.</summary>
     public long? TermAt(long index) =>
         index == Snapshot.Index ? Snapshot.Term
         : index < Snapshot.Index || index > LastIndex ? null
@@ -62,7 +62,7 @@ internal sealed class RaftLog
         }
     }
 
-    /// <summary>Removes the entry at an index and all behind it.</summary>
+    /// <summary>Removes the entry at an index and all entries after it.</summary>
     public void CutFrom(long index, bool keepConfiguration = false)
     {
         var position = Position(index);
@@ -90,7 +90,7 @@ internal sealed class RaftLog
         return entries.MoveToImmutable();
     }
 
-    /// <summary>What one message may carry from an index on: at least one entry where there is one.</summary>
+    /// <summary>The entries for one message, starting at an index. The first entry is included whatever its size.</summary>
     public IEnumerable<LogEntry> Batch(long from, int entries, int bytes)
     {
         var sum = 0L;
@@ -106,7 +106,7 @@ internal sealed class RaftLog
         }
     }
 
-    /// <summary>Puts a snapshot of our own state in place of the entries up to an index.</summary>
+    /// <summary>Replaces the entries up to an index with a snapshot of this node's state.</summary>
     public void Compact(long index, ReadOnlyMemory<byte> state)
     {
         var term = TermAt(index) ?? throw new InvalidOperationException(
@@ -117,7 +117,7 @@ internal sealed class RaftLog
         Snapshot = snapshot;
     }
 
-    /// <summary>Puts a snapshot of the leader's in place of everything.</summary>
+    /// <summary>Replaces the whole log with the leader's snapshot.</summary>
     public void Reset(RaftSnapshot snapshot)
     {
         _entries.Clear();

@@ -5,7 +5,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Consensus;
 
 /// <summary>
-/// A message between Raft cores. Messages may be lost, doubled, delayed and reordered; the core copes.
+/// A message between Raft cores. Messages may be lost, duplicated, delayed and reordered; the core copes.
 /// A closed family: the cases of the Raft paper (extended version), of PreVote and leadership transfer (Ongaro's thesis §9.6, §3.10).
 /// </summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "t")]
@@ -20,13 +20,13 @@ public abstract record RaftMessage(long Term);
 /// <summary>
 /// Asks for a vote. With <paramref name="Pre"/> it only asks whether a vote would be given (Term is the term it would be).
 /// </summary>
-/// <param name="Force">The leader itself asked for this election (transfer): the rule of silence does not apply.</param>
+/// <param name="Force">The leader itself asked for this election (transfer): leader stickiness does not apply.</param>
 public sealed record VoteRequest(long Term, long LastIndex, long LastTerm, bool Pre, bool Force) : RaftMessage(Term);
 
 public sealed record VoteResponse(long Term, bool Granted, bool Pre) : RaftMessage(Term);
 
 /// <summary>
-/// Entries behind (PrevIndex, PrevTerm); with none, a heartbeat. Round names the newest quorum round it belongs to (ReadIndex,
+/// Entries after (PrevIndex, PrevTerm); with none, a heartbeat. Round names the newest quorum round it belongs to (ReadIndex,
 /// CheckQuorum).
 /// </summary>
 public sealed record AppendRequest(

@@ -17,7 +17,7 @@ public static class RaftMessageCodec
     {
         if (bytes.Length > MaxBytes)
         {
-            throw new FormatException($"a message of {bytes.Length} bytes; {MaxBytes} are the most");
+            throw new FormatException($"a message of {bytes.Length} bytes exceeds the limit of {MaxBytes}");
         }
 
         var message = WireRead.Json(bytes, RaftJson.Default.RaftMessage);

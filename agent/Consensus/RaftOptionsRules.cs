@@ -1,6 +1,6 @@
 namespace MySqlHa.Consensus;
 
-/// <summary>What the times of Raft must satisfy among themselves for a healthy leader to keep its followers quiet.</summary>
+/// <summary>Checks that Raft's timeouts let a healthy leader keep its followers from campaigning.</summary>
 internal static class RaftOptionsRules
 {
     public static void Check(RaftOptions options)

@@ -28,13 +28,13 @@ internal sealed record RaftRules
     /// <summary>A leader answers reads after an entry of its own term is committed.</summary>
     public bool ReadAfterOwnCommit { get; init; } = true;
 
-    /// <summary>A node that has just heard of a leader does not vote.</summary>
+    /// <summary>A node that has just heard from a leader does not vote.</summary>
     public bool HonourLeader { get; init; } = true;
 
     /// <summary>A leader that no majority answers steps down.</summary>
     public bool StepDownWithoutQuorum { get; init; } = true;
 
-    /// <summary>Entries are taken only if the one before them matches.</summary>
+    /// <summary>Entries are accepted only if the one before them matches.</summary>
     public bool CheckConsistency { get; init; } = true;
 
     /// <summary>The log is cut only where an entry differs.</summary>
@@ -46,7 +46,7 @@ internal sealed record RaftRules
     /// <summary>Entries are on the disk before they are acknowledged.</summary>
     public bool KeepBeforeAcknowledging { get; init; } = true;
 
-    /// <summary>Learners are no part of a majority.</summary>
+    /// <summary>Learners do not count towards a majority.</summary>
     public bool CountVotersOnly { get; init; } = true;
 
     /// <summary>The configuration changes only after the earlier change, and an entry of this term, are committed.</summary>
@@ -55,6 +55,6 @@ internal sealed record RaftRules
     /// <summary>A configuration that was cut from the log is no longer in force.</summary>
     public bool RestoreConfiguration { get; init; } = true;
 
-    /// <summary>A snapshot that the log already contains removes no entry behind it.</summary>
+    /// <summary>A snapshot that the log already contains removes no entry after it.</summary>
     public bool KeepNewerEntries { get; init; } = true;
 }

@@ -19,13 +19,13 @@ public enum EntryKind
 /// <summary>One entry of the log. <paramref name="Index"/> counts from 1.</summary>
 public sealed record LogEntry(long Index, long Term, EntryKind Kind, ReadOnlyMemory<byte> Data);
 
-/// <summary>What must survive a restart besides the log. Commit is a hint: it may lag.</summary>
+/// <summary>The state that must survive a restart besides the log. Commit is a hint: it may lag.</summary>
 public sealed record HardState(long Term, NodeId? VotedFor, long Commit)
 {
     public static readonly HardState Initial = new(0, null, 0);
 }
 
-/// <summary>Who votes, and who only receives the log.</summary>
+/// <summary>The voters, and the learners, which only receive the log.</summary>
 public sealed record RaftConfiguration(ImmutableSortedSet<NodeId> Voters, ImmutableSortedSet<NodeId> Learners)
 {
     public static readonly RaftConfiguration Empty = new([], []);
@@ -39,7 +39,7 @@ public sealed record RaftSnapshot(long Index, long Term, RaftConfiguration Confi
     public static readonly RaftSnapshot Empty = new(0, 0, RaftConfiguration.Empty, ReadOnlyMemory<byte>.Empty);
 }
 
-/// <summary>All that a node kept: what <c>Storage</c> loads and the core starts from.</summary>
+/// <summary>A node's persistent state. <c>Storage</c> loads it, and the core starts from it.</summary>
 public sealed record RaftPersistent(HardState Hard, RaftSnapshot Snapshot, ImmutableArray<LogEntry> Entries)
 {
     public static readonly RaftPersistent Initial = new(HardState.Initial, RaftSnapshot.Empty, []);
@@ -57,7 +57,7 @@ public enum RaftRole
 public sealed record ReadConfirmed(long Context, long Index);
 
 /// <summary>
-/// What one or more steps ask of the outside, in this order:
+/// The work that the caller must do after one or more steps, in this order:
 /// 1. <see cref="Install"/>, <see cref="Append"/> and <see cref="Hard"/> are made durable (fsync), 2. <see cref="Messages"/>
 /// are sent, 3. <see cref="Restore"/>, then <see cref="Committed"/> are applied, 4. <see cref="Reads"/> are answered.
 /// A vote that was sent but not remembered can be cast twice; an acknowledged entry that was not kept is lost.
@@ -66,7 +66,7 @@ public sealed record RaftOutput
 {
     public static readonly RaftOutput Nothing = new();
 
-    /// <summary>New term, vote or commit; null where nothing changed.</summary>
+    /// <summary>New term, vote or commit; null if nothing changed.</summary>
     public HardState? Hard { get; init; }
 
     /// <summary>A snapshot (received, or made by <see cref="RaftCore.Compact"/>) that replaces the log up to its index.</summary>
@@ -87,7 +87,7 @@ public sealed record RaftOutput
     public bool NeedsSync => Hard is not null || Install is not null || !Append.IsDefaultOrEmpty;
 }
 
-/// <summary>Why a proposal was not taken.</summary>
+/// <summary>Whether a proposal was accepted, or why not.</summary>
 public enum ProposeOutcome
 {
     Accepted,
@@ -103,10 +103,10 @@ public enum ProposeOutcome
     Invalid,
 }
 
-/// <summary>Times of the Raft core. Elections are drawn uniformly from [ElectionMin, ElectionMax).</summary>
+/// <summary>Timing of the Raft core. Election timeouts are drawn uniformly from [ElectionMin, ElectionMax).</summary>
 public sealed record RaftOptions
 {
-    /// <summary>How often a leader shows itself. At most half of <see cref="ElectionMin"/>.</summary>
+    /// <summary>How often a leader sends a heartbeat. At most half of <see cref="ElectionMin"/>.</summary>
     public required TimeSpan Heartbeat { get; init; }
 
     /// <summary>Shortest silence after which a follower campaigns; also how long a vote is refused after hearing a leader.</summary>

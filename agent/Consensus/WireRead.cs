@@ -13,11 +13,11 @@ internal static class WireRead
     {
         try
         {
-            return JsonSerializer.Deserialize(bytes, type) ?? throw new FormatException($"null is no {typeof(T).Name}");
+            return JsonSerializer.Deserialize(bytes, type) ?? throw new FormatException($"null is not a valid {typeof(T).Name}");
         }
         catch (Exception bad) when (bad is NotSupportedException or InvalidOperationException or ArgumentException or OverflowException)
         {
-            throw new FormatException($"these {bytes.Length} bytes are no {typeof(T).Name}: {bad.Message}", bad);
+            throw new FormatException($"these {bytes.Length} bytes are not a valid {typeof(T).Name}: {bad.Message}", bad);
         }
     }
 }

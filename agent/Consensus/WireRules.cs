@@ -62,7 +62,7 @@ internal static class WireRules
     {
         CheckPosition(snapshot.Index, snapshot.Term, long.MaxValue, "snapshot");
         Check(snapshot.Configuration);
-        Require(snapshot.Index == 0 || !snapshot.Configuration.Voters.IsEmpty, "a snapshot without a voter");
+        Require(snapshot.Index == 0 || !snapshot.Configuration.Voters.IsEmpty, "a snapshot has no voter");
     }
 
     public static void Check(HardState hard)
@@ -73,11 +73,11 @@ internal static class WireRules
 
     public static void Check(RaftConfiguration configuration)
     {
-        Require(configuration.Voters is not null && configuration.Learners is not null, "a configuration lists Voters and Learners");
+        Require(configuration.Voters is not null && configuration.Learners is not null, "a configuration must list Voters and Learners");
         var count = configuration.Voters!.Count + configuration.Learners!.Count;
         Require(
             count <= ConfigurationCodec.MaxMembers,
-            $"a configuration of {count} members; {ConfigurationCodec.MaxMembers} are the most");
+            $"a configuration of {count} members exceeds the limit of {ConfigurationCodec.MaxMembers}");
         Require(!configuration.Voters.Overlaps(configuration.Learners), "a member is a voter or a learner, not both");
     }
 
@@ -87,7 +87,7 @@ internal static class WireRules
         NotNegative(append.Commit, "Commit");
         NotNegative(append.Round, "Round");
         Require(!append.Entries.IsDefault, "Entries are missing");
-        Require(append.Entries.Length <= MaxEntries, $"{append.Entries.Length} entries in one message; {MaxEntries} are the most");
+        Require(append.Entries.Length <= MaxEntries, $"{append.Entries.Length} entries in one message exceed the limit of {MaxEntries}");
         CheckChain(append.Entries, append.PrevIndex, append.PrevTerm, append.Term);
     }
 
@@ -99,7 +99,7 @@ internal static class WireRules
             Require(entry is not null, "an entry is null");
             Check(entry!);
             Require(entry!.Index == prevIndex + 1, $"entry {entry.Index} does not follow {prevIndex}");
-            Require(entry.Term >= prevTerm, $"entry {entry.Index} has term {entry.Term} behind term {prevTerm}");
+            Require(entry.Term >= prevTerm, $"entry {entry.Index} has term {entry.Term} after term {prevTerm}");
             Require(entry.Term <= maxTerm, $"entry {entry.Index} has term {entry.Term}, newer than term {maxTerm}");
             (prevIndex, prevTerm) = (entry.Index, entry.Term);
         }
@@ -122,7 +122,7 @@ internal static class WireRules
         }
         catch (JsonException bad)
         {
-            throw new FormatException($"entry {entry.Index} is no configuration: {bad.Message}", bad);
+            throw new FormatException($"entry {entry.Index} is not a valid configuration: {bad.Message}", bad);
         }
     }
 

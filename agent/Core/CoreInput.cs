@@ -54,14 +54,14 @@ public sealed record GuardNoted(string Problem) : CoreInput;
 /// <param name="Priority">0 to 1000, instead of the tag's value; null: the tag's value is used.</param>
 public sealed record SuitabilityNoted(string Problem, int? Priority) : CoreInput;
 
-/// <summary>What was changed in the accounts of a leader's server. Sent at each change.</summary>
+/// <summary>A change to the accounts of a leader's server. Sent at each change.</summary>
 public sealed record AccountsNoted(Reason What) : CoreInput;
 
 /// <summary>The progress of a long effect: "cloning from 127.0.0.12: 40 %".</summary>
 public sealed record ActivityNoted(string Text) : CoreInput;
 
 /// <summary>An operator's request arrived at this node. The answer is an <see cref="OperatorReply"/> with the same call id.</summary>
-/// <param name="Caller">Who sent it, for the audit trail; null: the request is not recorded.</param>
+/// <param name="Caller">The sender, for the audit trail; null: the request is not recorded.</param>
 /// <param name="Refused">Why it is refused already; it is only recorded. Null: it is not refused.</param>
 public sealed record OperatorCalled(long CallId, OperatorRequest Request, Caller? Caller = null, Reason? Refused = null) : CoreInput;
 

@@ -14,7 +14,7 @@ public sealed record CoreOptions
     public required ServiceGroup Group { get; init; }
 
     /// <summary>
-    /// Why a setting is refused for the whole cluster, by name and value, without asking a server; null: nothing is known against it.
+    /// Validates a cluster setting by name and value, without a server. Returns the reason for a refusal, or null.
     /// </summary>
     public Func<string, string, Reason?> AgainstSetting { get; init; } = (_, _) => null;
 

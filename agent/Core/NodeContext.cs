@@ -17,12 +17,17 @@ internal sealed class NodeContext
     public NodeContext(CoreOptions options, CoreRestored restored, Random random, Instant now, Action<NodeId, PeerMessage> receive)
     {
         (Options, Random, Now, StartedAt, _receive) = (options, random, now, now, receive);
-        Local = restored.Local with { Life = restored.Local.Life + 1, Group = restored.Local.ClusterId.Length > 0 ? options.Group.Group : "" };
+        Local = restored.Local with
+        {
+            Life = restored.Local.Life + 1,
+            Group = restored.Local.ClusterId.Length > 0 ? options.Group.Group : "",
+        };
         Mysqld = new MysqldTracker(options.Timing);
         Mysqld.Begin(restored.Mysqld, restored.MysqldPid);
         var adopts = options.Adopts && Local.ClusterId.Length == 0;
         var facts = new MemberFacts(options.Group.Group, options.Name, Local.ClusterId, options.AgentVersion, adopts);
-        Gossip = new Swim(new MemberRecord(options.Self, options.Address, 0, MemberStatus.Alive, facts), SwimOptions.From(options.Timing), random, now);
+        Gossip = new Swim(
+            new MemberRecord(options.Self, options.Address, 0, MemberStatus.Alive, facts), SwimOptions.From(options.Timing), random, now);
         Gossip.AddSeeds(options.Seeds);
 
         Ring = new RingMembers(this);
@@ -153,7 +158,7 @@ internal sealed class NodeContext
 
     public bool IsMember(NodeId node) => State.Members.ContainsKey(node);
 
-    /// <summary>The newest known address. What the member itself tells by gossip takes precedence over the replicated state.</summary>
+    /// <summary>The newest known address. The address that the member gossips takes precedence over the replicated state.</summary>
     public NodeAddress? AddressOf(NodeId node) => Gossip.Find(node)?.Address ?? State.Members.GetValueOrDefault(node)?.Address;
 
     /// <summary>Name and address, for messages.</summary>

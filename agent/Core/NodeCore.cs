@@ -55,7 +55,8 @@ public sealed class NodeCore
     public ClientRoutes Routes => _node.Routing.Routes;
 
     /// <summary>The node's mysqld may be writable, so an agent that cannot continue must not leave it running.</summary>
-    public bool MysqldMayBeWritable => _node.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted || _node.Mysqld.Status is { Writable: true };
+    public bool MysqldMayBeWritable =>
+        _node.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted || _node.Mysqld.Status is { Writable: true };
 
     /// <summary>The agent can stop without a delay for others.</summary>
     public bool MayStop => _node.Restart.MayStop;
@@ -114,7 +115,7 @@ public sealed class NodeCore
             case Tick:
                 break;
             case DatagramReceived when _node.Options.Standalone:
-                break; // it has no ring: others would only hold it for a part of theirs
+                break; // a standalone node does not answer, or other nodes would count it as a member of their ring
             case DatagramReceived d:
                 _node.Gossip.StepDatagram(_node.Now, (d.Host, d.Port), d.Message);
                 break;
@@ -174,7 +175,7 @@ public sealed class NodeCore
                 _node.Restart.Begin();
                 break;
             default:
-                throw new InvalidOperationException($"a node takes no {input.GetType().Name}");
+                throw new InvalidOperationException($"a node cannot handle the input {input.GetType().Name}");
         }
     }
 

@@ -11,7 +11,7 @@ public sealed record NodeRules
     /// <summary>R6: after a relay log was dropped, what was acknowledged counts as lost until it is fetched again.</summary>
     public bool DoubtDroppedRelayLog { get; init; } = true;
 
-    /// <summary>A leader whose mysqld is started anew remembers which ackers have long been missing.</summary>
+    /// <summary>A leader whose mysqld is restarted remembers which ackers have long been missing.</summary>
     public bool RememberMissingAckers { get; init; } = true;
 
     /// <summary>R15: an operator can have clients' statements ended before the leader stops.</summary>
@@ -23,16 +23,16 @@ public sealed record NodeRules
     /// <summary>Account statements that wait for followers do not delay a change of ackers.</summary>
     public bool EndHeldAccountStatements { get; init; } = true;
 
-    /// <summary>A leader takes in the errant transactions of followers.</summary>
+    /// <summary>A leader commits the errant transactions of followers.</summary>
     public bool TakeInErrants { get; init; } = true;
 
     /// <summary>A leader commits an errant transaction as an empty one only if a member says that it changed nothing.</summary>
     public bool TakeInOnlyDescribed { get; init; } = true;
 
-    /// <summary>How an XA transaction ended on a node that was about to lead is kept.</summary>
+    /// <summary>A node keeps the outcome of an XA transaction that ended just before it became the leader.</summary>
     public bool KeepLateXaEnds { get; init; } = true;
 
-    /// <summary>An applier that finds an XA transaction ended already goes on.</summary>
+    /// <summary>An applier that finds an XA transaction already ended continues.</summary>
     public bool PassKnownXaEnds { get; init; } = true;
 
     /// <summary>R15: a node that restores a snapshot notices the switchover in it.</summary>
@@ -44,7 +44,7 @@ public sealed record NodeRules
     /// <summary>R12: another marker is committed, however many are waiting.</summary>
     public bool RepeatMarkers { get; init; } = true;
 
-    /// <summary>R2: a marker proves something of its own epoch only.</summary>
+    /// <summary>R2: a marker proves something about its own epoch only.</summary>
     public bool IgnoreLateMarkers { get; init; } = true;
 
     /// <summary>A leader uses its epoch's lease, if that is shorter than its own.</summary>
@@ -68,19 +68,19 @@ public sealed record NodeRules
     /// <summary>A restarted agent still knows that the leader's agent may be away.</summary>
     public bool RememberAgentRestarts { get; init; } = true;
 
-    /// <summary>An agent that is back says so, and its leader is replaced as soon as any other.</summary>
+    /// <summary>A restarted agent reports that it is back, which ends its longer lease.</summary>
     public bool AgentRestartsEndWithLease { get; init; } = true;
 
-    /// <summary>It keeps the longer lease until its renewals are steady, and not only until the first answer.</summary>
+    /// <summary>A restarted agent keeps the longer lease until its renewals are steady, and not only until the first answer.</summary>
     public bool KeepLongLeaseUntilSteady { get; init; } = true;
 
-    /// <summary>Only a later life of an agent ends the absence that an earlier one announced.</summary>
+    /// <summary>Only a later run of an agent ends the absence that an earlier run announced.</summary>
     public bool LaterLifeEndsAgentRestart { get; init; } = true;
 
     /// <summary>A longer lease for a restart ends with its epoch, and delays no later leader.</summary>
     public bool AgentRestartsEndWithEpoch { get; init; } = true;
 
-    /// <summary>A mysqld whose receiver does not stop in time is told again before it is killed.</summary>
+    /// <summary>If a receiver does not stop in time, the stop is retried before mysqld is killed.</summary>
     public bool RetrySlowStop { get; init; } = true;
 
     /// <summary>R1: a node whose disk went back to an older copy does not count.</summary>
@@ -95,7 +95,7 @@ public sealed record NodeRules
     /// <summary>The next leader gets its lease when the old one's is over.</summary>
     public bool GrantAfterOldLease { get; init; } = true;
 
-    /// <summary>It gets it when the old leader's guard has had time to kill mysqld, too.</summary>
+    /// <summary>The next leader's lease also waits until the old leader's guard has had time to kill mysqld.</summary>
     public bool GrantAfterGuard { get; init; } = true;
 
     /// <summary>An agent that was paused does not take its own pause for silence of its mysqld.</summary>
@@ -122,7 +122,7 @@ public sealed record NodeRules
     /// <summary>Clients are sent to no server while there is no leader.</summary>
     public bool RouteOnlyToLeader { get; init; } = true;
 
-    /// <summary>Clients stop logging in to the next leader if the switchover comes to nothing.</summary>
+    /// <summary>Clients stop logging in to the next leader if the switchover is dropped.</summary>
     public bool ForgetFailedSuccessor { get; init; } = true;
 
     /// <summary>The servers that clients may read from are updated all the time.</summary>

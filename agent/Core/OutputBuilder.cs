@@ -6,12 +6,14 @@ using MySqlHa.Gossip;
 
 namespace MySqlHa.Core;
 
-/// <summary>Collects the output of one step after the other.</summary>
+/// <summary>Collects the output of a step. It is reused for every step.</summary>
 internal sealed class OutputBuilder
 {
     private readonly ImmutableArray<RaftOutput>.Builder _raft = ImmutableArray.CreateBuilder<RaftOutput>();
-    private readonly ImmutableArray<(string, int, GossipMessage)>.Builder _datagrams = ImmutableArray.CreateBuilder<(string, int, GossipMessage)>();
-    private readonly ImmutableArray<(NodeId, NodeAddress, PeerMessage, bool)>.Builder _frames = ImmutableArray.CreateBuilder<(NodeId, NodeAddress, PeerMessage, bool)>();
+    private readonly ImmutableArray<(string, int, GossipMessage)>.Builder _datagrams =
+        ImmutableArray.CreateBuilder<(string, int, GossipMessage)>();
+    private readonly ImmutableArray<(NodeId, NodeAddress, PeerMessage, bool)>.Builder _frames =
+        ImmutableArray.CreateBuilder<(NodeId, NodeAddress, PeerMessage, bool)>();
     private readonly ImmutableArray<Effect>.Builder _effects = ImmutableArray.CreateBuilder<Effect>();
     private readonly ImmutableArray<OperatorReply>.Builder _replies = ImmutableArray.CreateBuilder<OperatorReply>();
     private readonly ImmutableArray<ClusterEvent>.Builder _events = ImmutableArray.CreateBuilder<ClusterEvent>();

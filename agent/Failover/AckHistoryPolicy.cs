@@ -12,7 +12,8 @@ internal static class AckHistoryPolicy
     internal static AckHistory HistoryNow(MysqldInput seen) => seen.Local.Attachment switch
     {
         null => AckHistory.Complete,
-        { AckHistory: AckHistory.Complete } a when a.BootId == seen.BootId || seen.RelayLogSurvivesPowerLoss || !seen.Rules.DoubtAckHistoryAfterReboot => AckHistory.Complete,
+        { AckHistory: AckHistory.Complete } a when a.BootId == seen.BootId || seen.RelayLogSurvivesPowerLoss
+            || !seen.Rules.DoubtAckHistoryAfterReboot => AckHistory.Complete,
         { AckHistory: AckHistory.Complete } => AckHistory.InDoubt,
         { } a => a.AckHistory,
     };
@@ -23,7 +24,8 @@ internal static class AckHistoryPolicy
     /// </summary>
     internal static Attachment NextAttachment(MysqldInput seen, EpochRecord open) => new(open.Number, seen.BootId, HistoryNow(seen));
 
-    internal static MysqldAction.ConfirmAckHistory? ConfirmAckHistory(MysqldInput seen, EpochRecord open, MysqldStatus status, MemberReport? leader)
+    internal static MysqldAction.ConfirmAckHistory? ConfirmAckHistory(
+        MysqldInput seen, EpochRecord open, MysqldStatus status, MemberReport? leader)
     {
         if (seen.Local.Attachment is not { AckHistory: not AckHistory.Complete } mine || mine.Epoch != open.Number)
         {
@@ -34,7 +36,9 @@ internal static class AckHistoryPolicy
         // for a marker, which perhaps nobody else could acknowledge.
         if (status.ReceiverRunning && !seen.State.EpochsToCover().Any(e => e.Ackers.Contains(seen.Self)) && seen.Rules.NewcomersCountAtOnce)
         {
-            return new MysqldAction.ConfirmAckHistory(mine with { AckHistory = AckHistory.Complete }, new Reason("whole", "no epoch that still matters depends on what this node acknowledged"));
+            return new MysqldAction.ConfirmAckHistory(
+                mine with { AckHistory = AckHistory.Complete },
+                new Reason("whole", "no epoch that still matters depends on what this node acknowledged"));
         }
 
         // The leader began a commit after it saw this receiver attached, and this node holds that commit. A receiver gets transactions in
@@ -42,7 +46,9 @@ internal static class AckHistoryPolicy
         // one.
         return leader is { Leading: true, Status: { } theirs } && leader.RoleEpoch == open.Number
             && leader.MarkedAfter.GetValueOrDefault(seen.Self) >= seen.AttachedAt && status.Holds.Contains(theirs.Executed)
-                ? new MysqldAction.ConfirmAckHistory(mine with { AckHistory = AckHistory.Complete }, new Reason("whole", "this node holds everything that it ever acknowledged"))
+                ? new MysqldAction.ConfirmAckHistory(
+                    mine with { AckHistory = AckHistory.Complete },
+                    new Reason("whole", "this node holds everything that it ever acknowledged"))
                 : null;
     }
 }

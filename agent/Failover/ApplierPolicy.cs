@@ -5,7 +5,7 @@ namespace MySqlHa.Failover;
 /// <summary>What happens to an applier that ended with an error: it is started again, or the node is cloned.</summary>
 internal static class ApplierPolicy
 {
-    /// <summary>After so many failed starts, an error that does not pass by itself is taken for a difference in the data.</summary>
+    /// <summary>After this many failed starts, a persistent error is treated as a difference in the data.</summary>
     private const int EnoughStarts = 3;
 
     /// <summary>
@@ -15,14 +15,16 @@ internal static class ApplierPolicy
     /// <param name="error">The error number with which it ended before the last start.</param>
     public static bool CannotApply(int starts, int error) => starts >= EnoughStarts && Lasts(error);
 
-    /// <summary>The applier was started after an error that does not pass by itself, and has applied nothing since.</summary>
+    /// <summary>The applier was started after a persistent error, and has applied nothing since.</summary>
     public static bool IsOnTrial(int starts, int error) => starts > 0 && Lasts(error);
 
     /// <summary>Starts the applier again. Null: it runs, has nothing to do, or waits before its next start.</summary>
     internal static MysqldAction.StartApplier? ApplyOn(MysqldInput seen) =>
         seen.Mysqld is { ApplierHeldBack: false, Status: { ApplierRunning: false, AllApplied: false, SourceHost.Length: > 0 } status }
-            && status.ApplierErrorNumber != Errants.UnknownBranch && seen.Rules.RestartApplier // that one is passed, or the node cloned
-            ? new MysqldAction.StartApplier(new Reason("applier-off", $"the applier is off: it is started again{(status.ApplierError.Length > 0 ? $" ({status.ApplierError})" : "")}"))
+            && status.ApplierErrorNumber != Errants.UnknownBranch && seen.Rules.RestartApplier // that error has its own handling
+            ? new MysqldAction.StartApplier(new Reason(
+                "applier-off",
+                $"the applier is off: it is started again{(status.ApplierError.Length > 0 ? $" ({status.ApplierError})" : "")}"))
             : null;
 
     /// <summary>
@@ -58,7 +60,7 @@ internal static class ApplierPolicy
     }
 
     /// <summary>
-    /// Members tagged nosync are to acknowledge in place of this one. That needs a new epoch, which a waiting commit would delay until the
+    /// Members tagged nosync should acknowledge in place of this one. That needs a new epoch, which a waiting commit would delay until the
     /// leader is killed. So the controller gets the time of six starts.
     /// </summary>
     private static bool WaitsForOtherAckers(MysqldInput seen, EpochRecord open) => seen.Mysqld.ApplierStarts < 2 * EnoughStarts
@@ -74,9 +76,9 @@ internal static class ApplierPolicy
     private static bool Lasts(int error) => !Passes(error) && error != Errants.UnknownBranch;
 
     /// <summary>
-    /// Errors that say nothing about the data: 1205 and 1213 (locks), 0 (the applier was stopped), 1317 and 1927 (killed), 3572 (NOWAIT on a
-    /// locked row), and no room on a disk or in memory: 3, 5, 20, 1021, 1026, 1037, 1038, 1041, 1114, 1206, 1878, 3015 and 3675.
+    /// Errors that say nothing about the data: 1205 and 1213 (locks), 0 (the applier was stopped), 1317 and 1927 (killed), 3572 (NOWAIT on
+    /// a locked row), and lack of disk space or memory: 3, 5, 20, 1021, 1026, 1037, 1038, 1041, 1114, 1206, 1878, 3015 and 3675.
     /// </summary>
-    private static bool Passes(int error) => error is 0 or 3 or 5 or 20 or 1021 or 1026 or 1037 or 1038 or 1041 or 1114 or 1205 or 1206 or 1213
-        or 1317 or 1878 or 1927 or 3015 or 3572 or 3675;
+    private static bool Passes(int error) => error is 0 or 3 or 5 or 20 or 1021 or 1026 or 1037 or 1038 or 1041 or 1114 or 1205
+        or 1206 or 1213 or 1317 or 1878 or 1927 or 3015 or 3572 or 3675;
 }

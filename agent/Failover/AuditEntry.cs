@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
 
-/// <summary>What an operator asked for: part of the replicated state, before anything is done for it.</summary>
+/// <summary>An operator's request. It is recorded in the replicated state before it is carried out.</summary>
 /// <param name="Via">The node that received the request.</param>
 /// <param name="Call">
 /// The number of the call on that node. Together with <paramref name="Via"/> and <paramref name="At"/> it identifies the request.
@@ -14,17 +14,17 @@ public sealed record AuditEntry(NodeId Via, long Call, long At, Caller Caller, s
     /// <summary>Characters of a reason that are kept: 200 entries are in every snapshot.</summary>
     private const int LongestText = 400;
 
-    /// <summary>From 1; given when it is applied.</summary>
+    /// <summary>The sequence number, from 1. It is assigned when the entry is applied.</summary>
     public long Number { get; init; }
 
-    /// <summary>How it ended; null: it is under way, or nobody can say.</summary>
+    /// <summary>How the request ended; null: it is under way, or the result is unknown.</summary>
     public OperatorAnswer? Answer { get; init; }
 
     public AuditEntry With(OperatorAnswer answer) => this with { Answer = Short(answer) };
 
     public bool IsFor(NoteAnswer note) => Via == note.Via && Call == note.Call && At == note.At;
 
-    /// <summary>How it ended and why, and nothing else: no password is kept.</summary>
+    /// <summary>Reduces an answer to its outcome and reason, so that no password is stored.</summary>
     public static OperatorAnswer Short(OperatorAnswer answer) => new(answer.Outcome, answer.Reason.Text.Length <= LongestText
         ? answer.Reason
         : answer.Reason with { Text = string.Concat(answer.Reason.Text.AsSpan(0, LongestText - 1), "…") });

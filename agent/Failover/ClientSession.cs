@@ -9,14 +9,14 @@ namespace MySqlHa.Failover;
 /// A client's session that something waits for. The values in its statement are left out, because they may be confidential.
 /// </summary>
 /// <param name="Doing">The statement that runs, or that the session is idle.</param>
-/// <param name="Milliseconds">For how long.</param>
+/// <param name="Milliseconds">How long the session has been in that state.</param>
 public sealed record ClientSession(long Id, string Account, string Doing, long Milliseconds)
 {
-    // It stands in place of the account, so that older agents show it too.
+    // This text is stored as the account, so that older agents show it too.
     private const string Prepared = "prepared XA transaction";
 
     /// <summary>
-    /// As long as it lasts, its server cannot become read-only: it runs a statement that writes, or holds LOCK TABLES … WRITE.
+    /// The session keeps its server from becoming read-only: it runs a statement that writes, or holds LOCK TABLES … WRITE.
     /// </summary>
     public bool KeepsWritable { get; init; }
 
@@ -36,7 +36,9 @@ public sealed record ClientSession(long Id, string Account, string Doing, long M
 public sealed record LargeCommit(ClientSession Session, long Rows)
 {
     public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture, $"all commits wait while followers receive one with {Rows:N0} changed rows ({Session}); max_binlog_cache_size limits the size of a transaction");
+        CultureInfo.InvariantCulture,
+        $"all commits wait while followers receive one with {Rows:N0} changed rows ({Session});"
+        + $" max_binlog_cache_size limits the size of a transaction");
 }
 
 /// <summary>How long a switchover waits for clients that delay it, and what happens then.</summary>
@@ -59,10 +61,10 @@ public sealed record ClientGrace(long? WaitMilliseconds, bool Force)
     /// <summary>How long a restart or a clone waits for the clients of its server.</summary>
     public TimeSpan BeforeRestart() => TimeSpan.FromMilliseconds(WaitMilliseconds ?? 0);
 
-    /// <summary>Why a restart or a clone is refused after that time; empty: it goes on.</summary>
+    /// <summary>Why a restart or a clone is refused after that time; empty: it proceeds.</summary>
     /// <param name="atWork">See <see cref="MemberReport.AtWork"/>.</param>
     public ImmutableArray<Reason> AgainstRestart(string? atWork) => atWork is null || WaitMilliseconds is null || Force ? []
-        : [new Reason("clients-in-the-way", $"clients are at work: {atWork}. A longer --wait gives them more time, --force ends them")];
+        : [new Reason("clients-in-the-way", $"clients are busy: {atWork}. A longer --wait gives them more time, --force ends them")];
 
     /// <summary>Whether the switchover waits for this session.</summary>
     public bool WaitsFor(ClientSession session) => session.KeepsWritable || WaitMilliseconds is not null;

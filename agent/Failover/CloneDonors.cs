@@ -25,7 +25,8 @@ internal static class CloneDonors
     ];
 
     /// <summary>The leader's commits wait, and too few followers are attached to acknowledge them.</summary>
-    public static bool WaitsInVain(MysqldStatus leader, EpochRecord open) => leader.WaitingSessions > 0 && leader.AttachedAckers < open.AcksNeeded;
+    public static bool WaitsInVain(MysqldStatus leader, EpochRecord open) =>
+        leader.WaitingSessions > 0 && leader.AttachedAckers < open.AcksNeeded;
 
     /// <summary>
     /// For the leader: too few followers are attached to acknowledge a commit, and a member has to be cloned before it can be.
@@ -40,7 +41,7 @@ internal static class CloneDonors
             && only.Node == seen.Self);
 
     /// <summary>Why MySQL would refuse this clone; empty: nothing is known against it.</summary>
-    /// <param name="status">Of the recipient; null: it is not known.</param>
+    /// <param name="status">The recipient's status; null: unknown.</param>
     public static ImmutableArray<string> Against(MysqldInput seen, NodeId recipient, MysqldStatus? status, MemberReport donor)
     {
         if (!seen.Rules.CheckBeforeClone || status is null)
@@ -59,6 +60,7 @@ internal static class CloneDonors
         seen.Reports.Values.Where(r => seen.State.Members.ContainsKey(r.Node) && MustBeCloned(seen, open, r));
 
     /// <summary>The member says so, or it lacks transactions that the leader has purged (older agents do not say so).</summary>
-    private static bool MustBeCloned(MysqldInput seen, EpochRecord open, MemberReport report) => report.Node != open.Leader && (report.NeedsClone
-        || (report.Status is { } status && seen.Reports.GetValueOrDefault(open.Leader) is { Status: { } leader } && !status.Holds.Contains(leader.Purged)));
+    private static bool MustBeCloned(MysqldInput seen, EpochRecord open, MemberReport report) => report.Node != open.Leader
+        && (report.NeedsClone || (report.Status is { } status && seen.Reports.GetValueOrDefault(open.Leader) is { Status: { } leader }
+            && !status.Holds.Contains(leader.Purged)));
 }

@@ -32,9 +32,11 @@ internal static class ClonePolicy
             return Hold("archive-unnamed", $"{why.Text}; waiting until the cluster's history names the last archive of this node");
         }
 
-        if (!extra.IsEmpty && !(seen.SurplusPersists && HandOverPolicy.Leads(seen.Reports.GetValueOrDefault(open.Leader), open)) && seen.Rules.IgnoreErrants)
+        if (!extra.IsEmpty && !(seen.SurplusPersists && HandOverPolicy.Leads(seen.Reports.GetValueOrDefault(open.Leader), open))
+            && seen.Rules.IgnoreErrants)
         {
-            return Hold("surplus-seen", $"{why.Text}, as far as is known; {seen.State.NameOf(open.Leader)} may have them by now, and is asked again") with { Surplus = extra };
+            var text = $"{why.Text}, as far as is known; {seen.State.NameOf(open.Leader)} may have them by now, and is asked again";
+            return Hold("surplus-seen", text) with { Surplus = extra };
         }
 
         if (Errants.AreTakenInSoon(seen, open))
@@ -44,7 +46,8 @@ internal static class ClonePolicy
 
         if (Errants.MayBeNowhereElse(seen, open) && seen.Rules.CloneOnlyBesideLeader)
         {
-            return Hold("errant", $"{why.Text}; {seen.State.NameOf(open.Leader)} is not heard, and may lack errant transactions that this server wrote");
+            return Hold("errant", $"{why.Text}; {seen.State.NameOf(open.Leader)} is not heard,"
+                + " and may lack errant transactions that this server wrote");
         }
 
         extra = extra.Union(Errants.Pending(seen, open));
@@ -59,20 +62,24 @@ internal static class ClonePolicy
         var donors = all.Where((_, i) => against[i].IsEmpty).ToList();
         if (all.Count > 0 && donors.Count == 0)
         {
-            return Hold("not-cloneable", $"{why.Text}; it keeps its data, because MySQL would refuse the clone: {string.Join("; ", against.SelectMany(a => a).Distinct())}");
+            return Hold("not-cloneable", $"{why.Text}; this node keeps its data, because MySQL would refuse the clone:"
+                + $" {string.Join("; ", against.SelectMany(a => a).Distinct())}");
         }
 
         var cloning = seen.Reports.Values.Count(r => r.Node != seen.Self && r.Mysqld == MysqldState.Cloning);
         if (donors.Count <= cloning)
         {
-            return Hold("no-donor", $"{why.Text}; waiting for a member to clone from{(donors.Count > 0 ? " that is not busy with another clone" : "")}");
+            return Hold(
+                "no-donor",
+                $"{why.Text}; waiting for a member to clone from{(donors.Count > 0 ? " that is not busy with another clone" : "")}");
         }
 
         // A leader whose commits wait is passed over, because it ends that wait only if it is the only possible donor.
         _ = donors.RemoveAll(d => d.Node == open.Leader && CloneDonors.WaitsInVain(d.Status!, open));
         if (donors.Count <= cloning)
         {
-            return Hold("donor-commits", $"{why.Text}; a clone from {seen.State.NameOf(open.Leader)} would wait for its commits, and these wait for an acknowledgement");
+            return Hold("donor-commits", $"{why.Text}; a clone from {seen.State.NameOf(open.Leader)} would wait for its commits,"
+                + " and these wait for an acknowledgement");
         }
 
         // After a failure the next donor is tried: a donor may be alive, but out of this node's reach.
@@ -81,20 +88,23 @@ internal static class ClonePolicy
     }
 
     /// <summary>
-    /// The leader's commits began to wait after this node's clone from it had begun, so the clone cannot end. The leader ends that wait only
-    /// if it is the only possible donor. Otherwise this node gives way, unless it would not be cloned again afterwards.
+    /// The leader's commits began to wait after this node's clone from it had begun, so the clone cannot end. The leader ends that wait
+    /// only if it is the only possible donor. Otherwise this node abandons the clone, unless it would not be cloned again afterwards.
     /// </summary>
     internal static MysqldAction.AbandonClone? Abandon(MysqldInput seen) =>
         seen is { DonorWaitsInVain: true, State: { Paused: false, Current: { } open } } && !seen.State.Maintenance.ContainsKey(seen.Self)
         && CloneDonors.For(seen.Self, seen, open).Exists(d => d.Node != open.Leader) && seen.Rules.AbandonBlockedClone
             ? new MysqldAction.AbandonClone(new Reason(
-                "clone-abandoned", $"the clone from {seen.State.NameOf(open.Leader)} is ended, because it waits for commits that no follower"
+                "clone-abandoned",
+                $"the clone from {seen.State.NameOf(open.Leader)} is ended, because it waits for commits that no follower"
                     + " acknowledges; a follower can be the donor"))
             : null;
 
     /// <summary>Why this node could not be cloned now, whoever requests it; empty: nothing is known against it.</summary>
     public static ImmutableArray<string> AgainstReinit(MysqldInput seen) =>
-        seen.State.Current is { } open && CloneDonors.For(seen.Self, seen, open).Select(d => Against(seen, d)).ToList() is { Count: > 0 } each && each.TrueForAll(a => !a.IsEmpty)
+        seen.State.Current is { } open
+        && CloneDonors.For(seen.Self, seen, open).Select(d => Against(seen, d)).ToList() is { Count: > 0 } each
+        && each.TrueForAll(a => !a.IsEmpty)
             ? [.. each.SelectMany(a => a).Distinct()]
             : [];
 

@@ -5,7 +5,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Failover;
 
 /// <summary>Settings that must be equal on two servers, or large enough, before one can be cloned from the other.</summary>
-public sealed record CloneFacts(string CharacterSet, string Collation, string PageSize, string DataFilePath, string LowerCase, long MaxAllowedPacket);
+public sealed record CloneFacts(
+    string CharacterSet, string Collation, string PageSize, string DataFilePath, string LowerCase, long MaxAllowedPacket);
 
 /// <summary>How many bytes a clone of this server's data needs, and how many this server's disk has for a clone.</summary>
 public sealed record DataSize(long Data, long Room);
@@ -16,11 +17,12 @@ public sealed record DataSize(long Data, long Room);
 /// </summary>
 public static class CloneRules
 {
-    /// <summary>The least max_allowed_packet for a clone, on both servers.</summary>
+    /// <summary>The minimum max_allowed_packet for a clone, on both servers.</summary>
     public const long LeastPacket = 2 * 1024 * 1024;
 
     /// <summary>Every known reason why a server cannot be cloned from the donor; empty: none. Older agents report fewer facts.</summary>
-    public static ImmutableArray<string> Against(MysqldStatus own, string ownName, MysqldStatus donor, string donorName, NodeAddress donorAddress)
+    public static ImmutableArray<string> Against(
+        MysqldStatus own, string ownName, MysqldStatus donor, string donorName, NodeAddress donorAddress)
     {
         var found = ImmutableArray.CreateBuilder<string>();
         if (donorAddress.Host.Contains(':', StringComparison.Ordinal))
@@ -50,7 +52,9 @@ public static class CloneRules
             $"{s.Name} is {s.Own} on {ownName} and {s.CloneDonors} on {donorName}: it must be the same"));
         found.AddRange(new[] { (Name: ownName, mine.MaxAllowedPacket), (Name: donorName, theirs.MaxAllowedPacket) }
             .Where(s => s.MaxAllowedPacket < LeastPacket)
-            .Select(s => string.Create(CultureInfo.InvariantCulture, $"max_allowed_packet is {s.MaxAllowedPacket} on {s.Name}: at least {LeastPacket} is needed")));
+            .Select(s => string.Create(
+                CultureInfo.InvariantCulture,
+                $"max_allowed_packet is {s.MaxAllowedPacket} on {s.Name}: at least {LeastPacket} is needed")));
         return found.ToImmutable();
     }
 
@@ -60,17 +64,21 @@ public static class CloneRules
     /// </summary>
     public static string? Against(DataSize? own, string ownName, DataSize? donor, string donorName) =>
         own is not null && donor is not null && donor.Data > own.Room
-            ? string.Create(CultureInfo.InvariantCulture, $"{donorName} has {donor.Data >> 20} MiB of data, and the disk of {ownName} has room for {own.Room >> 20}")
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"{donorName} has {donor.Data >> 20} MiB of data, and the disk of {ownName} has room for {own.Room >> 20}")
             : null;
 
     /// <summary>Why this setting is refused for the whole cluster; null: it is allowed.</summary>
     public static string? Against(string setting, string value) =>
         setting == "max_allowed_packet" && BytesOf(value) is { } bytes && bytes < LeastPacket
-            ? string.Create(CultureInfo.InvariantCulture, $"max_allowed_packet={value}: no node could be cloned any more; at least {LeastPacket} (2M) is allowed")
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"max_allowed_packet={value}: no node could be cloned any more; use at least {LeastPacket} (2M)")
             : null;
 
     /// <summary>
-    /// Reads a size as mysqld does: 1M, 1024k, 1048576. Null: it is no number, and mysqld has the better message for that.
+    /// Reads a size as mysqld does: 1M, 1024k, 1048576. Null: it is not a number, and mysqld has the better message for that.
     /// </summary>
     private static long? BytesOf(string value)
     {

@@ -76,7 +76,7 @@ public sealed record DropSwitchover(long Epoch, string Reason) : ClusterCommand
     /// <summary>Unix milliseconds by the controller's wall clock; 0: an older agent wrote it.</summary>
     public long When { get; init; }
 
-    /// <summary>An operator asked for it.</summary>
+    /// <summary>An operator cancelled the switchover.</summary>
     public bool Cancelled { get; init; }
 }
 
@@ -86,7 +86,7 @@ public sealed record PlanSwitchover(PlannedSwitchover Plan) : ClusterCommand;
 /// <summary>Drops the planned switchover. If it has just begun, it is dropped too, as long as its epoch is open.</summary>
 public sealed record DropPlan(PlannedSwitchover Plan, string Reason, long When) : ClusterCommand
 {
-    /// <summary>An operator asked for it.</summary>
+    /// <summary>An operator cancelled the plan.</summary>
     public bool Cancelled { get; init; }
 }
 
@@ -108,7 +108,7 @@ public sealed record SetMember(MemberInfo Member) : ClusterCommand;
 /// <summary>A node becomes a member: it gets the cluster's secret and the Raft log. It may vote later.</summary>
 public sealed record AdmitMember(MemberInfo Member) : ClusterCommand;
 
-/// <summary>Sets how many members are to vote: 3, 5 or 7.</summary>
+/// <summary>Sets how many members should vote: 3, 5 or 7.</summary>
 public sealed record SetVotersTarget(int Count) : ClusterCommand;
 
 /// <summary>A member begins to leave, or to lose its vote: no new epoch counts on its acknowledgements.</summary>

@@ -9,13 +9,13 @@ namespace MySqlHa.Failover;
 /// </summary>
 public sealed record ClusterSettings
 {
-    /// <summary>Settings at once.</summary>
+    /// <summary>The maximum number of settings.</summary>
     public const int MostKeys = 100;
 
-    /// <summary>Characters of a name.</summary>
+    /// <summary>The maximum length of a name, in characters.</summary>
     public const int LongestKey = 64;
 
-    /// <summary>Characters of a value.</summary>
+    /// <summary>The maximum length of a value, in characters.</summary>
     public const int LongestValue = 500;
 
     public static readonly ClusterSettings None = new();
@@ -29,10 +29,10 @@ public sealed record ClusterSettings
         init => field = value is null ? null : SettingValues.Ordered(value);
     }
 
-    /// <summary>Of the last change, Unix milliseconds by the controller's wall clock; for people only.</summary>
+    /// <summary>The time of the last change, in Unix milliseconds by the controller's wall clock; for display only.</summary>
     public long At { get; init; }
 
-    /// <summary>Whose token the last change was asked with; for people only.</summary>
+    /// <summary>The owner of the token that requested the last change; for display only.</summary>
     public string By { get => field ?? ""; init; }
 
     /// <summary>Null: the change was meant for another version, changes nothing, or is beyond the bounds.</summary>
@@ -65,7 +65,7 @@ public static class SettingValues
     public static ImmutableSortedDictionary<string, string> Ordered(ImmutableSortedDictionary<string, string> values) =>
         values.WithComparers(StringComparer.Ordinal);
 
-    /// <summary>For people: the first of them, and how many more there are.</summary>
+    /// <summary>Lists the first few changes, and how many more there are.</summary>
     public static string Describe(IEnumerable<KeyValuePair<string, string>> set, IEnumerable<string> unset)
     {
         const int Most = 8;

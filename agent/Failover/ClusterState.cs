@@ -9,7 +9,7 @@ public sealed record MemberInfo(NodeId Id, string Name, NodeAddress Address)
     /// <summary>The tags that its agent last reported; none if an older agent wrote the state.</summary>
     public NodeTags Tags { get => field ?? NodeTags.None; init; }
 
-    /// <summary>Whether operators want it to vote; null: they said nothing, or an older agent wrote the state.</summary>
+    /// <summary>Whether operators want it to vote; null: no preference, or an older agent wrote the state.</summary>
     public bool? Votes { get; init; }
 }
 
@@ -125,7 +125,7 @@ public sealed record ClusterState
     /// <summary>How many operators' requests are kept.</summary>
     public const int AuditLimit = 200;
 
-    /// <summary>How many removed members are kept, so that they can be told.</summary>
+    /// <summary>How many removed members are kept, so that they can be notified.</summary>
     public const int RemovedLimit = 64;
 
     public static readonly ClusterState Empty = new();
@@ -142,7 +142,7 @@ public sealed record ClusterState
     public string ClusterId { get; init; } = "";
     public ImmutableSortedDictionary<NodeId, MemberInfo> Members { get; init; } = ImmutableSortedDictionary<NodeId, MemberInfo>.Empty;
 
-    /// <summary>A node's name and address, for messages; the beginning of its id if it is no member.</summary>
+    /// <summary>A node's name and address, for messages; the beginning of its id if it is not a member.</summary>
     public string NameOf(NodeId node) => Members.TryGetValue(node, out var member) ? $"{member.Name} ({member.Address.Host})" : node.Short;
 
     /// <summary>
@@ -159,7 +159,7 @@ public sealed record ClusterState
     /// <summary>The planned switchover; there is at most one.</summary>
     public PlannedSwitchover? Plan { get; init; }
 
-    /// <summary>How many members are to vote; 0: as many as do now.</summary>
+    /// <summary>How many members should vote; 0: as many as do now.</summary>
     public int VotersTarget { get; init; }
 
     /// <summary>The member that is leaving or losing its vote; there is at most one.</summary>
@@ -197,7 +197,8 @@ public sealed record ClusterState
     public EpochRecord? Current => Epochs.IsEmpty ? null : Epochs[^1];
 
     /// <summary>Whether this epoch is the current one, is open, and has this leader.</summary>
-    public bool IsOpenFor(NodeId leader, long epoch) => Current is { Closed: false } current && current.Leader == leader && current.Number == epoch;
+    public bool IsOpenFor(NodeId leader, long epoch) =>
+        Current is { Closed: false } current && current.Leader == leader && current.Number == epoch;
 
     /// <summary>
     /// The epochs whose acknowledged commits the next leader has to hold (R2): the current one, and those before it back to the last
@@ -219,7 +220,7 @@ public sealed record ClusterState
     public EpochRecord? HandingOver() =>
         Current is { Closed: false, HandedOver: true, Established: false } && Epochs.Length > 1 ? Epochs[^2] : null;
 
-    /// <summary>The state after a command. A command that no longer fits (a stale epoch, a doubled proposal) changes nothing.</summary>
+    /// <summary>The state after a command. A command that no longer fits (a stale epoch, a duplicate proposal) changes nothing.</summary>
     public ClusterState Apply(ClusterCommand command) => command switch
     {
         OpenEpoch open => Open(open),
@@ -230,13 +231,21 @@ public sealed record ClusterState
             ? WithCurrent(Establish(current, establish.FirstSet)) with { Switchover = null }
             : this,
         HandOver hand => HandOverTo(hand),
-        AbandonPreparation abandon => Switchover is { } s && s.Epoch == abandon.Epoch ? this with { Switchover = s with { Target = s.Chosen ? null : s.Target, Behind = [] } } : this,
+        AbandonPreparation abandon => Switchover is { } s && s.Epoch == abandon.Epoch
+            ? this with { Switchover = s with { Target = s.Chosen ? null : s.Target, Behind = [] } }
+            : this,
         SetPaused pause => this with { Paused = pause.Paused },
         StartSwitchover start => Current is { Closed: false } current && current.Number == start.Epoch && Switchover is null
             && (start.Plan is null || start.Plan == Plan)
             ? this with
             {
-                Switchover = new Switchover(start.Epoch, start.Target, start.Reason) { Chosen = start.Chosen, Behind = start.Behind, Plan = start.Plan, Clients = start.Clients },
+                Switchover = new Switchover(start.Epoch, start.Target, start.Reason)
+                {
+                    Chosen = start.Chosen,
+                    Behind = start.Behind,
+                    Plan = start.Plan,
+                    Clients = start.Clients,
+                },
                 SwitchoverDropped = "",
                 Plan = start.Plan == Plan ? null : Plan,
             }
@@ -306,7 +315,7 @@ public sealed record ClusterState
         // A new epoch ends any switchover of an earlier one, successful or not.
         var next = this with { Epochs = EpochHistory.Bounded(Epochs.Add(open.Epoch), Members), Switchover = null, SwitchoverDropped = "" };
         return Switchover is { Plan: { Target: { } meant } plan } && meant != open.Epoch.Leader
-            ? next.Note(new DroppedPlan(plan, "it began, and another node came to lead", open.Epoch.OpenedAt, Cancelled: false))
+            ? next.Note(new DroppedPlan(plan, "it began, but another node became leader", open.Epoch.OpenedAt, Cancelled: false))
             : next;
     }
 
@@ -328,7 +337,8 @@ public sealed record ClusterState
         return this with { Audit = all.Length > AuditLimit ? all.RemoveAt(0) : all };
     }
 
-    private ClusterState Answered(NoteAnswer? note) => note is not null && Audit.FirstOrDefault(e => e.IsFor(note) && e.Answer is null) is { } entry
+    private ClusterState Answered(NoteAnswer? note) =>
+        note is not null && Audit.FirstOrDefault(e => e.IsFor(note) && e.Answer is null) is { } entry
         ? this with { Audit = Audit.Replace(entry, entry.With(note.Answer)) }
         : this;
 
@@ -348,7 +358,8 @@ public sealed record ClusterState
         : epoch with { Established = true };
 
     private ClusterState HandOverTo(HandOver hand) =>
-        Current is { Closed: false } current && current.Number == hand.Epoch && Switchover is { Behind.IsEmpty: false } s && s.Epoch == hand.Epoch
+        Current is { Closed: false } current && current.Number == hand.Epoch
+        && Switchover is { Behind.IsEmpty: false } s && s.Epoch == hand.Epoch
             ? WithCurrent(current with { Closed = true, CloseReason = hand.Reason, ClosedAt = hand.At }).Open(new OpenEpoch(hand.Next))
             : this;
 

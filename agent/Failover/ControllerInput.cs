@@ -96,7 +96,7 @@ public sealed record ControllerInput
     /// <summary>How late the planned switchover already was, by the wall clock, when this controller saw that it was due.</summary>
     public TimeSpan PlanFoundLate { get; init; }
 
-    /// <summary>Wall clock, Unix milliseconds: for the history, and to plan by.</summary>
+    /// <summary>Wall clock, Unix milliseconds: for the history, and for planned times.</summary>
     public long WallClock { get; init; }
     public ControllerRules Rules { get; init; } = ControllerRules.All;
 }

@@ -81,7 +81,8 @@ public static class ControllerPolicy
 
         if (ready.Count < seen.Voters.Count && !(seen.FoundingTimedOut && ready.Count >= majority))
         {
-            return ControllerDecision.Wait(new Reason("waiting-for-mysqld", $"{ready.Count} of {seen.Voters.Count}: waiting for mysqld on the founding members"));
+            return ControllerDecision.Wait(new Reason(
+                "waiting-for-mysqld", $"{ready.Count} of {seen.Voters.Count}: waiting for mysqld on the founding members"));
         }
 
         if (seen.State.Adopter is { } adopter)
@@ -99,7 +100,8 @@ public static class ControllerPolicy
     {
         var first = ready.Single(r => r.Node == adopter);
         return ready.All(r => first.Status!.Executed.Contains(r.Status!.Executed))
-            ? ControllerDecision.Propose(new OpenEpoch(NewEpoch(seen, 1, first, "the new cluster begins with the data that this node brought")))
+            ? ControllerDecision.Propose(
+                new OpenEpoch(NewEpoch(seen, 1, first, "the new cluster begins with the data that this node brought")))
             : ControllerDecision.Wait(DataDiffers(seen, ready));
     }
 
@@ -116,13 +118,11 @@ public static class ControllerPolicy
         var why = seen.FailoverAsked.Length > 0 ? seen.FailoverAsked
             : leader?.Released >= open.Number ? ReleaseReason(seen, open)
             : seen.LeaseLapsed ? "nothing was heard from the leader for a whole lease"
-            : SwitchoverPreparation.Failed(seen, open) ?? LeaderReachability.Failed(seen, open) ?? OperatorPreferences.CannotBeEstablished(seen, open) ?? StoppedLeader.StartsTooLong(seen, open);
+            : SwitchoverPreparation.Failed(seen, open) ?? LeaderReachability.Failed(seen, open)
+                ?? OperatorPreferences.CannotBeEstablished(seen, open) ?? StoppedLeader.StartsTooLong(seen, open);
         if (why is not null)
         {
-            // Even while the cluster is paused, a switchover that an operator requested is completed. The same holds for a leader that has
-            // given up its epoch for a switchover while that was being dropped: it cannot lead again.
-            return seen.State.Paused && seen.Rules.HonourPause && seen.FailoverAsked.Length == 0 && seen.State.Switchover?.Epoch != open.Number && seen.State.HandingOver() is null
-                && !(leader is { Demoted: true } && leader.Released >= open.Number)
+            return PauseBlocksClosing(seen, open, leader)
                 ? ControllerDecision.Wait(new Reason("paused", $"{why}, but automatic failover is paused"))
                 : ControllerDecision.Propose(new CloseEpoch(open.Number, why, seen.WallClock));
         }
@@ -149,13 +149,31 @@ public static class ControllerPolicy
         var membership = MembershipPolicy.Decide(seen, open);
         return membership with
         {
-            Reasons = [.. WatchReasons(seen, open, leader), .. PlanPolicy.Waiting(seen), .. OperatorPreferences.Waiting(seen, open), .. membership.Reasons],
+            Reasons =
+            [
+                .. WatchReasons(seen, open, leader),
+                .. PlanPolicy.Waiting(seen),
+                .. OperatorPreferences.Waiting(seen, open),
+                .. membership.Reasons,
+            ],
         };
+    }
+
+    /// <summary>A pause stops only automatic failovers. A requested failover, or a switchover that has begun, is completed.</summary>
+    private static bool PauseBlocksClosing(ControllerInput seen, EpochRecord open, MemberReport? leader)
+    {
+        var paused = seen.State.Paused && seen.Rules.HonourPause;
+        var failoverRequested = seen.FailoverAsked.Length > 0;
+        var switchoverUnderWay = seen.State.Switchover?.Epoch == open.Number || seen.State.HandingOver() is not null;
+        // A leader may release its epoch for a switchover just as that is dropped. It can never serve the epoch again.
+        var releasedForSwitchover = leader is { Demoted: true } && leader.Released >= open.Number;
+        return paused && !failoverRequested && !switchoverUnderWay && !releasedForSwitchover;
     }
 
     private static string ReleaseReason(ControllerInput seen, EpochRecord open) =>
         seen.State.Switchover?.Epoch == open.Number ? seen.State.Switchover.Reason
-        : seen.Reports.GetValueOrDefault(open.Leader) is { Demoted: true } ? "the leader was already read-only when the switchover was dropped"
+        : seen.Reports.GetValueOrDefault(open.Leader) is { Demoted: true }
+            ? "the leader was already read-only when the switchover was dropped"
         : seen.Reports.GetValueOrDefault(open.Leader) is { DiskFull: true } ? "the leader's disk is full"
         : seen.Reports.GetValueOrDefault(open.Leader) is { Unguarded: true } ? "the leader's guard is missing"
         : seen.Reports.GetValueOrDefault(open.Leader)?.Drilled == open.Number ? "a drill killed the leader's mysqld"
@@ -217,7 +235,8 @@ public static class ControllerPolicy
         var able = AbleFollowers(seen, open).Count();
         if (able < open.AcksNeeded || able == 0)
         {
-            reasons.Add(new Reason("no-candidate", $"{able} followers are attached and ready; a leader needs {Math.Max(1, open.AcksNeeded)} to acknowledge its commits"));
+            reasons.Add(new Reason("no-candidate", $"{able} followers are attached and ready;"
+                + $" a leader needs {Math.Max(1, open.AcksNeeded)} to acknowledge its commits"));
         }
         else if (SwitchoverTargets(seen).IsEmpty)
         {
@@ -265,7 +284,8 @@ public static class ControllerPolicy
         (bool Holds, Reason Reason)[] all =
         [
             (report.RoleEpoch != open.Number, new("not-attached", $"{name} does not follow epoch {open.Number}")),
-            (report.AckHistoryInDoubt, new("in-doubt", $"{name} may lack commits that it acknowledged; the next commit that it receives settles this")),
+            (report.AckHistoryInDoubt, new(
+                "in-doubt", $"{name} may lack commits that it acknowledged; the next commit that it receives settles this")),
             (report.Status is { ReceiverRunning: false }, new("not-receiving", $"{name} receives nothing from the leader")),
             (report.Status is { ApplierRunning: false }, new("not-applying", $"the applier of {name} does not run"
                 + (report.Status is { ApplierError: { Length: > 0 } error } ? $": {error}" : ""))),
@@ -300,7 +320,9 @@ public static class ControllerPolicy
     /// </summary>
     internal static ImmutableSortedSet<NodeId> Ackers(ControllerInput seen, NodeId leader)
     {
-        var voters = !seen.Rules.AckersAreVoters && seen.State.Current is { Closed: true } closed ? Promisers(seen, closed.Number) : seen.Voters;
+        var voters = !seen.Rules.AckersAreVoters && seen.State.Current is { Closed: true } closed
+            ? Promisers(seen, closed.Number)
+            : seen.Voters;
         var able = seen.State.Leaving is { } leaving && seen.Rules.NewEpochBeforeRemoval
             ? voters.Remove(leader).Remove(leaving.Node)
             : voters.Remove(leader);

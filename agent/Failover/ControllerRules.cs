@@ -10,7 +10,7 @@ public sealed record ControllerRules
     /// <summary>R15: a switchover waits for clients' statements before the leader stops.</summary>
     public bool WaitForClients { get; init; } = true;
 
-    /// <summary>A member is removed only when others know how the XA transactions ended that it ended.</summary>
+    /// <summary>A member is removed only after other members know the outcome of the XA transactions that ended on it.</summary>
     public bool KeepXaEndsBeforeRemoval { get; init; } = true;
 
     /// <summary>R7: a promise does not count while something that its node acknowledged may be lost.</summary>
@@ -28,7 +28,7 @@ public sealed record ControllerRules
     /// <summary>A newcomer votes when it has the log and the data.</summary>
     public bool CatchUpBeforeVoting { get; init; } = true;
 
-    /// <summary>Other ackers need another epoch.</summary>
+    /// <summary>A change of ackers needs a new epoch.</summary>
     public bool NewEpochForNewAckers { get; init; } = true;
 
     /// <summary>R2: promises cover all epochs since the last one that was established.</summary>
@@ -37,19 +37,19 @@ public sealed record ControllerRules
     /// <summary>R8: the leader of an epoch that was handed over proves only the commits of that epoch.</summary>
     public bool ProveHandOver { get; init; } = true;
 
-    /// <summary>R8: if followers do not get behind the next leader in time, the old one stops first.</summary>
+    /// <summary>R8: if followers do not attach to the next leader in time, the old one stops first.</summary>
     public bool AbandonSlowPreparation { get; init; } = true;
 
     /// <summary>R2: ackers of the next epoch are all voters that may acknowledge, not only those that promised.</summary>
     public bool AckersAreVoters { get; init; } = true;
 
-    /// <summary>R9: so many acknowledge a commit that it survives with any majority.</summary>
+    /// <summary>R9: enough nodes acknowledge a commit for it to survive in any majority.</summary>
     public bool AcknowledgeByMajority { get; init; } = true;
 
     /// <summary>R7: after a reboot the closed epoch's leader still proves its own commits, which are in its synced log.</summary>
     public bool TrustLeadersLog { get; init; } = true;
 
-    /// <summary>R7: so does the leader before it, if the closed epoch was handed over and came to nothing.</summary>
+    /// <summary>R7: the previous leader also proves its commits, if the closed epoch was handed over and never established.</summary>
     public bool TrustOlderLeadersLog { get; init; } = true;
 
     /// <summary>R2: a leader after the first epoch holds the data that the first leader brought.</summary>
@@ -61,13 +61,13 @@ public sealed record ControllerRules
     /// <summary>A leader whose server its followers cannot reach is replaced, though its agent is heard.</summary>
     public bool ReplaceCutOffLeader { get; init; } = true;
 
-    /// <summary>That is done only if the followers can reach another one.</summary>
+    /// <summary>A cut-off leader is replaced only if the followers can reach another candidate.</summary>
     public bool ReplaceOnlyForBetter { get; init; } = true;
 
     /// <summary>A leader that a single follower cannot reach is not cut off.</summary>
     public bool OneIsNotCutOff { get; init; } = true;
 
-    /// <summary>A planned switchover that has begun is planned no more.</summary>
+    /// <summary>A plan is removed when its switchover begins.</summary>
     public bool BegunPlansAreOver { get; init; } = true;
 
     /// <summary>R13: tags and maintenance count.</summary>
@@ -118,7 +118,7 @@ public sealed record ControllerRules
     /// <summary>R13: a voter that is dead for long loses its vote to another member.</summary>
     public bool ReplaceDeadVoters { get; init; } = true;
 
-    /// <summary>Errant transactions do not count where members are compared.</summary>
+    /// <summary>Errant transactions do not count when members are compared.</summary>
     public bool IgnoreErrants { get; init; } = true;
 
     /// <summary>Of otherwise equal candidates, the one that holds more errant transactions leads.</summary>

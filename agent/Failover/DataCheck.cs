@@ -8,7 +8,7 @@ namespace MySqlHa.Failover;
 /// </summary>
 internal static class DataCheck
 {
-    /// <summary>Null: nothing is to be checked, or not to be told yet.</summary>
+    /// <summary>Confirms that the data matches the leader's. Null: no check is pending, or there is no result yet.</summary>
     public static MysqldAction? Decide(MysqldInput seen, EpochRecord open, MysqldStatus status, MemberReport? leader)
     {
         if (seen.Local.Unchecked.Length == 0 || LeaderOf(open, leader) is not { Markers.Length: > 0 } theirs)
@@ -19,7 +19,8 @@ internal static class DataCheck
         // Transactions of the leader's own server may arrive here before the report that names them.
         var more = status.Executed.Minus(theirs.Executed).WithoutServer(open.ServerUuid);
         return status.Markers == theirs.Markers && status.Executed.Contains(theirs.Executed) && more.IsEmpty
-            ? new MysqldAction.NoteChecked(new Reason("checked", $"{seen.Local.Unchecked}: gtid_executed and the markers match the leader's"))
+            ? new MysqldAction.NoteChecked(new Reason(
+                "checked", $"this node was {seen.Local.Unchecked}: gtid_executed and the markers match the leader's"))
             : null;
     }
 
@@ -31,7 +32,8 @@ internal static class DataCheck
         local.Unchecked.Length > 0 && state.Current is { Closed: false } open && status is not null
         && LeaderOf(open, leader) is { Markers.Length: > 0 } theirs
         && status.Markers != theirs.Markers && status.Executed.Equals(theirs.Executed)
-            ? $"{local.Unchecked}: its markers are {status.Markers}, but the leader's are {theirs.Markers}, with the same gtid_executed {status.Executed}"
+            ? $"{local.Unchecked}: its markers are {status.Markers}, but the leader's are {theirs.Markers},"
+                + $" with the same gtid_executed {status.Executed}"
             : null;
 
     private static MysqldStatus? LeaderOf(EpochRecord open, MemberReport? leader) =>

@@ -41,7 +41,8 @@ public static class DrillPolicy
         if (leader is not { Mysqld: MysqldState.Running, Leading: true, Understands: >= MemberReport.HandOvers })
         {
             reasons.Add(new Reason(
-                "leader-not-ready", $"{seen.State.NameOf(open.Leader)} does not lead with a running mysqld, or its agent is too old for a drill"));
+                "leader-not-ready",
+                $"{seen.State.NameOf(open.Leader)} does not lead with a running mysqld, or its agent is too old for a drill"));
         }
 
         var targets = ControllerPolicy.SwitchoverTargets(seen);
@@ -51,7 +52,8 @@ public static class DrillPolicy
             var unable = open.Ackers.Except(targets).SelectMany(a => ControllerPolicy.FollowerRefusals(seen, open, a)).Select(r => r.Text);
             reasons.Add(new Reason(
                 "too-few-followers",
-                $"{targets.Length} followers are attached and ready; {open.AcksNeeded + 1} are needed, one to lead and the others to acknowledge"
+                $"{targets.Length} followers are attached and ready; {open.AcksNeeded + 1} are needed,"
+                + " one to lead and the others to acknowledge"
                     + string.Concat(unable.Select(u => $"; {u}"))));
         }
 

@@ -12,10 +12,10 @@ internal static class EpochHistory
     /// <summary>Epochs kept for the history. Those back to the last established one are kept whatever their number.</summary>
     public const int Most = ClusterState.HistoryLimit;
 
-    /// <summary>Characters of first sets that are kept for people alone: 256 Ki.</summary>
+    /// <summary>The limit for first sets that are kept only for display: 256 Ki characters.</summary>
     public const int MostText = 256 * 1024;
 
-    /// <summary>To be applied whenever an epoch was added.</summary>
+    /// <summary>Trims the history. Call it after adding an epoch.</summary>
     public static ImmutableArray<EpochRecord> Bounded(ImmutableArray<EpochRecord> epochs, IReadOnlyDictionary<NodeId, MemberInfo> members)
     {
         var established = LastEstablished(epochs);
@@ -24,7 +24,7 @@ internal static class EpochHistory
         return WithFewerSets(kept, members);
     }
 
-    /// <summary>Its place; 0 where there is none.</summary>
+    /// <summary>The index of the last established epoch; 0 if there is none.</summary>
     private static int LastEstablished(ImmutableArray<EpochRecord> epochs)
     {
         var last = epochs.Length - 1;
@@ -62,7 +62,8 @@ internal static class EpochHistory
     /// A GTID set may be megabytes long, and each epoch has one. Needed are the sets of epochs that have to be covered, and that of the
     /// last epoch that each member led: with it, a member that comes back knows what to cut off (R10).
     /// </summary>
-    private static ImmutableArray<EpochRecord> WithFewerSets(ImmutableArray<EpochRecord> epochs, IReadOnlyDictionary<NodeId, MemberInfo> members)
+    private static ImmutableArray<EpochRecord> WithFewerSets(
+        ImmutableArray<EpochRecord> epochs, IReadOnlyDictionary<NodeId, MemberInfo> members)
     {
         var (text, led, next, covered) = (0L, new HashSet<NodeId>(), epochs.ToBuilder(), LastEstablished(epochs));
         for (var i = epochs.Length - 1; i >= 0; i--)

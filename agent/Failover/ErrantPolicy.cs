@@ -19,16 +19,20 @@ internal static class ErrantPolicy
             if (seen.Mysqld.Role == MysqldRole.Following && seen.Mysqld.RoleEpoch == open.Number && seen.Rules.RemoveSurplus
                 && Errants.ByHand(seen, leader) is { IsEmpty: false } extra)
             {
-                return ClonePolicy.Reseed(seen, open, extra, new Reason("surplus", $"holds transactions that the leader never had: {extra}"));
+                return ClonePolicy.Reseed(
+                    seen, open, extra, new Reason("surplus", $"this node holds transactions that the leader never had: {extra}"));
             }
         }
 
-        if (seen.Mysqld.Role != MysqldRole.Following && status is { ApplierErrorNumber: Errants.UnknownBranch, ApplierRunning: false, AllApplied: false })
+        if (seen.Mysqld.Role != MysqldRole.Following
+            && status is { ApplierErrorNumber: Errants.UnknownBranch, ApplierRunning: false, AllApplied: false })
         {
-            return Hold("errant", "the applier stopped at the end of an XA transaction that has already ended here: this event is skipped first");
+            return Hold(
+                "errant", "the applier stopped at the end of an XA transaction that has already ended here: this event is skipped first");
         }
 
         return Errants.Expired(leader, status).IsEmpty || !seen.Rules.IgnoreErrants ? null
-            : Hold("errant", $"{seen.State.NameOf(open.Leader)} has purged the logs of errant transactions that changed nothing: this node commits them as empty ones first");
+            : Hold("errant", $"{seen.State.NameOf(open.Leader)} has purged the logs of errant transactions that changed nothing:"
+                + " this node commits them as empty ones first");
     }
 }

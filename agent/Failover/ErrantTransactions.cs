@@ -5,7 +5,7 @@ namespace MySqlHa.Failover;
 
 /// <summary>What a member knows about errant transactions (<see cref="Errants"/>).</summary>
 /// <param name="All">
-/// Its own, and those that others reported, because the server that wrote one may be gone when its transaction still matters.
+/// The member's own errant transactions and those that others reported, because a transaction may outlast the server that wrote it.
 /// </param>
 public sealed record ErrantTransactions(GtidSet All)
 {

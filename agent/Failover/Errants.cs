@@ -51,7 +51,9 @@ internal static class Errants
     /// The errant transactions of this node that the leader lacks, as far as is known. They are archived before this node is cloned.
     /// </summary>
     public static GtidSet Pending(MysqldInput seen, EpochRecord open) =>
-        seen.Reports.GetValueOrDefault(open.Leader)?.Status is { } leader ? Of(seen.Local, seen.Mysqld.Status).Minus(leader.Executed) : GtidSet.Empty;
+        seen.Reports.GetValueOrDefault(open.Leader)?.Status is { } leader
+            ? Of(seen.Local, seen.Mysqld.Status).Minus(leader.Executed)
+            : GtidSet.Empty;
 
     /// <summary>
     /// A client was told that an XA transaction has ended here, and the leader is about to commit that too. False if the leader's commits
@@ -121,7 +123,9 @@ internal static class Errants
     /// what they did.
     /// </summary>
     public static GtidSet ByHand(MysqldInput seen, MemberReport? leader) =>
-        leader?.Status is { } theirs && seen.Local.Written is { } written ? written.Common(seen.Mysqld.Status!.Executed).Minus(theirs.Executed) : GtidSet.Empty;
+        leader?.Status is { } theirs && seen.Local.Written is { } written
+            ? written.Common(seen.Mysqld.Status!.Executed).Minus(theirs.Executed)
+            : GtidSet.Empty;
 
     /// <summary>
     /// For a follower: errant transactions that it lacks, that changed nothing, and whose binary logs the leader has purged. Its receiver

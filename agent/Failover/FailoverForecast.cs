@@ -55,14 +55,15 @@ public static class FailoverForecast
             .. SingleVoterRules.Of(seen) is { } one ? [one]
                 : left < majority
                 ? [new Reason("no-quorum-left", $"without {seen.State.NameOf(open.Leader)}, {left} of {seen.Voters.Count} voters"
-                    + $" are heard of, and {majority} are needed to decide anything")]
+                    + $" are reachable, and {majority} are needed to decide anything")]
                 : Array.Empty<Reason>(),
             .. SingleVoterRules.Of(seen) is null ? judged.Obstacles.Select(o => OfNow(seen, open, o)) : [],
         ];
         return judged with
         {
             Loss = SingleVoterRules.Of(seen) is null ? judged.Loss
-                : new Reason("loss-of-all", "nothing if it crashes: it leads again with all its data. Everything if its disk is lost: no other node is certain to have the data"),
+                : new Reason("loss-of-all", "nothing if it crashes: it leads again with all its data."
+                    + " Everything if its disk is lost: no other node is certain to have the data"),
             Leader = open.Leader,
             Why = WhyItLeads(seen, open, alone: ownSight.Length > 0),
             Since = At(open),
@@ -88,7 +89,9 @@ public static class FailoverForecast
 
         var since = At(open).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
         var name = seen.State.NameOf(open.Leader);
-        return new Reason("leads", $"{(alone ? "as far as this node knows " : "")}{name} leads epoch {open.Number} since {since} ({open.OpenReason}){before}"
+        return new Reason(
+            "leads",
+            $"{(alone ? "as far as this node knows " : "")}{name} leads epoch {open.Number} since {since} ({open.OpenReason}){before}"
             + (open.Established ? "" : "; no commit of it was acknowledged yet"));
     }
 
@@ -196,12 +199,16 @@ public static class FailoverForecast
             [
                 .. wrong.Where(r => !Blocking.Contains(r.Code)),
                 .. Readers.InTheWayOf(known.Reports.GetValueOrDefault(node)) is { Length: > 0 } blocking
-                    ? [new Reason("applier-blocked", $"the applier of {name} is blocked by {blocking}; what blocks it is ended when {name} has to lead")] : Array.Empty<Reason>(),
+                    ? [new Reason("applier-blocked", $"the applier of {name} is blocked by {blocking};"
+                        + $" what blocks it is ended when {name} has to lead")]
+                    : Array.Empty<Reason>(),
                 .. OperatorPreferences.AgainstLeading(known, node) is { } unwanted ? [unwanted] : Array.Empty<Reason>(),
                 .. known.State.Leaving?.Node == node ? [new Reason("leaving", $"{name} is leaving")] : Array.Empty<Reason>(),
                 .. leads || closed.Ackers.Contains(node) || !known.Voters.Contains(node) || node == closed.Leader
                     ? Array.Empty<Reason>()
-                    : [new Reason("not-an-acker", $"{name} is not an acker of epoch {closed.Number}, so its promise proves nothing about that epoch")],
+                    : [new Reason(
+                        "not-an-acker",
+                        $"{name} is not an acker of epoch {closed.Number}, so its promise proves nothing about that epoch")],
             ],
         };
     }
@@ -223,7 +230,8 @@ public static class FailoverForecast
 
         if (known.Reports.GetValueOrDefault(node) is { } report && report.Led > report.Released)
         {
-            yield return new Reason("not-fenced", $"{name} led epoch {report.Led}, and it is not certain that its mysqld of that time has ended");
+            yield return new Reason(
+                "not-fenced", $"{name} led epoch {report.Led}, and it is not certain that its mysqld of that time has ended");
         }
 
         if (!judgement.Promisers.TryGetValue(node, out var mine))

@@ -27,7 +27,9 @@ internal static class Fencing
                 && !(seen.State.HandingOver() is { } own && own.Number == epoch && own.Leader == seen.Self)
                 && (current.Number > epoch || (current.Number == epoch && (current.Closed || current.Leader != seen.Self))))
             {
-                return Kill("epoch-over", $"epoch {epoch} is over: {(current.Number > epoch ? $"epoch {current.Number} was opened" : current.CloseReason)}");
+                return Kill(
+                    "epoch-over",
+                    $"epoch {epoch} is over: {(current.Number > epoch ? $"epoch {current.Number} was opened" : current.CloseReason)}");
             }
         }
 
@@ -36,15 +38,17 @@ internal static class Fencing
         if (seen.Local.Led > seen.Local.Released && mysqld is { Role: MysqldRole.None, Status.Writable: false }
             && seen.Rules.ProveDemotion)
         {
-            return Kill("demotion-unproven", $"it led epoch {seen.Local.Led} and is read-only, but this agent did not see the change to read-only complete");
+            return Kill("demotion-unproven", $"mysqld led epoch {seen.Local.Led} and is read-only,"
+                + " but this agent did not see the change to read-only complete");
         }
 
-        if ((seen.DiskFull || seen.Unguarded) && !seen.State.Paused && mysqld is { Role: MysqldRole.Leading, State: MysqldState.Running or MysqldState.Hung }
+        if ((seen.DiskFull || seen.Unguarded) && !seen.State.Paused
+            && mysqld is { Role: MysqldRole.Leading, State: MysqldState.Running or MysqldState.Hung }
             && AnotherCanLead(seen, mysqld.RoleEpoch))
         {
             return seen.DiskFull
                 ? Kill("disk-full", "the disk is full, and a follower with free space can lead")
-                : Kill("unguarded", "its guard is missing, and a follower that has one can lead");
+                : Kill("unguarded", "this node's guard is missing, and a follower that has one can lead");
         }
 
         // mysqld checks the disk only once a minute, and until then its receiver and applier wait. After a restart it continues at once,
@@ -54,12 +58,13 @@ internal static class Fencing
             return Kill("waits-for-room", "the disk has room again; mysqld is restarted, because it could take a minute to notice");
         }
 
-        // The status query usually tells that logins wait, but it may wait for the same lock. A new leader that is only busy with logins
+        // The status query usually shows that logins wait, but it may wait for the same lock. A new leader that is only busy with logins
         // answers late too, while its followers are not connected yet.
         if ((mysqld.Role == MysqldRole.Leading || LeadsUnseen(seen)) && (mysqld.UnansweredForLong || mysqld.LoginsWait)
             && seen.State.Current is { } led && ShutsAckersOut(seen, led) && seen.Rules.FreeLogins)
         {
-            return Kill("logins-wait", "a statement like CREATE USER waits for an acknowledgement, and holds a lock that followers need to log in and acknowledge it");
+            return Kill("logins-wait", "a statement like CREATE USER waits for an acknowledgement,"
+                + " and holds a lock that followers need to log in and acknowledge it");
         }
 
         if (mysqld.Role == MysqldRole.Leading && !seen.State.Paused && AckersHoldWaitingCommits(seen)
@@ -108,7 +113,8 @@ internal static class Fencing
     /// </summary>
     internal static bool AckersHoldWaitingCommits(MysqldInput seen) =>
         seen.Mysqld.LongUnderWay is { IsEmpty: false } waiting && seen.State.Current is { AcksNeeded: > 0 } open
-        && open.Ackers.Count(a => seen.Reports.GetValueOrDefault(a) is { Mysqld: MysqldState.Running, Status: { ReceiverRunning: true } status }
+        && open.Ackers.Count(a => seen.Reports.GetValueOrDefault(a)
+            is { Mysqld: MysqldState.Running, Status: { ReceiverRunning: true } status }
             && status.Holds.Contains(waiting)) >= open.AcksNeeded;
 
     /// <summary>

@@ -15,7 +15,8 @@ public static class FlowControl
     /// <summary>The server of the follower that could lead soonest; null: no follower applies anything.</summary>
     public static MysqldStatus? Best(EpochRecord open, IReadOnlyDictionary<NodeId, MemberReport> heard) =>
         open.Ackers.Select(heard.GetValueOrDefault)
-            .Where(r => r is { Status: { ReceiverRunning: true, ApplierRunning: true, LagSeconds: not null } } && r.RoleEpoch == open.Number)
+            .Where(r => r is { Status: { ReceiverRunning: true, ApplierRunning: true, LagSeconds: not null } }
+                && r.RoleEpoch == open.Number)
             .MinBy(r => r!.Status!.LagSeconds)?.Status;
 
     /// <summary>The next delay in microseconds, after a new report of the lag.</summary>

@@ -13,8 +13,10 @@ internal static class FollowerPolicy
     /// acknowledge. So it is deleted before this node promises or receives anything.
     /// </summary>
     internal static MysqldAction.DropRelayLog? DropRelayLog(MysqldInput seen) =>
-        seen.Mysqld is { Role: not (MysqldRole.Leading or MysqldRole.Demoted), Status.RelayLogProblem: { Length: > 0 } problem } && seen.Rules.DropUnreadableRelayLog
-            ? new MysqldAction.DropRelayLog(new Reason("relay-log-unreadable", $"the relay log cannot be read ({problem}): it is deleted, and its content is fetched again"))
+        seen.Mysqld is { Role: not (MysqldRole.Leading or MysqldRole.Demoted), Status.RelayLogProblem: { Length: > 0 } problem }
+        && seen.Rules.DropUnreadableRelayLog
+            ? new MysqldAction.DropRelayLog(new Reason(
+                "relay-log-unreadable", $"the relay log cannot be read ({problem}): it is deleted, and its content is fetched again"))
             : null;
 
     internal static MysqldAction FollowLeader(MysqldInput seen, EpochRecord open)
@@ -29,17 +31,20 @@ internal static class FollowerPolicy
 
         if (seen.Local.Promise is { } promise && promise.Epoch >= open.Number)
         {
-            return Hold("promised", $"promised to accept nothing from epoch {open.Number}");
+            return Hold("promised", $"this node promised to accept nothing from epoch {open.Number}");
         }
 
         // A node that missed the end of the last epoch may still receive from the old leader, and what it holds is known only after that
-        // has stopped. A node that is no acker always has to promise, because the leader does not let it in before. A node that followed
+        // has stopped. A node that is a non-acker always has to promise, because the leader does not let it in before. A node that followed
         // this leader already before the hand-over receives nothing from the old one.
-        var inPlace = open.HandedOver && status.ReceiverRunning && open.Ackers.Contains(seen.Self) && HandOverPolicy.IsSource(seen, open.Leader, status);
+        var inPlace = open.HandedOver && status.ReceiverRunning && open.Ackers.Contains(seen.Self)
+            && HandOverPolicy.IsSource(seen, open.Leader, status);
         var owesPromise = !open.Ackers.Contains(seen.Self) && (seen.Local.Promise?.Epoch ?? -1) < open.Number - 1;
         if (owesPromise || (mysqld.Role != MysqldRole.Promised && !inPlace && (status.ReceiverRunning || status.ReceiverConnecting)))
         {
-            return new MysqldAction.MakePromise(open.Number - 1, AckHistoryPolicy.HistoryNow(seen), new Reason("promise", $"epoch {open.Number} is open; nothing more is accepted from earlier ones"));
+            return new MysqldAction.MakePromise(
+                open.Number - 1, AckHistoryPolicy.HistoryNow(seen),
+                new Reason("promise", $"epoch {open.Number} is open; nothing more is accepted from earlier ones"));
         }
 
         // Before the receiver starts, everything that this node holds must be part of the history: the epoch's first GTID set, and what
@@ -54,27 +59,32 @@ internal static class FollowerPolicy
         {
             // Others acknowledge the first commit. MySQL counts a receiver as attached as long as TCP believes in its connection, so that
             // may turn out wrong, and then this node follows at once.
-            return Hold("waiting-for-first-commit", $"{seen.State.NameOf(open.Leader)} leads epoch {open.Number} and has enough followers; this node follows after its first commit");
+            return Hold("waiting-for-first-commit", $"{seen.State.NameOf(open.Leader)} leads epoch {open.Number}"
+                + " and has enough followers; this node follows after its first commit");
         }
 
         var first = open.FirstSetUnknown ? leader!.Status!.Executed : open.FirstSet;
         var extra = Errants.Surplus(seen, open, first);
         if (!extra.IsEmpty && seen.Rules.RemoveSurplus)
         {
-            return ClonePolicy.Reseed(seen, open, extra, new Reason("surplus", $"holds transactions that the leader never had: {extra}"));
+            return ClonePolicy.Reseed(
+                seen, open, extra, new Reason("surplus", $"this node holds transactions that the leader never had: {extra}"));
         }
 
-        if (status.Holds.IsEmpty && leader?.Status?.Executed.IsEmpty == false && (seen.Local.Joined || ClonePolicy.MayWaitForAClone(seen, open, leader)))
+        if (status.Holds.IsEmpty && leader?.Status?.Executed.IsEmpty == false
+            && (seen.Local.Joined || ClonePolicy.MayWaitForAClone(seen, open, leader)))
         {
             return ClonePolicy.Reseed(seen, open, GtidSet.Empty, seen.Local.Joined
                 ? new Reason("new", "a new node starts with a copy of the cluster's data")
-                : new Reason("lost", "this node's data was lost, or cloning it was interrupted: it starts with a copy of the cluster's data"));
+                : new Reason(
+                    "lost", "this node's data was lost, or cloning it was interrupted: it starts with a copy of the cluster's data"));
         }
 
         if (leader?.Status is { } theirs && leader.RoleEpoch == open.Number && !status.Holds.Contains(theirs.Purged)
             && seen.Rules.CloneWhenPurged)
         {
-            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("purged", "the leader no longer has the binary logs that this node needs"));
+            return ClonePolicy.Reseed(
+                seen, open, GtidSet.Empty, new Reason("purged", "the leader no longer has the binary logs that this node needs"));
         }
 
         if (ApplierPolicy.RepairFirst(seen, open) is { } repair)
@@ -86,7 +96,8 @@ internal static class FollowerPolicy
         {
             // A receiver that tries to connect to a dead host cannot be stopped at once, and the next leader would have to wait for this
             // node's promise.
-            return Hold("waiting-for-leader", $"{seen.State.NameOf(open.Leader)} leads epoch {open.Number}, but neither its agent nor its mysqld answers");
+            return Hold("waiting-for-leader", $"{seen.State.NameOf(open.Leader)} leads epoch {open.Number},"
+                + " but neither its agent nor its mysqld answers");
         }
 
         return new MysqldAction.Follow(open.Number, open.Leader, Acknowledges(seen, open), AckHistoryPolicy.NextAttachment(seen, open),
@@ -95,7 +106,8 @@ internal static class FollowerPolicy
     }
 
     /// <summary>R5: only an acker of the epoch acknowledges.</summary>
-    private static bool Acknowledges(MysqldInput seen, EpochRecord open) => open.Ackers.Contains(seen.Self) || !seen.Rules.OnlyAckersAcknowledge;
+    private static bool Acknowledges(MysqldInput seen, EpochRecord open) =>
+        open.Ackers.Contains(seen.Self) || !seen.Rules.OnlyAckersAcknowledge;
 
     internal static MysqldAction StayAttached(MysqldInput seen, EpochRecord open, MysqldStatus status, MemberReport? leader)
     {
@@ -106,9 +118,11 @@ internal static class FollowerPolicy
             return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("reinit", "an operator asked to clone this node's data again"));
         }
 
-        if (!status.ReceiverRunning && seen.State.Maintenance.TryGetValue(seen.Self, out var maintenance) && seen.Rules.StayDownInMaintenance)
+        if (!status.ReceiverRunning && seen.State.Maintenance.TryGetValue(seen.Self, out var maintenance)
+            && seen.Rules.StayDownInMaintenance)
         {
-            return Hold("maintenance", $"in maintenance until {PlanPolicy.Text(maintenance.Until)}: replication is left as it is");
+            return Hold(
+                "maintenance", $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}: replication is left as it is");
         }
 
         // The source has purged binary logs that this node needs. MySQL reports that as error 1236 (ER_SOURCE_FATAL_ERROR_READING_BINLOG),
@@ -117,7 +131,8 @@ internal static class FollowerPolicy
             || (leader?.Status is { } source && leader.RoleEpoch == open.Number && !status.Holds.Contains(source.Purged));
         if (!status.ReceiverRunning && purged && HandOverPolicy.IsSource(seen, open.Leader, status) && seen.Rules.CloneWhenPurged)
         {
-            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("purged", $"the leader cannot serve what this node needs: {status.ReceiverError}"));
+            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason(
+                "purged", $"the leader cannot serve what this node needs: {status.ReceiverError}"));
         }
 
         if (AckHistoryPolicy.ConfirmAckHistory(seen, open, status, leader) is { } whole)
@@ -137,7 +152,7 @@ internal static class FollowerPolicy
 
         if (seen.DifferenceStands && seen.Local.Unchecked == LocalRecord.Rewound && seen.Rules.CheckAfterRewind)
         {
-            var why = new Reason("differs", "its data differs from the leader's, although the transactions are the same");
+            var why = new Reason("differs", "this node's data differs from the leader's, although the transactions are the same");
             return ClonePolicy.Reseed(seen, open, GtidSet.Empty, why);
         }
 
@@ -147,9 +162,11 @@ internal static class FollowerPolicy
         var elsewhere = status.SourceHost.Length > 0 && !HandOverPolicy.IsSource(seen, from, status);
         return elsewhere || (!status.ReceiverRunning && !status.ReceiverConnecting)
             ? new MysqldAction.Follow(open.Number, from, Acknowledges(seen, open), seen.Local.Attachment!,
-                from != open.Leader ? new Reason("behind", $"{from} is to lead next, and this node follows it already")
-                : new Reason("receiver-stopped", elsewhere ? $"the receiver was connected to {status.SourceHost}" : $"the receiver stopped: {status.ReceiverError}"))
+                from != open.Leader ? new Reason("behind", $"{seen.State.NameOf(from)} will lead next, and this node already follows it")
+                : new Reason(
+                    "receiver-stopped",
+                    elsewhere ? $"the receiver was connected to {status.SourceHost}" : $"the receiver stopped: {status.ReceiverError}"))
             : Hold("following", keepsEnds ? "this node's data is cloned again when the leader has learned how an XA transaction ended here"
-                : $"following {from} in epoch {open.Number}");
+                : $"this node is following {seen.State.NameOf(from)} in epoch {open.Number}");
     }
 }

@@ -9,21 +9,26 @@ internal static class HandOverPolicy
     /// <summary>The next epoch is open, and its leader waits for the final GTID set of this node.</summary>
     internal static MysqldAction? StopToHandOver(MysqldInput seen) => seen.Mysqld switch
     {
-        { Role: MysqldRole.Leading, RoleEpoch: var epoch } when seen.State.HandingOver() is { } own && own.Number == epoch && own.Leader == seen.Self =>
-            seen.SuccessorIsKnown || !seen.Rules.AnnounceBeforeStop ? new MysqldAction.Demote(epoch, new Reason("hand-over", own.CloseReason))
-            : Hold("announcing", "about to hand over; the other nodes are told first, so that their proxies can move clients"),
-        { Role: MysqldRole.Demoted, RoleEpoch: var epoch } when seen.State.Current is { } open && epoch < open.Number && seen.Local.Released < epoch =>
+        { Role: MysqldRole.Leading, RoleEpoch: var epoch }
+            when seen.State.HandingOver() is { } own && own.Number == epoch && own.Leader == seen.Self =>
+            seen.SuccessorIsKnown || !seen.Rules.AnnounceBeforeStop
+            ? new MysqldAction.Demote(epoch, new Reason("hand-over", own.CloseReason))
+            : Hold("announcing", "this node is about to hand over; the others are notified first, so that their proxies can move clients"),
+        { Role: MysqldRole.Demoted, RoleEpoch: var epoch }
+            when seen.State.Current is { } open && epoch < open.Number && seen.Local.Released < epoch =>
             seen.Reports.GetValueOrDefault(open.Leader) is var leader && !Leads(leader, open) && Lately(seen, open)
-                ? Hold("waiting-for-leader", $"read-only; {seen.State.NameOf(open.Leader)} was sent this node's final GTID set, and does not lead yet")
+                ? Hold("waiting-for-leader", $"mysqld is read-only; {seen.State.NameOf(open.Leader)} was sent this node's final GTID set,"
+                    + " and does not lead yet")
             : LeavesTheFirstCommitAlone(seen, open, leader)
-                ? Hold("waiting-for-first-commit", $"read-only; {seen.State.NameOf(open.Leader)} leads epoch {open.Number}")
-            : new MysqldAction.Release(epoch, new Reason("released", "read-only, and the next leader was sent this node's final GTID set")),
+                ? Hold("waiting-for-first-commit", $"mysqld is read-only; {seen.State.NameOf(open.Leader)} leads epoch {open.Number}")
+            : new MysqldAction.Release(
+                epoch, new Reason("released", "mysqld is read-only, and the next leader was sent this node's final GTID set")),
         _ => null,
     };
 
     /// <summary>
-    /// Whether this node waits with following, and with recording that it no longer leads. The new leader has enough followers without it,
-    /// and this work would delay the clients' first commits.
+    /// Whether this node postpones following and releasing its epoch. The new leader has enough followers without it, and this work would
+    /// delay the clients' first commits.
     /// </summary>
     internal static bool LeavesTheFirstCommitAlone(MysqldInput seen, EpochRecord open, MemberReport? leader) => Lately(seen, open)
         && (leader?.Status?.AttachedAckers >= open.AcksNeeded || !seen.Rules.FollowUnestablished);
@@ -35,7 +40,7 @@ internal static class HandOverPolicy
     internal static bool Leads(MemberReport? leader, EpochRecord open) =>
         leader is { Leading: true, Status.Writable: true } && leader.RoleEpoch == open.Number;
 
-    /// <summary>The node that this one is to follow: the leader, or before a switchover the next leader.</summary>
+    /// <summary>The node that this one should follow: the leader, or before a switchover the next leader.</summary>
     internal static NodeId SourceIn(MysqldInput seen, EpochRecord open) =>
         seen.State.Switchover is { Target: { } next } switchover && switchover.Epoch == open.Number && switchover.Behind.Contains(seen.Self)
             ? next

@@ -10,7 +10,8 @@ namespace MySqlHa.Failover;
 internal static class LeaderPolicy
 {
     /// <summary>After a restart, an agent may not know yet that the log entry which opened its epoch is committed.</summary>
-    internal static MysqldAction? AheadOfLog(MysqldInput seen) => seen.Local.Led > Math.Max(seen.Local.Released, seen.State.Current?.Number ?? 0)
+    internal static MysqldAction? AheadOfLog(MysqldInput seen) =>
+        seen.Local.Led > Math.Max(seen.Local.Released, seen.State.Current?.Number ?? 0)
         ? Hold("log-behind", $"the Raft log does not contain epoch {seen.Local.Led} yet, which this node leads")
         : null;
 
@@ -19,10 +20,13 @@ internal static class LeaderPolicy
     /// data, the followers would have to delete theirs. So it gives the epoch up.
     /// </summary>
     private static MysqldAction.Release? LacksFirstSet(MysqldInput seen, EpochRecord open) =>
-        open.FirstSetUnknown || seen.Mysqld.Status!.Executed.Contains(open.FirstSet) || !seen.Rules.CheckFirstSet || !seen.Rules.ApplyBeforePromotion
+        open.FirstSetUnknown || seen.Mysqld.Status!.Executed.Contains(open.FirstSet)
+        || !seen.Rules.CheckFirstSet || !seen.Rules.ApplyBeforePromotion
             ? null
             : new MysqldAction.Release(open.Number, new Reason(
-                "first-set-lost", $"this node was chosen to lead epoch {open.Number} for the data that it held, and has lost some of it: it gives up the epoch"));
+                "first-set-lost",
+                $"this node was chosen to lead epoch {open.Number} for the data that it held,"
+                + " and has lost some of it: it gives up the epoch"));
 
     /// <summary>
     /// Whether everything that this node has applied is on as many ackers as a commit needs, and is therefore part of every later epoch.
@@ -31,18 +35,21 @@ internal static class LeaderPolicy
     /// </summary>
     private static bool Settled(MysqldInput seen, EpochRecord open, GtidSet? last) =>
         last is not null || !seen.Rules.HideUnsettled || open.Ackers.Count(a =>
-            seen.Reports.GetValueOrDefault(a)?.StandingPromise(open.Number - 1)?.Set.Contains(seen.Mysqld.Status!.Executed) == true) >= open.AcksNeeded;
+            seen.Reports.GetValueOrDefault(a)?.StandingPromise(open.Number - 1)?.Set.Contains(seen.Mysqld.Status!.Executed) == true)
+                >= open.AcksNeeded;
 
     /// <summary>
     /// Makes a leader writable again that a person or a tool made read-only. Its agent still leads and keeps its lease, so no other node
     /// could take writes. While the cluster is paused, the server is left as it is.
     /// </summary>
     internal static MysqldAction.Promote? OpenAgain(MysqldInput seen) =>
-        seen is { Mysqld: { Role: MysqldRole.Leading, RoleEpoch: var epoch, Status.Writable: false }, State: { Paused: false, Current: { Closed: false } open } }
+        seen is { Mysqld: { Role: MysqldRole.Leading, RoleEpoch: var epoch, Status.Writable: false } }
+        && seen.State is { Paused: false, Current: { Closed: false } open }
         && open.Number == epoch && open.Leader == seen.Self && seen.Local.Released < epoch && seen.State.Switchover?.Epoch != epoch
         && seen.Rules.ReopenLeader
             ? new MysqldAction.Promote(
-                epoch, open.AcksNeeded, ReplicationAccess.Of(seen, open), new Reason("read-only", $"somebody made the leader of epoch {epoch} read-only"))
+                epoch, open.AcksNeeded, ReplicationAccess.Of(seen, open),
+                new Reason("read-only", $"somebody made the leader of epoch {epoch} read-only"))
             : null;
 
     /// <summary>
@@ -53,9 +60,11 @@ internal static class LeaderPolicy
     private static MysqldAction? LetOthersCloneFirst(MysqldInput seen, EpochRecord open, MysqldStatus status) =>
         !CloneDonors.ClonesComeFirst(seen, open, status) ? CommitsInVain(seen, open, status)
         : status.WaitingSessions == 0 && !seen.Mysqld.MarkerUnderWay
-            ? Hold("leading", $"leading epoch {open.Number}; other nodes are cloned first: {status.AttachedAckers} of {open.AcksNeeded} ackers attached")
+            ? Hold("leading", $"this node is leading epoch {open.Number}; other nodes are cloned first:"
+                + $" {status.AttachedAckers} of {open.AcksNeeded} ackers attached")
         : seen is { AckersMissing: true, State.Paused: false } && CloneDonors.LeaderIsNeeded(seen, open)
-            ? Fencing.Kill("clones-first", $"{Math.Max(1, status.WaitingSessions)} commits wait for members that have to be cloned from this node, and a clone waits for these commits")
+            ? Fencing.Kill("clones-first", $"{Math.Max(1, status.WaitingSessions)} commits wait for members that have to be cloned"
+                + " from this node, and a clone waits for these commits")
         : CommitsInVain(seen, open, status);
 
     /// <summary>
@@ -63,7 +72,8 @@ internal static class LeaderPolicy
     /// </summary>
     private static MysqldAction.Hold? CommitsInVain(MysqldInput seen, EpochRecord open, MysqldStatus status) =>
         seen.AckersMissing && status.AttachedAckers < open.AcksNeeded
-            ? Hold("leading", $"leading epoch {open.Number}; writes wait: {status.AttachedAckers} of {open.AcksNeeded} ackers attached")
+            ? Hold("leading", $"this node is leading epoch {open.Number}; writes wait:"
+                + $" {status.AttachedAckers} of {open.AcksNeeded} ackers attached")
             : null;
 
     private static bool WantsMarker(MysqldInput seen, EpochRecord open, MemberReport report) =>
@@ -75,7 +85,7 @@ internal static class LeaderPolicy
         var mysqld = seen.Mysqld;
         if (seen.Local.Released >= open.Number)
         {
-            return Hold("released", $"led epoch {open.Number} and gave it up; waiting for it to be closed");
+            return Hold("released", $"this node led epoch {open.Number} and gave it up; waiting for it to be closed");
         }
 
         if (mysqld.Role == MysqldRole.Leading && mysqld.RoleEpoch == open.Number)
@@ -93,7 +103,9 @@ internal static class LeaderPolicy
         {
             if (seen.Reports.GetValueOrDefault(before.Leader)?.Final is not { } word || word.Epoch != before.Number)
             {
-                return Hold("waiting-for-last-word", $"{seen.State.NameOf(before.Leader)} has not sent its final GTID set of epoch {before.Number} yet");
+                return Hold(
+                    "waiting-for-last-word",
+                    $"{seen.State.NameOf(before.Leader)} has not sent its final GTID set of epoch {before.Number} yet");
             }
 
             last = word.Set;
@@ -104,7 +116,7 @@ internal static class LeaderPolicy
         }
         else if (!mysqld.Status!.AllApplied && seen.Rules.ApplyBeforePromotion)
         {
-            return ApplierPolicy.ApplyOn(seen) ?? (MysqldAction)Hold("applying", "what was received is still being applied");
+            return ApplierPolicy.ApplyOn(seen) ?? (MysqldAction)Hold("applying", "received transactions are still being applied");
         }
 
         if (seen.Unguarded)
@@ -137,12 +149,14 @@ internal static class LeaderPolicy
 
         if (LogRewinding.IsOver(seen, status))
         {
-            return new MysqldAction.ForgoRewind(new Reason("semi-sync-off", "semi-synchronous replication is off here, so commits did not wait for acknowledgements"));
+            return new MysqldAction.ForgoRewind(new Reason(
+                "semi-sync-off", "semi-synchronous replication is off here, so commits did not wait for acknowledgements"));
         }
 
         if (open.AcksNeeded > 0 && !status.SemiSyncSource && seen.Rules.RestoreSemiSync)
         {
-            return new MysqldAction.RequireAcks(open.Number, open.AcksNeeded, new Reason("semi-sync-off", "semi-synchronous replication was off here, and is switched on again"));
+            return new MysqldAction.RequireAcks(open.Number, open.AcksNeeded, new Reason(
+                "semi-sync-off", "semi-synchronous replication was off here, and is switched on again"));
         }
 
         var access = ReplicationAccess.Of(seen, open);
@@ -165,7 +179,8 @@ internal static class LeaderPolicy
 
         if ((seen.MarkerAcknowledged || !seen.Rules.MarkBeforeOpening) && status.OfflineMode)
         {
-            return new MysqldAction.OpenToClients(new Reason("open", $"a commit of epoch {open.Number} has the acknowledgements that it needs ({open.AcksNeeded})"));
+            return new MysqldAction.OpenToClients(new Reason(
+                "open", $"a commit of epoch {open.Number} has the acknowledgements that it needs ({open.AcksNeeded})"));
         }
 
         if (seen.MarkerAcknowledged && !seen.Mysqld.EventsSeenTo && seen.Rules.EnableEventsAlways)
@@ -175,24 +190,27 @@ internal static class LeaderPolicy
 
         if (seen.MarkerAcknowledged && status.SourceHost.Length > 0 && !seen.Mysqld.SourceHeldBack && seen.Rules.ForgetOldSource)
         {
-            return new MysqldAction.ForgetSource(new Reason("forget-source", $"the replication settings for the former source {status.SourceHost} are removed"));
+            return new MysqldAction.ForgetSource(new Reason(
+                "forget-source", $"the replication settings for the former source {status.SourceHost} are removed"));
         }
 
         if (!seen.Mysqld.MarkerUnderWay && seen.Reports.Values.FirstOrDefault(r => WantsMarker(seen, open, r)) is { } doubtful)
         {
-            return new MysqldAction.Mark(open.Number, new Reason("marker", $"{seen.State.NameOf(doubtful.Node)} may lack commits that it acknowledged; a new commit settles this"));
+            return new MysqldAction.Mark(open.Number, new Reason(
+                "marker", $"{seen.State.NameOf(doubtful.Node)} may lack commits that it acknowledged; a new commit settles this"));
         }
 
         if (status is { WaitingSessions: > 0, AttachedAckers: > 0 } && seen.Rules.MarkForWaiters)
         {
             // R12: MySQL never repeats an acknowledgement that was lost with its connection, but a later one completes the earlier commits
             // too.
-            return new MysqldAction.Mark(open.Number, new Reason("marker", $"{status.WaitingSessions} sessions wait for an acknowledgement"));
+            return new MysqldAction.Mark(
+                open.Number, new Reason("marker", $"{status.WaitingSessions} sessions wait for an acknowledgement"));
         }
 
         return Hold("leading", status.AttachedAckers < open.AcksNeeded
-            ? $"leading epoch {open.Number}; writes wait: {status.AttachedAckers} of {open.AcksNeeded} ackers attached"
-            : $"leading epoch {open.Number}");
+            ? $"this node is leading epoch {open.Number}; writes wait: {status.AttachedAckers} of {open.AcksNeeded} ackers attached"
+            : $"this node is leading epoch {open.Number}");
     }
 
     private static MysqldAction FinishSwitchover(MysqldInput seen, EpochRecord open)
@@ -200,14 +218,17 @@ internal static class LeaderPolicy
         if (seen.State.Switchover is not { } switchover || switchover.Epoch != open.Number)
         {
             return seen.LeaseHeld
-                ? new MysqldAction.Promote(open.Number, open.AcksNeeded, ReplicationAccess.Of(seen, open), new Reason("switchover-dropped", "the switchover was dropped, and this node continues to lead"))
+                ? new MysqldAction.Promote(
+                    open.Number, open.AcksNeeded, ReplicationAccess.Of(seen, open),
+                    new Reason("switchover-dropped", "the switchover was dropped, and this node continues to lead"))
                 : Hold("waiting-for-lease", "the switchover was dropped; waiting for the lease");
         }
 
         if (switchover.Target == seen.Self)
         {
             // Every commit is complete, so this node's own promise is enough. If it is lost now, the promises of its ackers are.
-            return new MysqldAction.Release(open.Number, new Reason("released", "read-only, to lead the next epoch with other ackers"));
+            return new MysqldAction.Release(
+                open.Number, new Reason("released", "mysqld is read-only, so that this node can lead the next epoch with other ackers"));
         }
 
         var final = seen.Mysqld.FinalSet;
@@ -216,7 +237,7 @@ internal static class LeaderPolicy
         var holders = seen.Reports.Values.Where(r => r.Node != seen.Self && open.Ackers.Contains(r.Node)
             && (switchover.Target is null || switchover.Target == r.Node) && r.Status is { } s && s.Executed.Contains(final));
         return holders.Any()
-            ? new MysqldAction.Release(open.Number, new Reason("released", "read-only, and the next leader holds every commit"))
-            : Hold("switchover-catching-up", "read-only for the switchover; waiting until the next leader holds every commit");
+            ? new MysqldAction.Release(open.Number, new Reason("released", "mysqld is read-only, and the next leader holds every commit"))
+            : Hold("switchover-catching-up", "mysqld is read-only for the switchover; waiting until the next leader holds every commit");
     }
 }

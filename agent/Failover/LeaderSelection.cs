@@ -4,9 +4,9 @@ using MySqlHa.Model;
 namespace MySqlHa.Failover;
 
 /// <summary>
-/// Chooses the next leader after an epoch was closed. An acknowledged commit of an epoch is on its leader and on W of its ackers. Any
-/// |ackers| − W + 1 of them share a node with every such W. So a candidate that holds everything that so many of them held when they
-/// promised has every acknowledged commit; and because they promised, no commit can be acknowledged afterwards (I2).
+/// Chooses the next leader after an epoch was closed. An acknowledged commit is on the epoch's leader and on W of its ackers, so any
+/// |ackers| − W + 1 ackers include one that holds it. A candidate that holds the promised sets of that many ackers therefore has every
+/// acknowledged commit. Because these ackers promised, no commit can be acknowledged afterwards (I2).
 /// </summary>
 internal static class LeaderSelection
 {
@@ -41,12 +41,15 @@ internal static class LeaderSelection
         var able = Able(seen, promises, candidates);
         if (able.Count == 0)
         {
-            var behind = candidates.Select(r => $"{seen.State.NameOf(r.Node)} has {promises[r.Node].Set.Minus(r.Status!.Executed).Count} transactions to apply{ApplierTrouble(r)}");
-            return ControllerDecision.Wait(new Reason("applying", $"the next leader applies what it received: {string.Join("; ", behind)}"));
+            var behind = candidates.Select(r => $"{seen.State.NameOf(r.Node)} has"
+                + $" {promises[r.Node].Set.Minus(r.Status!.Executed).Count} transactions to apply{ApplierTrouble(r)}");
+            return ControllerDecision.Wait(
+                new Reason("applying", $"the next leader applies what it received: {string.Join("; ", behind)}"));
         }
 
         var best = InOrder(seen, closed, able).First();
-        if ((StoppedLeader.WaitsForOthers(seen, best, candidates) ?? Awaited(seen, closed, promises, best) ?? Applying(seen, closed, candidates, best)) is { } awaited)
+        if ((StoppedLeader.WaitsForOthers(seen, best, candidates) ?? Awaited(seen, closed, promises, best)
+            ?? Applying(seen, closed, candidates, best)) is { } awaited)
         {
             return ControllerDecision.Wait(awaited);
         }
@@ -61,18 +64,20 @@ internal static class LeaderSelection
         ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises, List<MemberReport> candidates) =>
         [.. candidates.Where(r => r.Status!.Executed.Contains(promises[r.Node].Set) || !seen.Rules.ApplyBeforeOpening)];
 
+    /// <summary>Ranks candidates, best first. All of them are safe, so the keys are only preferences. False sorts before true.</summary>
     private static IEnumerable<MemberReport> InOrder(ControllerInput seen, EpochRecord closed, IEnumerable<MemberReport> reports) =>
-        reports.OrderBy(StoppedLeader.Is).ThenByDescending(r => r.Node == Wanted(seen, closed))
-            .ThenBy(r => r.Node == seen.State.Leaving?.Node)
-            .ThenBy(r => OperatorPreferences.Rank(seen, r.Node))
-            .ThenBy(r => r.DiskFull || r.Unguarded)
-            .ThenBy(r => LeaderReachability.IsOutOfReach(seen, r.Node))
-            .ThenBy(r => OperatorPreferences.Order(seen, r.Node))
-            .ThenBy(r => PurgedForOthers(seen, r))
-            .ThenByDescending(r => ErrantsHeld(seen, r))
-            .ThenBy(r => r.Status!.LagSeconds ?? 0)
-            .ThenBy(r => r.Node == closed.Leader)
-            .ThenBy(r => r.Node);
+        reports.OrderBy(StoppedLeader.Is) // a running mysqld before one that has to be started
+            .ThenByDescending(r => r.Node == Wanted(seen, closed)) // the target of a switchover or of a requested failover
+            .ThenBy(r => r.Node == seen.State.Leaving?.Node) // a node that stays a voter
+            .ThenBy(r => OperatorPreferences.Rank(seen, r.Node)) // a node that is neither tagged nofailover nor in maintenance
+            .ThenBy(r => r.DiskFull || r.Unguarded) // a node with disk space and a guard
+            .ThenBy(r => LeaderReachability.IsOutOfReach(seen, r.Node)) // a node that enough ackers can reach
+            .ThenBy(r => OperatorPreferences.Order(seen, r.Node)) // the highest priority
+            .ThenBy(r => PurgedForOthers(seen, r)) // the fewest voters that would have to be cloned
+            .ThenByDescending(r => ErrantsHeld(seen, r)) // the most errant transactions, which may include XA outcomes
+            .ThenBy(r => r.Status!.LagSeconds ?? 0) // the least lag
+            .ThenBy(r => r.Node == closed.Leader) // any other node before the old leader
+            .ThenBy(r => r.Node); // the lowest id, so that the choice is deterministic
 
     /// <summary>A promise that counts.</summary>
     /// <param name="History">The part of the set that the next leader has to hold: all but errant transactions.</param>
@@ -86,11 +91,19 @@ internal static class LeaderSelection
         var errant = ErrantOf(seen);
         return seen.Reports.Values
             .Where(r => seen.Voters.Contains(r.Node) && r.Status is not null && (r.Mysqld == MysqldState.Running || StoppedLeader.Is(r)))
-            .Where(r => r.Led <= r.Released)
+            .Where(HasReleasedItsEpochs)
             .Select(r => (r.Node, Promise: r.StandingPromise(closed.Number)))
             .Where(p => p.Promise is { } promise && Counts(seen, closed, p.Node, promise))
-            .ToImmutableSortedDictionary(p => p.Node, p => new Counted(p.Node, p.Promise!.Set, p.Promise.Set.Minus(errant), p.Promise.AckHistory == AckHistory.Complete || !seen.Rules.RequireCompleteAckHistory));
+            .ToImmutableSortedDictionary(p => p.Node, p => new Counted(
+                p.Node, p.Promise!.Set, p.Promise.Set.Minus(errant),
+                p.Promise.AckHistory == AckHistory.Complete || !seen.Rules.RequireCompleteAckHistory));
     }
+
+    /// <summary>
+    /// Safety condition: the node never led, or the mysqld that led its last epoch is dead or read-only for good. Otherwise that mysqld
+    /// could still commit transactions that the node's promise does not include.
+    /// </summary>
+    private static bool HasReleasedItsEpochs(MemberReport report) => report.Led <= report.Released;
 
     private static GtidSet ErrantOf(ControllerInput seen) => seen.Rules.IgnoreErrants ? Errants.Known(seen.Reports.Values) : GtidSet.Empty;
 
@@ -104,10 +117,11 @@ internal static class LeaderSelection
         || !seen.Rules.RequireCompleteAckHistory;
 
     /// <summary>
-    /// The nodes whose own binary log proves what was acknowledged: the leader's, and after a hand-over that was never completed, also the
-    /// leader's before it.
+    /// The nodes whose own binary log proves what was acknowledged: the leader and, after a hand-over that was never completed, also the
+    /// leaders before it.
     /// </summary>
-    private static IEnumerable<NodeId> Witnesses(ControllerInput seen, EpochRecord closed) => closed.FirstSetUnknown && seen.Rules.TrustOlderLeadersLog
+    private static IEnumerable<NodeId> Witnesses(ControllerInput seen, EpochRecord closed) =>
+        closed.FirstSetUnknown && seen.Rules.TrustOlderLeadersLog
         ? seen.State.EpochsToCover().Select(e => e.Leader)
         : [closed.Leader];
 
@@ -169,13 +183,13 @@ internal static class LeaderSelection
         { Mysqld: not MysqldState.Running } down => $"its mysqld is {down.Mysqld.ToString().ToLowerInvariant()}",
         { Promise.AckHistory: AckHistory.InDoubt } => "its machine was rebooted, so it may have lost transactions that it received",
         { Promise.AckHistory: AckHistory.Discarded } => "its data was replaced, so it cannot show what it had",
-        var r when r.Led > r.Released => "its mysqld of the time when it led may still run",
+        var r when !HasReleasedItsEpochs(r) => "the mysqld with which it led may still run",
         _ => "it has not promised yet",
     };
 
     /// <summary>
-    /// Waits for the promise of the node that is to lead next. Without this, the old leader of a switchover would often lead again, because
-    /// it promises as early as any other node.
+    /// Waits for the promise of the node that should lead next. Without this, the old leader of a switchover would often lead again,
+    /// because it promises as early as any other node.
     /// </summary>
     private static Reason? Awaited(
         ControllerInput seen, EpochRecord closed, ImmutableSortedDictionary<NodeId, Counted> promises, MemberReport best)
@@ -193,7 +207,7 @@ internal static class LeaderSelection
             .Where(n => !promises.ContainsKey(n) && seen.Reports.GetValueOrDefault(n) is { Mysqld: MysqldState.Running })
             .Select(n => (NodeId?)n).FirstOrDefault();
         return late is { } node
-            ? new Reason("waiting-for-wanted", $"{seen.State.NameOf(node)} is to lead, but has not promised yet")
+            ? new Reason("waiting-for-wanted", $"{seen.State.NameOf(node)} should lead, but has not promised yet")
             : null;
     }
 
@@ -203,30 +217,36 @@ internal static class LeaderSelection
     private static Reason? Applying(ControllerInput seen, EpochRecord closed, List<MemberReport> candidates, MemberReport best) =>
         !seen.PreferredTimedOut && Wanted(seen, closed) is null && OperatorPreferences.AgainstLeading(seen, best.Node) is { } why
         && candidates.Find(c => OperatorPreferences.AgainstLeading(seen, c.Node) is null && c.Status!.ApplierRunning) is { } better
-            ? new Reason("applying", $"{seen.State.NameOf(better.Node)} is to lead, and still applies what it received; {why.Text}")
+            ? new Reason("applying", $"{seen.State.NameOf(better.Node)} should lead, but still applies what it received; {why.Text}")
             : null;
 
-    private static string ApplierTrouble(MemberReport report) => Readers.InTheWayOf(report) is { Length: > 0 } blocking ? $", blocked by {blocking}"
+    private static string ApplierTrouble(MemberReport report) =>
+        Readers.InTheWayOf(report) is { Length: > 0 } blocking ? $", blocked by {blocking}"
         : report.Status is not { ApplierRunning: false } s ? ""
         : " and its applier does not run" + (s.ApplierError.Length > 0 ? $": {s.ApplierError}" : "");
 
-    private static NodeId? Wanted(ControllerInput seen, EpochRecord closed) => seen.State.Switchover is { } s && s.Epoch == closed.Number ? s.Target ?? seen.Preferred : seen.Preferred;
+    private static NodeId? Wanted(ControllerInput seen, EpochRecord closed) =>
+        seen.State.Switchover is { } s && s.Epoch == closed.Number ? s.Target ?? seen.Preferred : seen.Preferred;
 
     /// <summary>
     /// How many of the other members would have to be cloned, because the candidate has purged binary logs that they need (R2).
     /// </summary>
     private static int PurgedForOthers(ControllerInput seen, MemberReport candidate) =>
-        seen.Reports.Values.Count(r => r.Node != candidate.Node && seen.Voters.Contains(r.Node) && r.Status is { } s && !s.Holds.Contains(candidate.Status!.Purged));
+        seen.Reports.Values.Count(r => r.Node != candidate.Node && seen.Voters.Contains(r.Node)
+            && r.Status is { } s && !s.Holds.Contains(candidate.Status!.Purged));
 
-    /// <summary>A leader that lacks the end of an XA transaction shows it as prepared again, until it has taken that in.</summary>
+    /// <summary>A leader that lacks the end of an XA transaction shows it as prepared again, until it has committed that end.</summary>
     private static long ErrantsHeld(ControllerInput seen, MemberReport candidate) =>
         seen.Rules.PreferHolderOfErrants ? candidate.Status!.Holds.Common(ErrantOf(seen)).Count : 0;
 
     private static ControllerDecision OpenWithLoss(ControllerInput seen, EpochRecord closed, NodeId chosen)
     {
         var report = seen.Reports.GetValueOrDefault(chosen);
-        return report is { Mysqld: MysqldState.Running, Status: { AllApplied: true } } && report.StandingPromise(closed.Number) is not null && report.Led <= report.Released
-            ? ControllerDecision.Propose(new OpenEpoch(ControllerPolicy.NewEpoch(seen, closed.Number + 1, report, $"an operator accepted the loss of what {seen.State.NameOf(chosen)} does not hold")))
-            : ControllerDecision.Wait(new Reason("waiting-for-chosen", $"{seen.State.NameOf(chosen)}, chosen by an operator, cannot lead yet: {Why(seen, chosen)}"));
+        return report is { Mysqld: MysqldState.Running, Status: { AllApplied: true } }
+            && report.StandingPromise(closed.Number) is not null && HasReleasedItsEpochs(report)
+            ? ControllerDecision.Propose(new OpenEpoch(ControllerPolicy.NewEpoch(
+                seen, closed.Number + 1, report, $"an operator accepted the loss of what {seen.State.NameOf(chosen)} does not hold")))
+            : ControllerDecision.Wait(new Reason(
+                "waiting-for-chosen", $"{seen.State.NameOf(chosen)}, chosen by an operator, cannot lead yet: {Why(seen, chosen)}"));
     }
 }

@@ -38,10 +38,10 @@ public sealed record LocalSettings
     /// </summary>
     public long Refused { get; init; }
 
-    /// <summary>What mysqld reported about it.</summary>
+    /// <summary>The error that mysqld reported for the refused version.</summary>
     public string RefusedBecause { get => field ?? ""; init; }
 
-    /// <summary>Before mysqld is started.</summary>
+    /// <summary>Records the settings for the next start of mysqld.</summary>
     public LocalSettings Starting(SettingsTaken wanted)
     {
         var next = wanted.Version == Refused && Refused > 0 ? Good : wanted;
@@ -61,8 +61,9 @@ public sealed record LocalSettings
         : Failures + 1 < MostFailures ? this with { Failures = Failures + 1 }
         : this with { Failures = 0, Refused = Begun.Version, RefusedBecause = why };
 
-    /// <summary>An operator wants it tried again.</summary>
-    public LocalSettings TriedAgain() => Refused == 0 && Failures == 0 ? this : this with { Refused = 0, RefusedBecause = "", Failures = 0 };
+    /// <summary>Clears the refusal, because an operator wants the refused version to be tried again.</summary>
+    public LocalSettings TriedAgain() =>
+        Refused == 0 && Failures == 0 ? this : this with { Refused = 0, RefusedBecause = "", Failures = 0 };
 }
 
 /// <summary>How far a member uses the cluster's settings, for its report.</summary>

@@ -29,10 +29,12 @@ public static class LogKeeping
     /// <param name="reports">The last report of each member, however old.</param>
     /// <param name="fresh">The reports of members that are heard now.</param>
     public static GtidSet? MayGo(
-        ClusterState state, DiskRoom room, IReadOnlyDictionary<NodeId, MemberReport> reports, IReadOnlyDictionary<NodeId, MemberReport> fresh)
+        ClusterState state, DiskRoom room,
+        IReadOnlyDictionary<NodeId, MemberReport> reports, IReadOnlyDictionary<NodeId, MemberReport> fresh)
     {
         var members = state.Members.Keys.ToList();
-        var sets = members.Select(m => (room == DiskRoom.Scarce ? fresh : reports).GetValueOrDefault(m)?.Status?.Executed).OfType<GtidSet>().ToList();
+        var sets = members.Select(m => (room == DiskRoom.Scarce ? fresh : reports).GetValueOrDefault(m)?.Status?.Executed)
+            .OfType<GtidSet>().ToList();
         if (room == DiskRoom.Scarce && sets.Count <= members.Count / 2)
         {
             // Stopped servers count only now, because one that stays down would keep the others from purging.

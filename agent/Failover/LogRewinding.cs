@@ -13,7 +13,8 @@ internal static class LogRewinding
     public static MysqldAction? Decide(MysqldInput seen)
     {
         var epoch = seen.Local.Rewindable;
-        if (epoch == 0 || epoch != seen.Local.Led || seen.State.Epochs.FirstOrDefault(e => e.Number == epoch) is not { FirstSetUnknown: false } own)
+        if (epoch == 0 || epoch != seen.Local.Led
+            || seen.State.Epochs.FirstOrDefault(e => e.Number == epoch) is not { FirstSetUnknown: false } own)
         {
             return null;
         }
@@ -22,13 +23,15 @@ internal static class LogRewinding
         if (own.AcksNeeded == 0)
         {
             return !seen.Rules.KeepTailOfSingleNode
-                ? new MysqldAction.Rewind(epoch, own.ServerUuid, own.FirstSet, own.FirstSet, new Reason("rewind", "unacknowledged transactions are removed from the binary log"))
+                ? new MysqldAction.Rewind(
+                    epoch, own.ServerUuid, own.FirstSet, own.FirstSet,
+                    new Reason("rewind", "unacknowledged transactions are removed from the binary log"))
                 : null;
         }
 
         if (seen.State.Current is { Closed: false } mine && mine.Leader == seen.Self && mine.Number > epoch)
         {
-            return null; // opened for what its binary log holds: the tail is the data
+            return null; // the epoch was opened for this node's whole binary log, so the tail is part of the data
         }
 
         // An epoch that was handed over may never have begun. What was acknowledged before it is in the epoch after it too.
@@ -50,7 +53,7 @@ internal static class LogRewinding
     }
 
     /// <summary>
-    /// Clients wait for the first commit of the next leader. Where nodes share cores or a disk, a rewind and a start would delay it.
+    /// Clients wait for the first commit of the next leader. If nodes share cores or a disk, a rewind and a start would delay it.
     /// </summary>
     private static MysqldAction? LeaveFirstCommitAlone(MysqldInput seen, EpochRecord next) =>
         next is { Established: false, Closed: false } && seen.StoppedLately && seen.Rules.StartAfterFirstCommit
@@ -64,13 +67,19 @@ internal static class LogRewinding
     /// promise.
     /// </summary>
     private static MysqldAction? AtRest(MysqldInput seen, EpochRecord own) =>
-        seen.State is not { Paused: false, Current: { } current } || seen.AtRest < 0 || !seen.Rules.PromiseAtRest || !seen.Rules.WaitForSuccessor
+        seen.State is not { Paused: false, Current: { } current } || seen.AtRest < 0
+        || !seen.Rules.PromiseAtRest || !seen.Rules.WaitForSuccessor
             || seen.Reports.Values.Any(r => r.Node != seen.Self && !r.CountsAtRest) ? null
         : !current.Closed
-            ? seen.SuccessorMayCome ? new MysqldAction.Hold(new Reason("waiting-for-successor", $"epoch {current.Number} is about to be closed")) : null
+            ? seen.SuccessorMayCome
+                ? new MysqldAction.Hold(new Reason("waiting-for-successor", $"epoch {current.Number} is about to be closed"))
+                : null
         : seen.AtRest >= current.Number
-            ? new MysqldAction.Hold(new Reason("waiting-for-successor", $"this node has promised while mysqld is stopped; mysqld is started when the successor of epoch {current.Number} is known"))
-        : new MysqldAction.PromiseAtRest(current.Number, AckHistoryPolicy.HistoryNow(seen), own.FirstSet, new Reason("promise", $"epoch {current.Number} is closed: {current.CloseReason}"));
+            ? new MysqldAction.Hold(new Reason("waiting-for-successor", "this node has promised while mysqld is stopped;"
+                + $" mysqld is started when the successor of epoch {current.Number} is known"))
+        : new MysqldAction.PromiseAtRest(
+            current.Number, AckHistoryPolicy.HistoryNow(seen), own.FirstSet,
+            new Reason("promise", $"epoch {current.Number} is closed: {current.CloseReason}"));
 
     /// <summary>Semi-synchronous replication is off on this leader, so commits complete without an acknowledgement.</summary>
     public static bool IsOver(MysqldInput seen, MysqldStatus status) =>

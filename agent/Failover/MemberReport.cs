@@ -24,7 +24,7 @@ public readonly record struct ReportStamp(long Life, long Sequence) : IComparabl
 /// <summary>The transactions that a leader held when it had become read-only for good.</summary>
 public sealed record FinalGtidSet(long Epoch, GtidSet Set);
 
-/// <summary>What the binary log of a stopped mysqld tells: its server_uuid, and the transactions that it holds.</summary>
+/// <summary>The server_uuid and the transactions of a stopped mysqld, read from its binary log.</summary>
 public sealed record ServerAtRest(string ServerUuid, GtidSet Holds);
 
 /// <summary>What a member reports about itself to the other members, with every heartbeat and after each change.</summary>
@@ -86,10 +86,10 @@ public sealed record MemberReport
     /// <summary>As the controller, this node would count promises of members whose mysqld is down. False if the agent is older.</summary>
     public bool CountsAtRest { get; init; }
 
-    /// <summary>Null: it has not measured yet, or its agent is older.</summary>
+    /// <summary>The size of the node's data and its space for a clone; null: not measured yet, or the agent is older.</summary>
     public DataSize? Size { get; init; }
 
-    /// <summary>Null: it has not looked yet, or its agent is older.</summary>
+    /// <summary>The size and free space of the node's disk; null: not measured yet, or the agent is older.</summary>
     public DiskSpace? Disk { get; init; }
 
     /// <summary>What the node knows about the cluster's backups; null: nothing, or the agent is older.</summary>

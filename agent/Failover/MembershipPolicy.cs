@@ -33,10 +33,11 @@ internal static class MembershipPolicy
         var (id, name, address) = newcomer.Info;
         return seen.State.Removed.TryGetValue(id, out var removed)
                 ? new Reason("removed", $"{name} ({address.Host}) was removed from the cluster ({removed.Reason}); "
-                    + "with an empty directory it can join as a new node")
+                    + "empty its data directory, and it can join as a new node")
             : seen.Standalone ? SingleVoterRules.TakesNobody(seen)
             : newcomer.HasData
-                ? new Reason("foreign-data", $"{name} ({address.Host}) may not join: its data directory holds data of its own; with an empty one it may")
+                ? new Reason("foreign-data", $"{name} ({address.Host}) may not join: its data directory holds data of its own;"
+                    + " start it with an empty one")
             : null;
     }
 
@@ -45,13 +46,13 @@ internal static class MembershipPolicy
     {
         if (!seen.State.Members.ContainsKey(node))
         {
-            return [new Reason("no-member", $"{node} is no member of this cluster")];
+            return [new Reason("no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (seen.State.Leaving is { } leaving)
         {
-            reasons.Add(new Reason("change-under-way", $"{seen.State.NameOf(leaving.Node)} is leaving already; one at a time"));
+            reasons.Add(new Reason("change-under-way", $"{seen.State.NameOf(leaving.Node)} is leaving already; remove one at a time"));
         }
 
         if (seen.State.Current is not { Closed: false, Established: true })
@@ -94,7 +95,9 @@ internal static class MembershipPolicy
         var known = seen.Voters.Union(seen.Learners);
         foreach (var member in seen.State.Members.Values.Where(m => !known.Contains(m.Id) && seen.State.Leaving?.Node != m.Id))
         {
-            return Change(seen.Voters, seen.Learners.Add(member.Id), "learner", $"{seen.State.NameOf(member.Id)} joins: it gets the log and has no vote yet");
+            return Change(
+                seen.Voters, seen.Learners.Add(member.Id), "learner",
+                $"{seen.State.NameOf(member.Id)} joins: it gets the log and has no vote yet");
         }
 
         return null;
@@ -122,7 +125,8 @@ internal static class MembershipPolicy
 
         if (seen.LeavingTimedOut)
         {
-            return ControllerDecision.Propose(new DropLeaving(node, $"{name} does not leave: {Waits(seen, open, node)?.Text ?? "there was no progress for too long"}"));
+            return ControllerDecision.Propose(new DropLeaving(
+                node, $"{name} does not leave: {Waits(seen, open, node)?.Text ?? "there was no progress for too long"}"));
         }
 
         if (Waits(seen, open, node) is { } waits)
@@ -132,7 +136,8 @@ internal static class MembershipPolicy
 
         if (open.Leader == node)
         {
-            return ControllerDecision.Propose(SwitchoverPreparation.Start(seen, open, Successor(seen, open), $"{name} leaves: {leaving.Reason}"));
+            return ControllerDecision.Propose(
+                SwitchoverPreparation.Start(seen, open, Successor(seen, open), $"{name} leaves: {leaving.Reason}"));
         }
 
         if (seen.Rules.NewEpochBeforeRemoval && Turn(seen, open) is { } turn)
@@ -168,8 +173,9 @@ internal static class MembershipPolicy
         var name = seen.State.NameOf(node);
         return TooFewAlive(seen, node) is { } few ? new Reason("leaving-waits", few.Text)
             : open.Leader == node && Successor(seen, open) is null
-                ? new Reason("leaving-waits", $"{name} is to leave, but it leads and no follower can take over")
-            : open.Leader != node && OutOfStep(seen, open) && !IsStranded(seen) && Unable(seen, open) is { } unable ? new Reason("leaving-waits", $"{name} leaves: {unable.Text}")
+                ? new Reason("leaving-waits", $"{name} should leave, but it leads and no follower can take over")
+            : open.Leader != node && OutOfStep(seen, open) && !IsStranded(seen) && Unable(seen, open) is { } unable
+                ? new Reason("leaving-waits", $"{name} leaves: {unable.Text}")
             : null;
     }
 
@@ -187,7 +193,8 @@ internal static class MembershipPolicy
     }
 
     internal static NodeId? Successor(ControllerInput seen, EpochRecord open, NodeId? besides = null) => open.Ackers
-        .Where(a => seen.State.Leaving?.Node != a && a != besides && seen.Voters.Contains(a) && ControllerPolicy.FollowerRefusals(seen, open, a).IsEmpty)
+        .Where(a => seen.State.Leaving?.Node != a && a != besides && seen.Voters.Contains(a)
+            && ControllerPolicy.FollowerRefusals(seen, open, a).IsEmpty)
         .OrderBy(a => OperatorPreferences.Order(seen, a)).ThenBy(a => seen.Reports[a].Status?.LagSeconds ?? 0).ThenBy(a => a)
         .Select(a => (NodeId?)a).FirstOrDefault();
 
@@ -217,12 +224,14 @@ internal static class MembershipPolicy
         if (!seen.Rules.NewEpochForNewAckers)
         {
             var ackers = ControllerPolicy.Ackers(seen, open.Leader);
-            return ControllerDecision.Propose(new OpenEpoch(open with { Ackers = ackers, AcksNeeded = ControllerPolicy.AcksNeeded(seen, ackers) }));
+            return ControllerDecision.Propose(
+                new OpenEpoch(open with { Ackers = ackers, AcksNeeded = ControllerPolicy.AcksNeeded(seen, ackers) }));
         }
 
         var gone = open.Ackers.Except(ControllerPolicy.Ackers(seen, open.Leader)).Select(a => $"without {seen.State.NameOf(a)}");
         var come = ControllerPolicy.Ackers(seen, open.Leader).Except(open.Ackers).Select(a => $"with {seen.State.NameOf(a)}");
-        return ControllerDecision.Propose(new StartSwitchover(open.Number, open.Leader, $"the set of acknowledging followers changes: {string.Join(", ", come.Concat(gone))}"));
+        return ControllerDecision.Propose(new StartSwitchover(
+            open.Number, open.Leader, $"the set of acknowledging followers changes: {string.Join(", ", come.Concat(gone))}"));
     }
 
     /// <summary>Why the next epoch could not be established at once; null: it could.</summary>
@@ -231,9 +240,11 @@ internal static class MembershipPolicy
         var wanted = ControllerPolicy.Ackers(seen, open.Leader);
         var refusals = wanted.SelectMany(a => ControllerPolicy.FollowerRefusals(seen, open, a).Take(1)).ToList();
         return seen.Reports.GetValueOrDefault(open.Leader) is not { Leading: true }
-                ? new Reason("voters-wait", $"the set of acknowledging followers is to change; this waits for the leader {seen.State.NameOf(open.Leader)}")
+                ? new Reason("voters-wait", "the set of acknowledging followers must change;"
+                    + $" this waits for the leader {seen.State.NameOf(open.Leader)}")
             : wanted.Count - refusals.Count < ControllerPolicy.AcksNeeded(seen, wanted)
-                ? new Reason("voters-wait", $"the set of acknowledging followers is to change; this waits: {string.Join("; ", refusals.Select(r => r.Text))}")
+                ? new Reason("voters-wait", "the set of acknowledging followers must change;"
+                    + $" this waits: {string.Join("; ", refusals.Select(r => r.Text))}")
             : null;
     }
 
@@ -269,8 +280,10 @@ internal static class MembershipPolicy
 
         var victim = VotePreferences.Dispensable(seen, open).First();
         return TooFewAlive(seen, victim) is { } few
-            ? ControllerDecision.Wait(new Reason("voters-wait", $"there are {seen.Voters.Count} voters instead of {seen.State.VotersTarget}: {few.Text}"))
-            : ControllerDecision.Propose(new StartLeaving(new Departure(victim, Stays: true, $"the cluster is to have {seen.State.VotersTarget} voters")));
+            ? ControllerDecision.Wait(new Reason(
+                "voters-wait", $"there are {seen.Voters.Count} voters instead of {seen.State.VotersTarget}: {few.Text}"))
+            : ControllerDecision.Propose(new StartLeaving(new Departure(
+                victim, Stays: true, $"the cluster should have {seen.State.VotersTarget} voters")));
     }
 
     /// <summary>
@@ -300,8 +313,8 @@ internal static class MembershipPolicy
         if (seen.Voters.Count == 1 && seen.Rules.CatchUpBeforeVoting)
         {
             return ready.Count == 1 && seen.Rules.AvoidTwoVoters
-                ? ControllerDecision.Wait(new Reason("voters-wait", $"{seen.State.NameOf(next)} is ready to vote, and waits until a third member is ready"
-                    + " too: a cluster of two voters survives no failure"))
+                ? ControllerDecision.Wait(new Reason("voters-wait", $"{seen.State.NameOf(next)} is ready to vote, and waits until a third"
+                    + " member is ready too: a cluster of two voters survives no failure"))
                 : Change(seen.Voters.Add(next), seen.Learners.Remove(next), "voter", $"{seen.State.NameOf(next)} votes from now on");
         }
 
@@ -309,7 +322,9 @@ internal static class MembershipPolicy
         var needed = ((seen.Voters.Count + 1) / 2) + 1;
         return alive < needed && seen.Rules.CatchUpBeforeVoting
             ? ControllerDecision.Wait(new Reason(
-                "voters-wait", $"{seen.State.NameOf(next)} is ready to vote, and waits until {needed} of the {seen.Voters.Count} voters are alive; now {alive} are"))
+                "voters-wait",
+                $"{seen.State.NameOf(next)} is ready to vote, and waits until"
+                + $" {needed} of the {seen.Voters.Count} voters are alive; now {alive} are"))
             : Change(seen.Voters.Add(next), seen.Learners.Remove(next), "voter", $"{seen.State.NameOf(next)} votes from now on");
     }
 
@@ -323,21 +338,25 @@ internal static class MembershipPolicy
         var report = seen.Reports.GetValueOrDefault(learner);
         var name = seen.State.NameOf(learner);
         return report is { Activity.Length: > 0 } ? new Reason("joining", $"{name} joins: {report.Activity}")
-            : ControllerPolicy.FollowerRefusals(seen, open, learner) is [var first, ..] ? new Reason("joining", $"{name} joins: {first.Text}")
+            : ControllerPolicy.FollowerRefusals(seen, open, learner) is [var first, ..]
+                ? new Reason("joining", $"{name} joins: {first.Text}")
             : !seen.CaughtUp.Contains(learner) ? new Reason("joining", $"{name} joins: it does not have the whole Raft log yet")
             : null;
     }
 
     private static bool IsAlive(ControllerInput seen, NodeId node) =>
-        seen.Reports.TryGetValue(node, out var report) && (report.Mysqld == MysqldState.Running || IsStranded(seen)) && !seen.Dead.Contains(node);
+        seen.Reports.TryGetValue(node, out var report) && (report.Mysqld == MysqldState.Running || IsStranded(seen))
+        && !seen.Dead.Contains(node);
 
     /// <summary>
     /// For a long time no commit was acknowledged, because the mysqlds of the ackers are down. The voters may be changed all the same if
     /// their agents are a majority; otherwise the ackers could never be replaced. The leader holds everything that has to be covered.
     /// </summary>
-    private static bool IsStranded(ControllerInput seen) => seen.Rules.ChangeVotersWithoutAcks && seen.State.Current is { Closed: false } open
+    private static bool IsStranded(ControllerInput seen) =>
+        seen.Rules.ChangeVotersWithoutAcks && seen.State.Current is { Closed: false } open
         && seen.Reports.GetValueOrDefault(open.Leader) is { Leading: true, AckersMissing: true } leader && leader.RoleEpoch == open.Number;
 
-    private static ControllerDecision Change(ImmutableSortedSet<NodeId> voters, ImmutableSortedSet<NodeId> learners, string code, string why) =>
+    private static ControllerDecision Change(
+        ImmutableSortedSet<NodeId> voters, ImmutableSortedSet<NodeId> learners, string code, string why) =>
         ControllerDecision.Wait() with { Change = new VoterChange(voters, learners, new Reason(code, why)) };
 }

@@ -37,7 +37,7 @@ internal static class Missing
         // All nodes that are not heard share one sentence.
         var whose = silent.Count == 1 ? "its" : "the";
         var start = silent.Count == 0 ? ""
-            : $"Start the machine or the agent at {string.Join(" and ", silent)}, or look at {whose} network.";
+            : $"Start the machine or the agent at {string.Join(" and ", silent)}, or check {whose} network.";
         var remedies = all.Select(w => w.Remedy).Prepend(start).Where(r => r.Length > 0).Distinct();
         return $"{string.Join("; ", all.Select(w => w.What))}. {string.Join(" ", remedies)}";
     }
@@ -63,9 +63,11 @@ internal static class Missing
             { AckHistoryInDoubt: true } or { Promise.AckHistory: AckHistory.InDoubt } =>
                 ($"{name} was rebooted and may have lost the last transactions that it received",
                     "Wait for the next commit, which settles this, or for the other nodes."),
-            { Promise.AckHistory: AckHistory.Discarded } => ($"{name}'s data was replaced, so it cannot help here", "Wait for the other nodes."),
+            { Promise.AckHistory: AckHistory.Discarded } =>
+                ($"{name}'s data was replaced, so it cannot help here", "Wait for the other nodes."),
             var r when r.Led > r.Released =>
-                ($"{name} led before, and its mysqld of that time may still run", $"Its agent at {host} ends it: check that agent if this lasts."),
+                ($"{name} led before, and its mysqld of that time may still run",
+                    $"Its agent at {host} ends it: check that agent if this lasts."),
             _ => ($"{name} has not answered yet", "Wait for it."),
         };
     }

@@ -40,7 +40,7 @@ public sealed record MysqldInput
     public bool Unguarded { get; init; }
 
     /// <summary>
-    /// The epoch for which this node has promised while its mysqld is down. -1: its binary log does not tell what it holds. Null: the log
+    /// The epoch for which this node has promised while its mysqld is down. -1: its binary log is inconclusive. Null: the log
     /// has not been read yet.
     /// </summary>
     public long? AtRest { get; init; }
@@ -85,8 +85,8 @@ public sealed record MysqldInput
     public bool AckersMissing { get; init; }
 
     /// <summary>
-    /// <see cref="Fencing.AckersHoldWaitingCommits"/> has been true for two leases. A follower that has just received the commits may report
-    /// them before the leader's agent sees that they are complete, or before a marker completes them.
+    /// <see cref="Fencing.AckersHoldWaitingCommits"/> has been true for two leases. A follower that has just received the commits may
+    /// report them before the leader's agent sees that they are complete, or before a marker completes them.
     /// </summary>
     public bool AcksAreOverdue { get; init; }
 

@@ -59,9 +59,10 @@ public static class MysqldPolicy
             Hold("waiting-for-quorum", "mysqld stays down until a majority of the voters has confirmed the current epoch"),
         { DiskFull: true } => Hold("disk-full", "mysqld stays down until the disk has room"),
         _ when seen.State.Maintenance.TryGetValue(seen.Self, out var maintenance) && seen.Rules.StayDownInMaintenance =>
-            Hold("maintenance", $"in maintenance until {PlanPolicy.Text(maintenance.Until)}: mysqld is left down"),
+            Hold("maintenance", $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}: mysqld is left down"),
         { Mysqld.HeldDown: true } => Hold("held-down", "mysqld died again soon after its start; the next start is delayed"),
-        _ => LogRewinding.Decide(seen) ?? new MysqldAction.Start(new Reason("start", "a majority of the voters confirmed the current epoch")),
+        _ => LogRewinding.Decide(seen)
+            ?? new MysqldAction.Start(new Reason("start", "a majority of the voters confirmed the current epoch")),
     };
 
     private static MysqldAction Serve(MysqldInput seen) => seen.State.Current switch
@@ -79,15 +80,18 @@ public static class MysqldPolicy
         var made = seen.Local.Promise;
         if (made is not null && made.Epoch >= closed.Number && made.BootId == seen.BootId && seen.Mysqld.Role == MysqldRole.Promised)
         {
-            return ApplierPolicy.ApplyOn(seen) ?? (MysqldAction)Hold("promised", $"promised to accept nothing more from epochs up to {closed.Number}; waiting for the next leader");
+            return ApplierPolicy.ApplyOn(seen) ?? (MysqldAction)Hold(
+                "promised", $"this node promised to accept nothing more from epochs up to {closed.Number}; waiting for the next leader");
         }
 
         if ((seen.Mysqld.Role == MysqldRole.Demoted || (!seen.Rules.FenceBeforePromise && seen.Mysqld.Role == MysqldRole.Leading))
             && seen.Local.Released < closed.Number)
         {
-            return new MysqldAction.Release(closed.Number, new Reason("released", "read-only for the switchover"));
+            return new MysqldAction.Release(closed.Number, new Reason("released", "mysqld is read-only for the switchover"));
         }
 
-        return new MysqldAction.MakePromise(closed.Number, AckHistoryPolicy.HistoryNow(seen), new Reason("promise", $"epoch {closed.Number} is closed: {closed.CloseReason}"));
+        return new MysqldAction.MakePromise(
+            closed.Number, AckHistoryPolicy.HistoryNow(seen),
+            new Reason("promise", $"epoch {closed.Number} is closed: {closed.CloseReason}"));
     }
 }

@@ -20,13 +20,13 @@ public sealed record MysqldRules
     /// <summary>A node that lost its data after its epoch was opened does not lead.</summary>
     public bool CheckFirstSet { get; init; } = true;
 
-    /// <summary>What is removed is archived first.</summary>
+    /// <summary>Surplus transactions are archived before they are removed.</summary>
     public bool ArchiveSurplus { get; init; } = true;
 
-    /// <summary>R10: a former leader's mysqld is started when it is known what follows its epoch.</summary>
+    /// <summary>R10: a former leader's mysqld is started after the next epoch is known.</summary>
     public bool WaitForSuccessor { get; init; } = true;
 
-    /// <summary>R10: it is started after the first commit of the next leader, unless that commit needs it or is overdue.</summary>
+    /// <summary>R10: a former leader's mysqld starts after the next leader's first commit, unless that needs it or is overdue.</summary>
     public bool StartAfterFirstCommit { get; init; } = true;
 
     /// <summary>R10: nothing is cut from the log after semi-sync was seen to be off.</summary>
@@ -47,13 +47,13 @@ public sealed record MysqldRules
     /// <summary>R1: a leader whose epoch was closed is killed before this node promises.</summary>
     public bool FenceBeforePromise { get; init; } = true;
 
-    /// <summary>R8: after a hand-over the next leader waits until it knows with what the old one ended.</summary>
+    /// <summary>R8: after a hand-over the next leader waits for the old leader's final GTID set.</summary>
     public bool WaitForFinalSet { get; init; } = true;
 
     /// <summary>R8: a server that led counts as read-only only if this agent saw the statement return.</summary>
     public bool ProveDemotion { get; init; } = true;
 
-    /// <summary>A leader whose semi-sync went off, for example after a jump of the clock, gets it back.</summary>
+    /// <summary>Semi-sync is switched on again if it went off on a leader, for example after a jump of the clock.</summary>
     public bool RestoreSemiSync { get; init; } = true;
 
     /// <summary>R12: a marker is committed while clients wait for an acknowledgement that may be lost.</summary>
@@ -65,16 +65,16 @@ public sealed record MysqldRules
     /// <summary>R10: clients are let in after a marker was acknowledged.</summary>
     public bool MarkBeforeOpening { get; init; } = true;
 
-    /// <summary>A new leader enables scheduled events, also where clients were let in before.</summary>
+    /// <summary>A new leader enables scheduled events, even if clients were let in before.</summary>
     public bool EnableEventsAlways { get; init; } = true;
 
-    /// <summary>R10: a new leader is not read from before it is sure that others have what it applied last.</summary>
+    /// <summary>R10: clients cannot read from a new leader until other nodes are known to hold everything that it applied.</summary>
     public bool HideUnsettled { get; init; } = true;
 
     /// <summary>R8: an old leader follows the next one before its epoch is established, if acknowledgements are missing.</summary>
     public bool FollowUnestablished { get; init; } = true;
 
-    /// <summary>R8: so it does if the first commit is overdue, whoever is attached.</summary>
+    /// <summary>R8: an old leader also follows if the first commit is overdue, however many followers are attached.</summary>
     public bool FollowWhenOverdue { get; init; } = true;
 
     /// <summary>A leader that somebody made read-only by hand is opened again.</summary>
@@ -95,22 +95,22 @@ public sealed record MysqldRules
     /// <summary>A node that cannot apply what it receives is cloned.</summary>
     public bool CloneBrokenFollower { get; init; } = true;
 
-    /// <summary>Until then it acknowledges nothing.</summary>
+    /// <summary>A node that cannot apply acknowledges nothing until it is cloned.</summary>
     public bool StopBrokenFollower { get; init; } = true;
 
-    /// <summary>That begins with the first error, and not only when restarts of the applier have failed too.</summary>
+    /// <summary>A node stops acknowledging at the applier's first error, not only after restarts have failed too.</summary>
     public bool StopAtFirstFailure { get; init; } = true;
 
-    /// <summary>But first a member tagged nosync has a moment to become an acker.</summary>
+    /// <summary>Before a broken follower stops acknowledging, a member tagged nosync gets time to become an acker.</summary>
     public bool WaitForOtherAckers { get; init; } = true;
 
-    /// <summary>A node is cloned only while the leader is heard, which may have to take in what this server wrote.</summary>
+    /// <summary>A node is cloned only while the leader reports, because the leader may have to commit its errant transactions.</summary>
     public bool CloneOnlyBesideLeader { get; init; } = true;
 
     /// <summary>R16: a clone waits for the end of an XA transaction also while the leader's followers are still connecting.</summary>
     public bool WaitForAttachingFollowers { get; init; } = true;
 
-    /// <summary>R16: it also waits while the leader is not writable yet.</summary>
+    /// <summary>R16: such a clone also waits while the leader is not writable yet.</summary>
     public bool WaitForPromotion { get; init; } = true;
 
     /// <summary>Clients whose locks hold up the applier are ended.</summary>
@@ -140,22 +140,22 @@ public sealed record MysqldRules
     /// <summary>R13: mysqld is not started in maintenance.</summary>
     public bool StayDownInMaintenance { get; init; } = true;
 
-    /// <summary>R13: no data is made anew while the cluster is paused.</summary>
+    /// <summary>R13: no node is cloned automatically while the cluster is paused.</summary>
     public bool KeepDataWhilePaused { get; init; } = true;
 
-    /// <summary>R9: a leader whose commits wait for nobody keeps all that is in its log.</summary>
+    /// <summary>R9: a leader whose commits need no acknowledgement keeps its whole binary log.</summary>
     public bool KeepTailOfSingleNode { get; init; } = true;
 
-    /// <summary>A mysqld that is slow to answer, and takes connections, is not killed.</summary>
+    /// <summary>A mysqld that is slow to answer, but accepts connections, is not killed.</summary>
     public bool SpareSlowServers { get; init; } = true;
 
     /// <summary>A leader is killed if a commit there keeps its own ackers from logging in.</summary>
     public bool FreeLogins { get; init; } = true;
 
-    /// <summary>It is also killed if that commit keeps a restarted agent from logging in.</summary>
+    /// <summary>A leader is also killed if such a commit keeps a restarted agent from logging in.</summary>
     public bool FreeOwnLogin { get; init; } = true;
 
-    /// <summary>Errant transactions are no surplus.</summary>
+    /// <summary>Errant transactions do not count as surplus.</summary>
     public bool IgnoreErrants { get; init; } = true;
 
     /// <summary>R12: a leader is killed if its commits hang though its followers have them, and no marker helps.</summary>

@@ -34,14 +34,15 @@ internal static class OperatorPreferences
     /// The lowest rank leads first: nodes without objection, then tagged ones, then nodes in maintenance, which may be switched off at any
     /// moment.
     /// </summary>
-    public static int Rank(ControllerInput seen, NodeId node) => AgainstLeading(seen, node)?.Code switch { null => 0, "nofailover" => 1, _ => 2 };
+    public static int Rank(ControllerInput seen, NodeId node) =>
+        AgainstLeading(seen, node)?.Code switch { null => 0, "nofailover" => 1, _ => 2 };
 
     /// <summary>The lowest number leads first: by rank, then by higher priority.</summary>
     public static int Order(ControllerInput seen, NodeId node) =>
         (Rank(seen, node) * 10_000) - (seen.Rules.HonourPreferences ? Tags(seen.State, node).Priority : 0);
 
     /// <summary>
-    /// The followers that are to acknowledge: all except those tagged nosync. If too few of the others are alive and can apply, the tagged
+    /// The followers that should acknowledge: all except those tagged nosync. If too few of the others are alive and can apply, the tagged
     /// ones acknowledge too, because commits would wait for dead nodes for ever. A node that cannot apply acknowledges nothing until it
     /// is cloned.
     /// </summary>
@@ -49,7 +50,8 @@ internal static class OperatorPreferences
     {
         var wanted = able.Where(n => !Tags(seen.State, n).NoSync).ToImmutableSortedSet();
         var enough = !seen.Rules.ReplaceDeadAckers ? !wanted.IsEmpty
-            : !wanted.IsEmpty && wanted.Count(n => Lives(seen, n) && seen.Reports.GetValueOrDefault(n) is not { CannotApply: true }) >= ControllerPolicy.AcksNeeded(seen, wanted);
+            : !wanted.IsEmpty && wanted.Count(n => Lives(seen, n) && seen.Reports.GetValueOrDefault(n) is not { CannotApply: true })
+                >= ControllerPolicy.AcksNeeded(seen, wanted);
         return enough && seen.Rules.HonourPreferences ? wanted : able;
     }
 
@@ -79,21 +81,24 @@ internal static class OperatorPreferences
     /// </summary>
     public static EndMaintenance? Over(ControllerInput seen) => seen.State.Maintenance
         .Where(m => m.Value.Until <= seen.WallClock)
-        .Select(m => new EndMaintenance(m.Key, m.Value.Until, "its time is over")).FirstOrDefault();
+        .Select(m => new EndMaintenance(m.Key, m.Value.Until, "its time expired")).FirstOrDefault();
 
     /// <summary>A switchover away from a leader that operators do not want. After a failure it is tried again later.</summary>
     public static StartSwitchover? Decide(ControllerInput seen, EpochRecord open) =>
-        MovesAway(seen, open) is { } why && (seen.State.SwitchoverDropped.Length == 0 || seen.SwitchoverLongAgo) && !ControllerPolicy.SwitchoverTargets(seen).IsEmpty
+        MovesAway(seen, open) is { } why && (seen.State.SwitchoverDropped.Length == 0 || seen.SwitchoverLongAgo)
+        && !ControllerPolicy.SwitchoverTargets(seen).IsEmpty
             ? SwitchoverPreparation.Start(seen, open, null, why.Text)
             : null;
 
-    /// <summary>Why the leader is to hand over, and has not yet.</summary>
+    /// <summary>Why the leader should hand over, and has not yet.</summary>
     public static IEnumerable<Reason> Waiting(ControllerInput seen, EpochRecord open)
     {
         if (MovesAway(seen, open) is { } why)
         {
             yield return new Reason("hands-over", $"{why.Text}, but still leads: "
-                + (seen.State.SwitchoverDropped.Length > 0 ? $"the last switchover was dropped ({seen.State.SwitchoverDropped})" : "no other node can lead"));
+                + (seen.State.SwitchoverDropped.Length > 0
+                    ? $"the last switchover was dropped ({seen.State.SwitchoverDropped})"
+                    : "no other node can lead"));
         }
     }
 
@@ -106,14 +111,15 @@ internal static class OperatorPreferences
         var name = seen.State.NameOf(node);
         if (!seen.State.Members.ContainsKey(node))
         {
-            return [new Reason("no-member", $"{node} is no member of this cluster")];
+            return [new Reason("no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (milliseconds < Shortest.TotalMilliseconds || milliseconds > Longest.TotalMilliseconds)
         {
             reasons.Add(new Reason("bad-time", string.Create(
-                CultureInfo.InvariantCulture, $"{milliseconds} ms: {Shortest.TotalSeconds:0} s to {Longest.TotalDays:0} days are allowed")));
+                CultureInfo.InvariantCulture,
+                $"{milliseconds} ms is out of range; choose {Shortest.TotalSeconds:0} s to {Longest.TotalDays:0} days")));
         }
 
         var away = seen.State.Maintenance.Keys.Where(seen.Voters.Contains).Append(node).Distinct().Count(seen.Voters.Contains);
@@ -137,7 +143,8 @@ internal static class OperatorPreferences
             }
         }
 
-        if (seen.Reports.Values.Where(r => r.Understands < MemberReport.OperatorPreferences).Select(r => seen.State.NameOf(r.Node)).ToList() is { Count: > 0 } older)
+        if (seen.Reports.Values.Where(r => r.Understands < MemberReport.OperatorPreferences)
+            .Select(r => seen.State.NameOf(r.Node)).ToList() is { Count: > 0 } older)
         {
             reasons.Add(new Reason("older-agent", $"the agent of {string.Join(", ", older)} is too old for maintenance; upgrade it first"));
         }

@@ -31,11 +31,12 @@ public static class PlanPolicy
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         if (at <= seen.WallClock)
         {
-            reasons.Add(new Reason("in-the-past", $"{Text(at)} is past: by the controller's clock it is {Text(seen.WallClock)}"));
+            reasons.Add(new Reason(
+                "in-the-past", $"{Text(at)} is past: by the controller's clock it is {Text(seen.WallClock)}; choose a later time"));
         }
         else if (at - seen.WallClock > Furthest.TotalMilliseconds)
         {
-            reasons.Add(new Reason("too-far", $"{Text(at)} is more than {Furthest.TotalDays:0} days ahead, which is the most"));
+            reasons.Add(new Reason("too-far", $"{Text(at)} is more than {Furthest.TotalDays:0} days ahead; choose an earlier time"));
         }
 
         if (seen.State.Plan is { } plan)
@@ -107,7 +108,8 @@ public static class PlanPolicy
         if (seen.State.Plan is { } plan && seen.PlanDueFor is not null
             && Against(seen, plan) is { IsEmpty: false } refusals)
         {
-            yield return new Reason("plan-waits", $"{Describe(seen.State, plan)} cannot begin yet, and is tried for up to {Span(TriedFor)}: "
+            yield return new Reason(
+                "plan-waits", $"{Describe(seen.State, plan)} cannot begin yet, and is tried for up to {Span(TriedFor)}: "
                 + string.Join("; ", refusals.Select(r => r.Text)));
         }
     }
@@ -136,7 +138,8 @@ public static class PlanPolicy
         null when open.Leader != plan.From && seen.Rules.PlansEndWithTheirLeader =>
             $"it was to replace {seen.State.NameOf(plan.From)}, "
                 + $"but {seen.State.NameOf(open.Leader)} leads epoch {open.Number}",
-        { } target when !seen.State.Members.ContainsKey(target) => $"{target.Short} is no member any more",
+        { } target when !seen.State.Members.ContainsKey(target) =>
+            $"{seen.State.Removed.GetValueOrDefault(target)?.Name ?? target.Short} is no longer a member",
         _ => null,
     };
 

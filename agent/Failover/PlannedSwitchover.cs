@@ -6,7 +6,7 @@ namespace MySqlHa.Failover;
 /// A switchover that an operator planned for a given time. It is replicated, so that the controller of that time carries it out.
 /// </summary>
 /// <param name="From">The leader when it was planned.</param>
-/// <param name="Target">Null: the best follower at that time. Such a plan is dropped if another node comes to lead before.</param>
+/// <param name="Target">Null: the best follower at that time. Such a plan is dropped if another node becomes leader first.</param>
 /// <param name="At">Unix milliseconds by the wall clock of the controller of that time.</param>
 /// <param name="Made">Unix milliseconds by the wall clock of the controller that accepted it.</param>
 public sealed record PlannedSwitchover(NodeId From, NodeId? Target, long At, long Made);

@@ -16,13 +16,14 @@ internal static class Removal
         {
             return runs
                 ? new MysqldAction.Kill(new Reason(code, $"the other members no longer accept this node: {why}"))
-                : new MysqldAction.Hold(new Reason(code, $"{why}. mysqld stays down, and its data is kept. Stop the agent, empty its data directory, including node-id,"
-                    + " and start it: it joins as a new node"));
+                : new MysqldAction.Hold(new Reason(code, $"this node is no longer accepted: {why}. mysqld stays down, and its data is kept."
+                    + " Stop the agent, empty its data directory, including node-id, and start it: it joins as a new node"));
         }
 
         return runs
             ? new MysqldAction.Kill(new Reason("removed", $"this node was removed from the cluster: {why}"))
-            : new MysqldAction.Hold(new Reason("removed", $"this node was removed from the cluster ({why}); mysqld stays down, and its data is kept. "
+            : new MysqldAction.Hold(new Reason("removed", $"this node was removed from the cluster ({why});"
+                + " mysqld stays down, and its data is kept. "
                 + "With an empty data directory the machine can join as a new node"
                 + (seen.Host.Length > 0 ? $" (mysqlha add {seen.Host})" : "")));
     }

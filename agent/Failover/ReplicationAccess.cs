@@ -14,7 +14,8 @@ public sealed record ReplicationAccess(ImmutableSortedSet<NodeId> LetIn, Immutab
     {
         var others = seen.State.Members.Keys.Where(m => m != seen.Self).ToImmutableSortedSet();
         var letIn = others.Where(m => open.Ackers.Contains(m) || !seen.Rules.LockOutOthers
-            || (seen.Mysqld is { Role: MysqldRole.Leading, Access: { } before } && seen.Mysqld.RoleEpoch == open.Number && before.LetIn.Contains(m))
+            || (seen.Mysqld is { Role: MysqldRole.Leading, Access: { } before } && seen.Mysqld.RoleEpoch == open.Number
+                && before.LetIn.Contains(m))
             || seen.Reports.GetValueOrDefault(m)?.Promise?.Epoch >= open.Number - 1).ToImmutableSortedSet();
         return new ReplicationAccess(letIn, seen.Rules.LockOutOthers ? others.Except(letIn).Union(seen.State.Removed.Keys) : []);
     }

@@ -29,14 +29,16 @@ public static class RollingPolicy
     public static readonly TimeSpan PassingTimeout = TimeSpan.FromSeconds(30);
 
     // Reasons that usually pass by themselves shortly after the previous step.
-    private static readonly string[] Passing = ["no-leader", "no-majority", "switchover-under-way", "too-few-followers", "not-established", "no-candidate"];
+    private static readonly string[] Passing =
+        ["no-leader", "no-majority", "switchover-under-way", "too-few-followers", "not-established", "no-candidate"];
 
     /// <summary>Every reason why a rolling restart cannot begin now; empty: it can.</summary>
     public static ImmutableArray<Reason> Refusals(ControllerInput seen, bool all)
     {
         if (seen.State.Rolling is { EndedAt: 0 } rolling)
         {
-            return [new Reason("rolling-restart", $"a rolling restart is under way already: {Describe(seen.State, rolling)}; 'mysqlha restart --rolling --cancel' ends it")];
+            return [new Reason("rolling-restart", $"a rolling restart is under way already: {Describe(seen.State, rolling)};"
+                + " 'mysqlha restart --rolling --cancel' ends it")];
         }
 
         if (seen.State.Current is not { Closed: false, Established: true } open)
@@ -102,8 +104,9 @@ public static class RollingPolicy
         return rolling.UnderWay switch
         {
             { Node: var node } when !seen.State.Members.ContainsKey(node) =>
-                End(seen, rolling, OperatorOutcome.Unknown, new Reason("no-member", $"{Short(seen.State, node)} is no member any more")),
-            { Node: var node } when seen.Dead.Contains(node) && (rolling.Stopping is not null || sight.For >= PassingTimeout) => Lost(seen, rolling, node),
+                End(seen, rolling, OperatorOutcome.Unknown, new Reason("no-member", $"{Short(seen.State, node)} is no longer a member")),
+            { Node: var node } when seen.Dead.Contains(node) && (rolling.Stopping is not null || sight.For >= PassingTimeout) =>
+                Lost(seen, rolling, node),
             null => Next(seen, rolling, sight),
             { HandsOver: true } step => WatchHandOver(seen, rolling, step, sight),
             { } step => WatchRestart(seen, rolling, step, sight),
@@ -148,7 +151,9 @@ public static class RollingPolicy
 
         if (seen.State.Current is not { Closed: false, Established: true } open)
         {
-            return sight.For < PassingTimeout ? RollingAct.Wait : End(seen, rolling, OperatorOutcome.Refused, new Reason("no-leader", "there is no leader, or none of its commits was acknowledged yet"));
+            return sight.For < PassingTimeout ? RollingAct.Wait : End(
+                seen, rolling, OperatorOutcome.Refused,
+                new Reason("no-leader", "there is no leader, or none of its commits was acknowledged yet"));
         }
 
         var order = Order(seen, rolling.All, [.. rolling.Done]);
@@ -189,11 +194,14 @@ public static class RollingPolicy
             var ended = rolling.With(step with { EndedAt = seen.WallClock });
             return report!.Settings switch
             {
-                { Problems: [var problem, ..] } => End(seen, ended, OperatorOutcome.Refused, new Reason("not-taken", $"{name}: {problem.Text}")),
+                { Problems: [var problem, ..] } =>
+                    End(seen, ended, OperatorOutcome.Refused, new Reason("not-taken", $"{name}: {problem.Text}")),
                 // If the configuration changed meanwhile, the member may need another restart, and gets it.
                 { PendingRestart: { IsEmpty: false } still } when step.Settings == seen.State.Settings.Version => End(
-                    seen, ended, OperatorOutcome.Refused, new Reason("still-waits", $"{name} was restarted, but still needs a restart for {string.Join(", ", still)}")),
-                _ => Set(ended, $"rolling restart: {name} {(seen.State.Current?.Leader == step.Node ? "leads" : "follows")} again after {Seconds(step, seen.WallClock)}"),
+                    seen, ended, OperatorOutcome.Refused,
+                    new Reason("still-waits", $"{name} was restarted, but still needs a restart for {string.Join(", ", still)}")),
+                _ => Set(ended, $"rolling restart: {name} {(seen.State.Current?.Leader == step.Node ? "leads" : "follows")}"
+                    + $" again after {Seconds(step, seen.WallClock)}"),
             };
         }
 
@@ -251,7 +259,8 @@ public static class RollingPolicy
     private static RollingAct WatchHandOver(ControllerInput seen, RollingRestart rolling, RollingStep step, RollingSight sight)
     {
         var (name, current) = (Short(seen.State, step.Node), seen.State.Current);
-        if (current is { Closed: false, Established: true } next && next.Leader != step.Node && seen.Reports.GetValueOrDefault(next.Leader) is { Leading: true }
+        if (current is { Closed: false, Established: true } next && next.Leader != step.Node
+            && seen.Reports.GetValueOrDefault(next.Leader) is { Leading: true }
             && Follows(seen, step.Node))
         {
             var text = $"rolling restart: {seen.State.NameOf(next.Leader)} leads now";
@@ -261,7 +270,8 @@ public static class RollingPolicy
         var grace = rolling.Clients ?? ClientGrace.None;
         if (sight.For >= BackTimeout + grace.BeforeRestart())
         {
-            return End(seen, rolling, OperatorOutcome.Unknown, new Reason("not-handed-over", $"{name} was to hand over, but does not follow another leader yet"));
+            return End(seen, rolling, OperatorOutcome.Unknown, new Reason(
+                "not-handed-over", $"{name} was to hand over, but does not follow another leader yet"));
         }
 
         if (current is not { Closed: false } open || open.Leader != step.Node)
@@ -276,7 +286,8 @@ public static class RollingPolicy
 
         if (step.Token == open.Number)
         {
-            return End(seen, rolling, OperatorOutcome.Refused, new Reason("switchover-dropped", $"{name} leads and cannot hand over: {seen.State.SwitchoverDropped}"));
+            return End(seen, rolling, OperatorOutcome.Refused, new Reason(
+                "switchover-dropped", $"{name} leads and cannot hand over: {seen.State.SwitchoverDropped}"));
         }
 
         if (rolling.Stopping is { } stopping)
@@ -309,7 +320,8 @@ public static class RollingPolicy
     /// <summary>The node follows the current leader, with everything that the leader had.</summary>
     private static bool Follows(ControllerInput seen, NodeId node) =>
         seen.State.Current is { Closed: false } open && open.Leader != node
-        && seen.Reports.GetValueOrDefault(node) is { Mysqld: MysqldState.Running, CatchingUp: false, Status: { ReceiverRunning: true, ApplierRunning: true, LagSeconds: null or <= 10 } } report
+        && seen.Reports.GetValueOrDefault(node) is { Mysqld: MysqldState.Running, CatchingUp: false } report
+        && report.Status is { ReceiverRunning: true, ApplierRunning: true, LagSeconds: null or <= 10 }
         && report.RoleEpoch == open.Number;
 
     /// <summary>The node's mysqld is another process than the one that was to be restarted.</summary>

@@ -33,7 +33,7 @@ public sealed record RollingRestart
     public NodeId Via { get; init; }
     public long Call { get; init; }
 
-    /// <summary>Why it ends after the current step; null: it goes on.</summary>
+    /// <summary>Why it ends after the current step; null: it continues.</summary>
     public Reason? Stopping { get; init; }
 
     /// <summary>In order; the last one may be under way.</summary>
@@ -57,24 +57,24 @@ public sealed record RollingRestart
 public sealed record RollingStep(NodeId Node, bool HandsOver, long BeganAt)
 {
     /// <summary>
-    /// Of a restart: the number of the order to the node's agent. Of a hand-over: the epoch that it ends. 0: nothing was ordered yet.
+    /// For a restart: the number of the order to the node's agent. For a hand-over: the epoch that it ends. 0: nothing was ordered yet.
     /// </summary>
     public long Token { get; init; }
 
-    /// <summary>Of a restart: the process id of the old mysqld.</summary>
+    /// <summary>For a restart: the process id of the old mysqld.</summary>
     public int Pid { get; init; }
 
-    /// <summary>Of a restart: the version of the configuration when it was ordered. A later version may need another restart.</summary>
+    /// <summary>For a restart: the version of the configuration when it was ordered. A later version may need another restart.</summary>
     public long Settings { get; init; }
 
-    /// <summary>Of a restart: which sessions it waits for, or ends; null: none.</summary>
+    /// <summary>For a restart: which sessions it waits for, or ends; null: none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Clients { get; init; }
 
     /// <summary>0: it is under way.</summary>
     public long EndedAt { get; init; }
 
-    /// <summary>Of a hand-over: the new leader.</summary>
+    /// <summary>For a hand-over: the new leader.</summary>
     public NodeId? Leader { get; init; }
 }
 

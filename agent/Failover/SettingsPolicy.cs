@@ -14,7 +14,8 @@ public static class SettingsPolicy
         var (known, set, unset) = (seen.State.Settings, request.Set ?? SettingValues.Empty, request.Unset ?? []);
         if (request.IfVersion is { } version && version != known.Version)
         {
-            return [new Reason("other-version", $"the request names version {version}, but the configuration is at version {known.Version}; read it and ask again")];
+            return [new Reason("other-version", $"the request names version {version},"
+                + $" but the configuration is at version {known.Version}; read it and try again")];
         }
 
         if (WhoTries(seen) is null)
@@ -24,18 +25,20 @@ public static class SettingsPolicy
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
         reasons.AddRange(set.Keys.Where(k => !IsName(k)).Select(odd => new Reason(
-            "bad-name", $"'{odd}' is no name of a setting; allowed: lower-case letters, digits and _, like max_connections")));
+            "bad-name", $"'{odd}' is not a valid setting name; use lower-case letters, digits and _, like max_connections")));
         reasons.AddRange(set.Where(s => !IsValue(s.Value)).Select(wide => new Reason(
-            "bad-value", $"{wide.Key}: one line of at most {ClusterSettings.LongestValue} characters is allowed")));
-        reasons.AddRange(set.Select(s => CloneRules.Against(s.Key, s.Value)).OfType<string>().Select(why => new Reason("not-cloneable", why)));
-        reasons.AddRange(unset.Where(set.ContainsKey).Select(both => new Reason("set-and-unset", $"{both} cannot be set and unset at once")));
+            "bad-value", $"{wide.Key}: invalid value; use one line of at most {ClusterSettings.LongestValue} characters")));
+        reasons.AddRange(set.Select(s => CloneRules.Against(s.Key, s.Value)).OfType<string>()
+            .Select(why => new Reason("not-cloneable", why)));
+        reasons.AddRange(unset.Where(set.ContainsKey)
+            .Select(both => new Reason("set-and-unset", $"{both} cannot be set and unset at once")));
         var there = known.Values.IsEmpty ? "nothing" : string.Join(", ", known.Values.Keys);
         reasons.AddRange(unset.Where(u => !known.Values.ContainsKey(u)).Select(absent => new Reason(
             "not-set", $"{absent} is not set for the cluster; set: {there}")));
         var then = known.Values.RemoveRange(unset).SetItems(set);
         if (then.Count > ClusterSettings.MostKeys)
         {
-            reasons.Add(new Reason("too-many", $"{then.Count} settings; at most {ClusterSettings.MostKeys} are allowed"));
+            reasons.Add(new Reason("too-many", $"{then.Count} settings are too many; set at most {ClusterSettings.MostKeys}"));
         }
         else if (reasons.Count == 0 && SettingValues.Same(then, known.Values))
         {
@@ -72,7 +75,8 @@ public static class SettingsPolicy
     /// </summary>
     public static NodeId? WhoTries(ControllerInput seen) => seen.State.Current is { Closed: false, Established: true } open
         ? open.Leader
-        : seen.State.Members.Keys.Where(m => seen.Reports.GetValueOrDefault(m) is { Mysqld: MysqldState.Running, Status: not null }).Cast<NodeId?>().FirstOrDefault();
+        : seen.State.Members.Keys.Where(m => seen.Reports.GetValueOrDefault(m) is { Mysqld: MysqldState.Running, Status: not null })
+            .Cast<NodeId?>().FirstOrDefault();
 
     /// <summary>
     /// The settings of the change that a server can still check although others were refused. Null: the reasons are not about single
@@ -81,7 +85,8 @@ public static class SettingsPolicy
     public static ImmutableSortedDictionary<string, string>? Askable(ConfigRequest request, ImmutableArray<Reason> against) =>
         against.All(r => r.Code is "bad-name" or "bad-value" or "not-cloneable" or "set-and-unset" or "not-set")
         && SettingValues.Ordered(request.Set ?? SettingValues.Empty) is var set
-        && set.RemoveRange(set.Where(s => !IsName(s.Key) || !IsValue(s.Value) || CloneRules.Against(s.Key, s.Value) is not null).Select(s => s.Key)) is { IsEmpty: false } rest
+        && set.RemoveRange(set.Where(s => !IsName(s.Key) || !IsValue(s.Value) || CloneRules.Against(s.Key, s.Value) is not null)
+            .Select(s => s.Key)) is { IsEmpty: false } rest
             ? rest
             : null;
 
@@ -99,7 +104,7 @@ public static class SettingsPolicy
         var name = seen.State.NameOf(node);
         if (!seen.State.Members.ContainsKey(node))
         {
-            return [new Reason("no-member", $"{node} is no member of this cluster")];
+            return [new Reason("no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         if (seen.State.Current is not { Closed: false, Established: true } open)
@@ -120,7 +125,8 @@ public static class SettingsPolicy
                 leads
                     ? new Reason("leads-alone", $"{name} leads and no other node can: a restart stops all writes until it leads again;"
                         + " use --interrupt-writes if you accept that")
-                    : new Reason("follows", $"{name} does not lead, so its restart interrupts no writes; ask again without --interrupt-writes"),
+                    : new Reason(
+                        "follows", $"{name} does not lead, so its restart interrupts no writes; try again without --interrupt-writes"),
             ];
         }
 
@@ -138,7 +144,7 @@ public static class SettingsPolicy
 
         if (leads && seen.State.Leaving is not null)
         {
-            reasons.Add(new Reason("leaving", "the voters are just being changed"));
+            reasons.Add(new Reason("leaving", "the voters are being changed"));
         }
 
         if (seen.Reports.GetValueOrDefault(node) is not { Mysqld: MysqldState.Running })
@@ -150,21 +156,24 @@ public static class SettingsPolicy
         var others = open.Ackers.Where(a => a != node).ToList();
         var away = Away(seen, besides: node);
         var unable = others.SelectMany(a => away.Contains(a)
-            ? [new Reason("restarting", $"{seen.State.NameOf(a)} is just being restarted")]
+            ? [new Reason("restarting", $"{seen.State.NameOf(a)} is being restarted")]
             : ControllerPolicy.FollowerRefusals(seen, open, a).Take(1)).ToList();
         if (open.Ackers.Contains(node) && others.Count - unable.Count < open.AcksNeeded)
         {
             reasons.Add(new Reason(
                 "too-few-followers",
-                $"without {name}, {others.Count - unable.Count} followers would be left to acknowledge commits, and {open.AcksNeeded} are needed"
+                $"without {name}, {others.Count - unable.Count} followers would be left to acknowledge commits,"
+                + $" and {open.AcksNeeded} are needed"
                     + string.Concat(unable.Select(u => $"; {u.Text}"))));
         }
 
-        var up = seen.Voters.Count(v => v != node && !away.Contains(v) && seen.Reports.GetValueOrDefault(v) is { Mysqld: MysqldState.Running });
+        var up = seen.Voters.Count(
+            v => v != node && !away.Contains(v) && seen.Reports.GetValueOrDefault(v) is { Mysqld: MysqldState.Running });
         var majority = (seen.Voters.Count / 2) + 1;
         if (!leads && seen.Voters.Contains(node) && up < majority && !reasons.Any(r => r.Code == "too-few-followers"))
         {
-            reasons.Add(new Reason("no-majority", $"without {name}, {up} of {seen.Voters.Count} voters would be up, and {majority} are needed"));
+            reasons.Add(new Reason(
+                "no-majority", $"without {name}, {up} of {seen.Voters.Count} voters would be up, and {majority} are needed"));
         }
 
         reasons.AddRange(Older(seen, MemberReport.Configurations, "requested restarts"));
@@ -177,8 +186,10 @@ public static class SettingsPolicy
             && open is { Closed: false } && report.RoleEpoch == open.Number));
 
     /// <summary>The node leads the open epoch, and clients can write.</summary>
-    internal static bool LeadsOn(EpochRecord? open, MemberReport? report) => open is { Closed: false, Established: true } && report?.Node == open.Leader
-        && report is { Leading: true, Mysqld: MysqldState.Running, Status: { Writable: true, OfflineMode: false } } && report.RoleEpoch == open.Number;
+    internal static bool LeadsOn(EpochRecord? open, MemberReport? report) =>
+        open is { Closed: false, Established: true } && report?.Node == open.Leader
+        && report is { Leading: true, Mysqld: MysqldState.Running, Status: { Writable: true, OfflineMode: false } }
+        && report.RoleEpoch == open.Number;
 
     /// <summary>The members that got an order to restart a moment ago; their reports may not say so yet.</summary>
     private static ImmutableSortedSet<NodeId> Away(ControllerInput seen, NodeId besides)
@@ -197,6 +208,8 @@ public static class SettingsPolicy
     internal static IEnumerable<Reason> Older(ControllerInput seen, int understands, string what)
     {
         var older = seen.Reports.Values.Where(r => r.Understands < understands).Select(r => seen.State.NameOf(r.Node)).ToList();
-        return older.Count == 0 ? [] : [new Reason("older-agent", $"the agent of {string.Join(", ", older)} is too old for {what}; upgrade it first")];
+        return older.Count == 0
+            ? []
+            : [new Reason("older-agent", $"the agent of {string.Join(", ", older)} is too old for {what}; upgrade it first")];
     }
 }

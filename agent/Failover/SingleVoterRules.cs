@@ -19,7 +19,8 @@ internal static class SingleVoterRules
         var (node, name) = (seen.Voters[0], seen.State.NameOf(seen.Voters[0]));
         var host = seen.State.Members.GetValueOrDefault(node)?.Address.Host ?? "HOST";
         return new Reason("no-failover-possible", seen.Standalone
-            ? $"{name} is the only node (topology standalone): no failover is possible. To add nodes, restart its agent with topology leader,"
+            ? $"{name} is the only node (topology standalone): no failover is possible."
+                + " To add nodes, restart its agent with topology leader,"
                 + $" then start two more agents with --peer {host}"
             : seen.State.Members.Count == 1
                 ? $"{name} is the only member: no failover is possible. Start two more agents with --peer {host}, or 'mysqlha add' them"
@@ -41,7 +42,9 @@ internal static class SingleVoterRules
         "standalone", $"{seen.State.NameOf(seen.Self)} is the only node (topology standalone) and accepts no others: to add nodes,"
             + " restart its agent with topology leader first");
 
-    /// <summary>Changes the target number of voters when a single node is to get company, or is configured to stay alone.</summary>
+    /// <summary>
+    /// Changes the target number of voters when a single node should accept more members, or is configured to stay alone.
+    /// </summary>
     public static SetVotersTarget? Retargeted(ControllerInput seen)
     {
         var wanted = seen.Standalone ? 1 : seen.VotersWanted;

@@ -15,7 +15,11 @@ internal static class StoppedLeader
 
     /// <summary>Treats the transactions in the stopped server's binary log as executed, because its start commits all of them.</summary>
     public static ControllerInput Seen(ControllerInput seen) => seen.Reports.Values.Any(Is)
-        ? seen with { Reports = seen.Reports.SetItems(seen.Reports.Where(r => Is(r.Value)).Select(r => KeyValuePair.Create(r.Key, AsIfStarted(r.Value)))) }
+        ? seen with
+        {
+            Reports = seen.Reports.SetItems(
+                seen.Reports.Where(r => Is(r.Value)).Select(r => KeyValuePair.Create(r.Key, AsIfStarted(r.Value)))),
+        }
         : seen;
 
     /// <summary>
@@ -25,9 +29,11 @@ internal static class StoppedLeader
     public static Reason? WaitsForOthers(ControllerInput seen, MemberReport best, IEnumerable<MemberReport> candidates) =>
         !Is(best) || seen.SuccessorTimedOut ? null
         : candidates.Any(c => !Is(c)) ? candidates.All(c => Is(c) || c.Status!.LagSeconds > FarBehind) ? null
-            : new Reason("applying", $"other nodes apply what they received; if that takes too long, {seen.State.NameOf(best.Node)} is started and leads again")
+            : new Reason("applying", "other nodes apply what they received; if that takes too long,"
+                + $" {seen.State.NameOf(best.Node)} is started and leads again")
         : seen.State.EpochsToCover().All(e => e.Ackers.Count(a => MayPromise(seen, a)) >= e.PromisesNeeded)
-            ? new Reason("waiting-for-promises", $"other nodes are about to promise; if that takes too long, {seen.State.NameOf(best.Node)} is started and leads again")
+            ? new Reason("waiting-for-promises", "other nodes are about to promise; if that takes too long,"
+                + $" {seen.State.NameOf(best.Node)} is started and leads again")
         : null;
 
     /// <summary>
@@ -37,7 +43,8 @@ internal static class StoppedLeader
     public static string? StartsTooLong(ControllerInput seen, EpochRecord open) =>
         seen.StartTimedOut && !open.Established && seen.Rules.ReplaceSlowStarters
             && seen.Reports.GetValueOrDefault(open.Leader) is { Mysqld: MysqldState.Starting or MysqldState.Stopped }
-            && seen.State.EpochsToCover().All(e => e.Ackers.Count(a => MayPromise(seen, a)) >= e.PromisesNeeded || MayPromise(seen, e.Leader))
+            && seen.State.EpochsToCover()
+                .All(e => e.Ackers.Count(a => MayPromise(seen, a)) >= e.PromisesNeeded || MayPromise(seen, e.Leader))
             ? "the leader's mysqld takes too long to start, and other nodes can lead"
             : null;
 

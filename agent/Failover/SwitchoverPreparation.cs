@@ -15,12 +15,12 @@ internal static class SwitchoverPreparation
     private const double MostBehind = 0.05;
 
     /// <summary>
-    /// If it lags by more seconds when all should be ready, it probably applies a large transaction. If the old leader stopped now, nobody
-    /// could write until that is done.
+    /// A next leader that lags by more seconds when the preparation times out is probably applying a large transaction. If the old leader
+    /// stopped now, no client could write until that is done.
     /// </summary>
     private const double TooFarBehind = 1;
 
-    /// <summary>If it lags by more seconds even then, the switchover is dropped. Otherwise writes stop for that time.</summary>
+    /// <summary>If the next leader still lags by more seconds, the switchover is dropped. Otherwise writes stop for that time.</summary>
     private const double LongestPause = 2;
 
     /// <summary>The command that begins a switchover to the target; null: to the best follower.</summary>
@@ -28,7 +28,8 @@ internal static class SwitchoverPreparation
     {
         var plain = new StartSwitchover(open.Number, target, reason);
         var able = ControllerPolicy.SwitchoverTargets(seen)
-            .OrderBy(n => OperatorPreferences.Order(seen, n)).ThenBy(n => seen.Reports[n].Status?.LagSeconds ?? double.MaxValue).ThenBy(n => n).ToList();
+            .OrderBy(n => OperatorPreferences.Order(seen, n))
+            .ThenBy(n => seen.Reports[n].Status?.LagSeconds ?? double.MaxValue).ThenBy(n => n).ToList();
         if (!open.Established || able.Count == 0 || (target is { } named && !able.Contains(named)) || !AllKnow(seen))
         {
             return plain;
@@ -51,7 +52,7 @@ internal static class SwitchoverPreparation
         && !(state.Switchover is { Target: { } next } switchover && switchover.Epoch == state.Current?.Number
             && switchover.Behind.Contains(report.Node) && state.Members.GetValueOrDefault(next)?.Address.Host == status.SourceHost);
 
-    /// <summary>An agent that cannot read the log entry would stop.</summary>
+    /// <summary>Whether all agents understand hand-overs. An agent that cannot read the log entry would stop.</summary>
     private static bool AllKnow(ControllerInput seen) =>
         seen.State.Members.Keys.All(m => seen.Reports.GetValueOrDefault(m)?.Understands >= MemberReport.HandOvers);
 
@@ -63,7 +64,8 @@ internal static class SwitchoverPreparation
         if (seen.Reports.GetValueOrDefault(open.Leader) is { ClearFor: { } clear } leader && clear < seen.PreparationIndex)
         {
             return ControllerDecision.Wait([new Reason("clients-in-the-way", leader.Clients.IsEmpty
-                ? "the leader checks what its clients are doing" : $"the switchover waits for {Readers.Named(leader.Clients)}"), .. missing]);
+                ? "the leader checks what its clients are doing"
+                : $"the switchover waits for {Readers.Named(leader.Clients)}"), .. missing]);
         }
 
         if (missing.IsEmpty && !seen.ClientsTold)
@@ -86,7 +88,8 @@ internal static class SwitchoverPreparation
         if (!hopeless && seen.PreparationTimedOut && !switchover.Clients.Force
             && seen.Reports[next].Status is { ReceiverRunning: true, ApplierRunning: true, LagSeconds: > TooFarBehind and var lag })
         {
-            var why = $"{seen.State.NameOf(next)} is still {lag:0.0} s behind, and nobody could write until it has applied that; writes went on";
+            var why = $"{seen.State.NameOf(next)} is still {lag:0.0} s behind, and nobody could write until it has applied that;"
+                + " writes continued";
             return !seen.ApplyingTimedOut ? ControllerDecision.Wait(missing)
                 : ControllerDecision.Propose(lag > LongestPause
                     ? new DropSwitchover(open.Number, why) { When = seen.WallClock }
@@ -135,7 +138,8 @@ internal static class SwitchoverPreparation
         if (seen.Reports.GetValueOrDefault(open.Leader) is not { Leading: true, Status: { Writable: true } status }
             || status.AttachedAckers < open.AcksNeeded)
         {
-            yield return new Reason("placing", "too few followers are attached to the leader to acknowledge its commits until the switchover");
+            yield return new Reason(
+                "placing", "too few followers are attached to the leader to acknowledge its commits until the switchover");
         }
     }
 
@@ -150,7 +154,8 @@ internal static class SwitchoverPreparation
         var old = seen.Reports.GetValueOrDefault(before.Leader);
         var began = seen.Reports.GetValueOrDefault(open.Leader) is { Leading: true } next && next.RoleEpoch == open.Number;
         return began ? null
-            : old?.Released >= before.Number && old.Final?.Epoch != before.Number ? "the old leader was lost before it sent its final GTID set"
+            : old?.Released >= before.Number && old.Final?.Epoch != before.Number
+                ? "the old leader was lost before it sent its final GTID set"
             : seen.PreparationTimedOut ? "the hand-over took too long"
             : null;
     }

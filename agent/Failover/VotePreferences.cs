@@ -9,7 +9,7 @@ namespace MySqlHa.Failover;
 /// </summary>
 internal static class VotePreferences
 {
-    /// <summary>Whether operators want the node to vote; null: they said nothing.</summary>
+    /// <summary>Whether operators want the node to vote; null: no preference.</summary>
     public static bool? Of(ControllerInput seen, NodeId node) =>
         seen.Rules.HonourVotePreferences ? seen.State.Members.GetValueOrDefault(node)?.Votes : null;
 
@@ -40,11 +40,11 @@ internal static class VotePreferences
         // operators want the new one to vote.
         var (name, wished) = (seen.State.NameOf(heir), Of(seen, heir) == true);
         var leaves = seen.Voters.Where(v => Of(seen, v) == false)
-            .Select(v => (v, Why: $"it is to follow without a vote, and {name} is ready to vote in its place"))
+            .Select(v => (v, Why: $"it will follow without a vote, and {name} is ready to vote in its place"))
             .Concat(seen.Voters.Where(v => v != open.Leader && seen.LongDead.Contains(v) && seen.Rules.ReplaceDeadVoters)
                 .Select(v => (v, Why: $"it has been dead for a long time, and {name} is ready to vote in its place")))
             .Concat(wished
-                ? Dispensable(seen, open).Where(v => Of(seen, v) != true).Select(v => (v, Why: $"{name} is to vote in its place"))
+                ? Dispensable(seen, open).Where(v => Of(seen, v) != true).Select(v => (v, Why: $"{name} will vote in its place"))
                 : [])
             .FirstOrDefault(v => MembershipPolicy.TooFewAlive(seen, v.v) is null);
         return leaves.Why is null ? null : ControllerDecision.Propose(new StartLeaving(new Departure(leaves.v, Stays: true, leaves.Why)));
@@ -79,7 +79,7 @@ internal static class VotePreferences
     {
         if (!seen.State.Members.ContainsKey(node))
         {
-            return [new Reason("no-member", $"{node} is no member of this cluster")];
+            return [new Reason("no-member", $"{node} is not a member of this cluster; see 'mysqlha status'")];
         }
 
         var name = seen.State.NameOf(node);

@@ -16,7 +16,7 @@ internal sealed class BroadcastQueue
 
     public int Count => _order.Count;
 
-    /// <summary>Replaces older news of the same member.</summary>
+    /// <summary>Queues an update, replacing an older one about the same member.</summary>
     public void Add(MemberUpdate update)
     {
         Remove(update.Record.Id);
@@ -65,7 +65,7 @@ internal sealed class BroadcastQueue
         return taken.ConvertAll(r => r.Update);
     }
 
-    /// <summary>No update is shorter: id and keys alone take as much.</summary>
+    /// <summary>A lower bound for the size of an update: the id and the keys alone need this many bytes.</summary>
     private const int SmallestUpdate = 100;
 
     /// <summary>How many updates are tried for one message. If there are thousands, the next ones go into the next message.</summary>

@@ -7,17 +7,15 @@ using System.Text.Json.Serialization.Metadata;
 namespace MySqlHa.Gossip;
 
 /// <summary>
-/// Gossip as JSON bytes and back. What is decoded is safe to step on: no null, every number and text within
+/// Encodes and decodes gossip as JSON. A decoded message is safe to handle: it has no null, and every number and text is within
 /// <see cref="MemberLimits"/>. Decoding throws <see cref="FormatException"/> with a sentence, and nothing else.
 /// </summary>
 public static class GossipCodec
 {
-    /// <summary>No datagram is longer.</summary>
+    /// <summary>The maximum size of a datagram.</summary>
     private const int LongestDatagram = 65535;
 
-    /// <summary>
-    /// Nothing here is ever part of a page: escaping <c>+</c> and <c>&lt;</c> for HTML would make texts six times as long.
-    /// </summary>
+    /// <summary>Gossip is never embedded in HTML, and escaping <c>+</c> and <c>&lt;</c> would make texts six times as long.</summary>
     private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static byte[] Encode(GossipMessage message) => Write(message, GossipJson.Default.GossipMessage).ToArray();
@@ -75,11 +73,11 @@ public static class GossipCodec
     {
         try
         {
-            return JsonSerializer.Deserialize(bytes, type) ?? throw new FormatException("gossip: null is no message");
+            return JsonSerializer.Deserialize(bytes, type) ?? throw new FormatException("gossip: the message is null");
         }
         catch (Exception e) when (e is JsonException or NotSupportedException or InvalidOperationException or ArgumentException)
         {
-            // NotSupported: no kind, or an unknown one. The others: a value of another type than the field's.
+            // NotSupportedException means a missing or unknown kind. The others mean a value of the wrong type.
             throw new FormatException($"gossip: {e.Message}", e);
         }
     }

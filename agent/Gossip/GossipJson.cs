@@ -18,7 +18,7 @@ namespace MySqlHa.Gossip;
 internal sealed partial class GossipJson : JsonSerializerContext;
 
 /// <summary>A record as it is sent.</summary>
-/// <param name="From">Null where the member said it itself.</param>
+/// <param name="From">The node that originated the update; null: the member itself.</param>
 internal sealed record FlatUpdate(
     [property: JsonPropertyName("i")] NodeId Id,
     [property: JsonPropertyName("h")] string Host,
@@ -51,7 +51,7 @@ internal sealed record FlatUpdate(
         record.Facts.Adopts,
         record.Facts.Leads);
 
-    /// <summary>The record; throws <see cref="JsonException"/> where a part of it is not allowed.</summary>
+    /// <summary>The record; throws <see cref="JsonException"/> if a field is invalid.</summary>
     public MemberRecord ToRecord()
     {
         var address = new NodeAddress(Host, RingPort, HttpPort, MysqlPort);

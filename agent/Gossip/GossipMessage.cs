@@ -5,11 +5,10 @@ using MySqlHa.Model;
 namespace MySqlHa.Gossip;
 
 /// <summary>
-/// One datagram between members; it may be lost, doubled, delayed and reordered. Every message carries news (<paramref name="Updates"/>) as
-/// far as it has room.
-/// A closed family, from the SWIM paper; <see cref="Nack"/> from Lifeguard.
+/// One datagram between members; it may be lost, duplicated, delayed and reordered. Every message carries as many
+/// <paramref name="Updates"/> as fit. The set of messages is closed: those of the SWIM paper, and <see cref="Nack"/> from Lifeguard.
 /// </summary>
-/// <param name="Sequence">Chosen by the one who asks, repeated by the one who answers. Not negative.</param>
+/// <param name="Sequence">Chosen by the sender of a request and repeated in the answer. Not negative.</param>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "t")]
 [JsonDerivedType(typeof(Ping), "p")]
 [JsonDerivedType(typeof(Ack), "a")]
@@ -18,14 +17,15 @@ namespace MySqlHa.Gossip;
 [JsonDerivedType(typeof(News), "u")]
 public abstract record GossipMessage(NodeId Sender, long Sequence, ImmutableArray<MemberUpdate> Updates);
 
-/// <summary>Asks for an <see cref="Ack"/>. With its own record, and what is held against the receiver.</summary>
-/// <param name="Target">Who is meant; null for whoever is at that address (a seed).</param>
+/// <summary>Requests an <see cref="Ack"/>. It carries the sender's record, and the receiver's if that is not alive.</summary>
+/// <param name="Target">The intended receiver; null: any node at that address (a seed).</param>
 public sealed record Ping(NodeId Sender, long Sequence, NodeId? Target, ImmutableArray<MemberUpdate> Updates)
     : GossipMessage(Sender, Sequence, Updates);
 
-/// <summary>The answer to a ping, direct or passed on.</summary>
-/// <param name="Of">Who is shown to live: the sender, or the member that the sender asked on request. Another one than the ping meant
-/// proves nothing of that one.</param>
+/// <summary>The answer to a ping, direct or relayed.</summary>
+/// <param name="Of">
+/// The member that is proven alive: the sender, or the target of a relayed ping. The answer counts only if this is the ping's target.
+/// </param>
 public sealed record Ack(NodeId Sender, long Sequence, NodeId Of, ImmutableArray<MemberUpdate> Updates)
     : GossipMessage(Sender, Sequence, Updates);
 
@@ -39,10 +39,10 @@ public sealed record PingRequest(NodeId Sender, long Sequence, NodeId Target, st
 public sealed record Nack(NodeId Sender, long Sequence, NodeId Of, ImmutableArray<MemberUpdate> Updates)
     : GossipMessage(Sender, Sequence, Updates);
 
-/// <summary>News only; not answered.</summary>
+/// <summary>Carries only updates, and is not answered.</summary>
 public sealed record News(NodeId Sender, long Sequence, ImmutableArray<MemberUpdate> Updates)
     : GossipMessage(Sender, Sequence, Updates);
 
-/// <summary>News of a member.</summary>
-/// <param name="From">Who first said so; for an accusation the accuser: accusations of different members count separately.</param>
+/// <summary>An update about a member.</summary>
+/// <param name="From">The node that originated the update. Accusations from different nodes count separately.</param>
 public sealed record MemberUpdate(MemberRecord Record, NodeId From);

@@ -10,7 +10,7 @@ internal sealed class LocalHealth(int worst)
 
     public void Better() => Change(-1);
 
-    /// <summary><paramref name="by"/>: one for each sign, not negative.</summary>
+    /// <summary>Raises the score by the number of bad signs, which must not be negative.</summary>
     public void Worse(int by) => Change(by);
 
     /// <summary>Extends a time of the prober by this node's health.</summary>

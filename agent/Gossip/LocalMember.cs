@@ -3,8 +3,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Gossip;
 
 /// <summary>
-/// This node's own record, which it alone changes. Each change raises the incarnation: above what was said against it, and
-/// above whatever an earlier life of it, or another node with its id, said.
+/// This node's own record, which only this node changes. Each change raises the incarnation above that of any accusation, and above any
+/// that an earlier run of this agent, or another node with its id, announced.
 /// </summary>
 internal sealed class LocalMember(MemberRecord record, SwimOptions options, BroadcastQueue rumours, List<MemberChange> changes)
 {
@@ -16,8 +16,10 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
 
     public MemberUpdate Update => new(Record, Record.Id);
 
-    /// <summary>Handles what others say about this node. True: it was suspected at its present incarnation, and so was slow.</summary>
-    public bool Hear(MemberUpdate heard)
+    /// <summary>
+    /// Handles an update about this node. Returns true if the node was suspected at its current incarnation, so it was slow.
+    /// </summary>
+    public bool Hear(MemberUpdate heard, Func<NodeId, string> nameOf)
     {
         var said = heard.Record;
         if (HasLeft || options.Fault == SwimFault.NoRefutation)
@@ -38,7 +40,8 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
         var accused = said.Status != MemberStatus.Alive;
         if (said.Incarnation == Record.Incarnation && accused)
         {
-            Raise(said.Incarnation, $"objected: {heard.From} held it {said.Status.ToString().ToLowerInvariant()}");
+            var status = said.Status == MemberStatus.Confirmed ? "dead" : said.Status.ToString().ToLowerInvariant();
+            Raise(said.Incarnation, $"refuted a report by {nameOf(heard.From)} that it was {status}");
             return true;
         }
 
@@ -48,7 +51,7 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
         }
         else if (accused)
         {
-            // The objection was made already, but has not reached everyone.
+            // The accusation was already refuted, but the refutation has not reached every node.
             rumours.Add(Update);
         }
 
@@ -59,7 +62,7 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
     {
         if (facts != Record.Facts)
         {
-            Change(Record with { Facts = facts, Incarnation = Above(Record.Incarnation) }, "changed its facts");
+            Change(Record with { Facts = facts, Incarnation = Above(Record.Incarnation) }, "updated its gossip metadata");
         }
     }
 
@@ -67,14 +70,14 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
     {
         if (!HasLeft)
         {
-            Change(Record with { Status = MemberStatus.Departed, Incarnation = Above(Record.Incarnation) }, "left by its own word");
+            Change(Record with { Status = MemberStatus.Departed, Incarnation = Above(Record.Incarnation) }, "left the ring");
         }
     }
 
     private string ReasonToOvertake(MemberUpdate heard) =>
         heard.Record.Address != Record.Address
-            ? $"this id was heard from {heard.Record.Place}: an earlier life elsewhere, or two nodes share one id"
-            : "overtook an earlier life";
+            ? $"found its id at {heard.Record.Place}: it ran there before, or two nodes share one id"
+            : "replaced the gossip record from before its restart";
 
     private void Raise(long above, string reason) => Change(Record with { Incarnation = Above(above) }, reason);
 

@@ -2,8 +2,8 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Gossip;
 
-/// <summary>Another member in this node's table. <see cref="Suspicion"/> is there exactly while the status is suspect.</summary>
-/// <param name="From">Who first said what the record says.</param>
+/// <summary>Another member in this node's table. <see cref="Suspicion"/> is set exactly while the status is suspect.</summary>
+/// <param name="From">The node that originated the record's last update.</param>
 /// <param name="Since">When the status last changed here.</param>
 internal sealed record Member(MemberRecord Record, NodeId From, Instant Since, Suspicion? Suspicion)
 {

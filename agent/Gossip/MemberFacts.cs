@@ -1,19 +1,21 @@
 namespace MySqlHa.Gossip;
 
 /// <summary>
-/// What a member says of itself. Only the member changes its facts, and each change raises its incarnation, so of two
+/// The metadata that a member gossips. Only the member changes its facts, and each change raises its incarnation, so of two
 /// versions the one with the higher incarnation is the newer.
 /// Printable ASCII without <c>"</c> and <c>\</c>: every fact has the same length in memory and in a datagram.
 /// </summary>
 /// <param name="Group">The service group's name, <c>production</c>; at most 63 characters.</param>
-/// <param name="Name">For people; at most 63 characters.</param>
-/// <param name="ClusterId">Of the cluster that the member belongs to; empty until one is founded; at most 36 characters.</param>
+/// <param name="Name">The display name; at most 63 characters.</param>
+/// <param name="ClusterId">The id of the member's cluster; empty until one is founded; at most 36 characters.</param>
 /// <param name="AgentVersion">At most 32 characters.</param>
-/// <param name="Adopts">Brings data of its own into a cluster that is yet to be founded (<c>--adopt</c>).</param>
-/// <param name="Leads">The epoch of its group that it leads, writable; 0: none. At most 2^50. For people and other groups alone: who leads
-/// is decided, and known within the group, by the log.</param>
+/// <param name="Adopts">The member brings existing data into a cluster that is yet to be founded (<c>--adopt</c>).</param>
+/// <param name="Leads">
+/// The epoch in which the member is the writable leader; 0: none. At most 2^50. Only for display and for other groups: within a group, the
+/// Raft log determines the leader.
+/// </param>
 public sealed record MemberFacts(string Group, string Name, string ClusterId, string AgentVersion, bool Adopts = false, long Leads = 0)
 {
-    /// <summary>The same, but that the other lacks what older agents do not know and so do not pass on.</summary>
+    /// <summary>Whether the other facts are equal except that they lack <see cref="Leads"/>, which older agents do not forward.</summary>
     internal bool IsFullerThan(MemberFacts other) => other.Leads == 0 && Leads > 0 && this == other with { Leads = Leads };
 }

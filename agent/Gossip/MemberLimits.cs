@@ -4,23 +4,23 @@ namespace MySqlHa.Gossip;
 
 /// <summary>
 /// How large the parts of a record may be. Two largest records and a message's head fit into the smallest datagram
-/// (<see cref="SwimOptions.MaxDatagramBytes"/>): a suspect can always be told, and can always answer.
+/// (<see cref="SwimOptions.MaxDatagramBytes"/>): a suspect can always be notified, and can always answer.
 /// </summary>
 internal static class MemberLimits
 {
     public const int Members = 4096;
     public const int UpdatesPerMessage = 64;
 
-    /// <summary>Parts of a table whose sums are compared: 1 to this, a power of two.</summary>
+    /// <summary>The maximum number of parts in a table's digest. The number of parts is a power of two.</summary>
     public const int Parts = 256;
 
-    /// <summary>Those that a node is told, and as many members.</summary>
+    /// <summary>The maximum number of seeds: the configured peers, and as many members.</summary>
     public const int Seeds = 2 * NodeAddress.MostPeers;
 
     public const long Incarnation = 1L << 50;
     public const int Host = NodeAddress.LongestHost;
 
-    /// <summary>What is wrong with the record, as a sentence; null where nothing is.</summary>
+    /// <summary>Describes why the record is invalid; null if it is valid.</summary>
     public static string? Problem(MemberRecord record) =>
         record.Incarnation is < 0 or > Incarnation ? $"incarnation {record.Incarnation} is not within 0 to {Incarnation}"
         : !Enum.IsDefined(record.Status) ? $"status {(int)record.Status} is not one of 0 to 3"

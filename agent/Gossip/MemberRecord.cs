@@ -3,16 +3,17 @@ using MySqlHa.Model;
 namespace MySqlHa.Gossip;
 
 /// <summary>
-/// What is held of one member. Address and facts are the member's own words as of <paramref name="Incarnation"/>;
-/// <paramref name="Status"/> is what the ring says of that incarnation.
+/// The gossip state of one member. The member itself announced the address and the facts at <paramref name="Incarnation"/>;
+/// <paramref name="Status"/> is the ring's verdict on that incarnation.
 /// </summary>
-/// <param name="Incarnation">0 to 2^50. Raised by nobody but the member: to refute, to change a fact, to leave, or after a restart to get
-/// above its former life.</param>
+/// <param name="Incarnation">
+/// 0 to 2^50. Only the member raises it: to refute a suspicion, change a fact, leave, or replace its record after a restart.
+/// </param>
 public sealed record MemberRecord(NodeId Id, NodeAddress Address, long Incarnation, MemberStatus Status, MemberFacts Facts)
 {
-    /// <summary>Where its gossip arrives.</summary>
+    /// <summary>The member's gossip endpoint.</summary>
     internal (string Host, int Port) Gossip => (Address.Host, Address.RingPort);
 
-    /// <summary>The same, for a sentence.</summary>
+    /// <summary>The gossip endpoint as text, for messages.</summary>
     internal string Place => $"{Address.Host}:{Address.RingPort}";
 }

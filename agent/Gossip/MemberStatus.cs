@@ -8,10 +8,10 @@ public enum MemberStatus
 {
     Alive,
 
-    /// <summary>It did not answer a probe, neither directly nor through others. It is told, and has time to refute that.</summary>
+    /// <summary>The member answered neither a direct nor an indirect probe. It is notified, and has time to refute the suspicion.</summary>
     Suspect,
 
-    /// <summary>Confirmed dead: it did not refute the suspicion in time. It is asked now and then whether it is back.</summary>
+    /// <summary>Confirmed dead: the member did not refute the suspicion in time. It is still pinged occasionally.</summary>
     Confirmed,
 
     /// <summary>

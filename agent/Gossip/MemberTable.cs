@@ -33,7 +33,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
     /// <summary>The others that are alive or suspect, sorted by id.</summary>
     public IReadOnlyList<MemberRecord> Living => _living;
 
-    /// <summary>All, this node included, sorted by id; made anew when it is asked for behind a change.</summary>
+    /// <summary>All members, this node included, sorted by id. Rebuilt on the first read after a change.</summary>
     public ImmutableArray<MemberRecord> All => _snapshot.IsDefault ? _snapshot = [.. _all] : _snapshot;
 
     /// <summary>Living members, this node included.</summary>
@@ -44,10 +44,13 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
 
     public Member? Find(NodeId id) => _members.GetValueOrDefault(id);
 
+    /// <summary>A member's name, for messages; the beginning of its id if the member is unknown.</summary>
+    public string NameOf(NodeId id) => _all.Find(id)?.Facts.Name ?? id.Short;
+
     /// <summary>Applies an update about another member. Older updates change nothing.</summary>
     /// <param name="now">This node's awake time.</param>
-    /// <param name="heard">What was said, and who said it first.</param>
-    /// <param name="news">Whether others have yet to hear of who is new here.</param>
+    /// <param name="heard">The update, with the node that originated it.</param>
+    /// <param name="news">Whether to spread the update if the member is new to this node.</param>
     public void Hear(Instant now, MemberUpdate heard, bool news = true)
     {
         var record = heard.Record;
@@ -66,7 +69,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         else if (record.Incarnation == held.Record.Incarnation && record.Facts.IsFullerThan(held.Record.Facts))
         {
             // An older agent passed it on, and left out what it does not know.
-            Put(now, held.Record, heard with { Record = held.Record with { Facts = record.Facts } }, "changed its facts");
+            Put(now, held.Record, heard with { Record = held.Record with { Facts = record.Facts } }, "updated its gossip metadata");
         }
     }
 
@@ -90,7 +93,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         }
     }
 
-    /// <summary>Confirms the suspects whose time to object is over.</summary>
+    /// <summary>Confirms the suspects whose time to refute is over.</summary>
     public void EndSuspicions(Instant now)
     {
         if (NextSuspicionEnd > now)
@@ -101,7 +104,8 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         foreach (var (id, suspicion) in _suspects.Where(s => s.Value.Deadline <= now).ToList())
         {
             var held = _members[id].Record;
-            var reason = $"did not object for {suspicion.Age(now).TotalSeconds:0.0} s, {suspicion.Accusers} accused it";
+            var reason = $"is confirmed dead: it did not refute a suspicion for {suspicion.Age(now).TotalSeconds:0.0} s"
+                + $" (suspecting nodes: {suspicion.Accusers})";
             Judge(now, held, MemberStatus.Confirmed, reason);
         }
     }
@@ -120,18 +124,22 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
             }
             else
             {
-                Judge(now, member.Record, MemberStatus.Departed, $"dead for {options.DepartedAfter.TotalHours:0.#} hours: given up");
+                Judge(
+                    now, member.Record, MemberStatus.Departed,
+                    $"counts as departed: it has been dead for {options.DepartedAfter.TotalHours:0.#} hours");
             }
         }
     }
 
-    /// <summary>A dead member whose address another living one has now cannot come back there: it departs.</summary>
+    /// <summary>Marks dead members as departed if a living member now has their address.</summary>
     public void GiveUpAddress(Instant now, MemberRecord owner)
     {
         var dead = _gone.Values.Select(m => m.Record).Where(r => r.Status == MemberStatus.Confirmed && IsAt(owner, r)).ToList();
         foreach (var record in dead)
         {
-            Judge(now, record, MemberStatus.Departed, $"dead, and {owner.Id} has its address {owner.Place} now");
+            Judge(
+                now, record, MemberStatus.Departed,
+                $"counts as departed: it is dead, and another node, {owner.Facts.Name}, now has its address {owner.Place}");
         }
     }
 
@@ -153,7 +161,8 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
             return;
         }
 
-        Put(now, null, heard, heard.From == heard.Record.Id ? "joined" : $"joined, as {heard.From} says", news);
+        var reason = heard.From == heard.Record.Id ? "joined the ring" : $"joined the ring, according to {NameOf(heard.From)}";
+        Put(now, null, heard, reason, news);
     }
 
     private bool MakeRoom()
@@ -183,48 +192,49 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         Put(now, held.Record, heard, ReasonOfNewer(held.Record, heard));
     }
 
-    /// <summary>Accused at the incarnation that is held.</summary>
+    /// <summary>Applies an accusation that has the same incarnation as the stored record.</summary>
     private void Condemn(Instant now, Member held, MemberUpdate heard)
     {
         switch (held.Record.Status)
         {
             case MemberStatus.Alive or MemberStatus.Suspect when options.Fault == SwimFault.BelievesHearsay:
-                Put(now, held.Record, heard, $"{heard.From} says so");
+                Put(now, held.Record, heard, $"is accused by {NameOf(heard.From)}");
                 break;
             case MemberStatus.Alive:
                 var suspect = held.Record with { Status = MemberStatus.Suspect };
-                Put(now, held.Record, heard with { Record = suspect }, $"suspected by {heard.From}");
+                Put(now, held.Record, heard with { Record = suspect }, $"is suspected by {NameOf(heard.From)}");
                 break;
             case MemberStatus.Suspect when held.Suspicion!.Accuse(heard.From):
                 // Another node suspects the member too. That is passed on, because it shortens the suspicion at other nodes too.
                 rumours.Add(heard with { Record = held.Record });
                 break;
             case MemberStatus.Confirmed when heard.Record.Status == MemberStatus.Departed:
-                Put(now, held.Record, heard, $"given up by {heard.From}");
+                Put(now, held.Record, heard, $"counts as departed, according to {NameOf(heard.From)}");
                 break;
             default:
                 break;
         }
     }
 
-    private static string ReasonOfNewer(MemberRecord held, MemberUpdate heard)
+    private string ReasonOfNewer(MemberRecord held, MemberUpdate heard)
     {
         var record = heard.Record;
         return record.Status switch
         {
-            MemberStatus.Departed => "left by its own word",
-            MemberStatus.Suspect => $"suspected by {heard.From}",
-            MemberStatus.Confirmed => $"confirmed dead again, as {heard.From} says",
+            MemberStatus.Departed => "left the ring",
+            MemberStatus.Suspect => $"is suspected by {NameOf(heard.From)}",
+            MemberStatus.Confirmed => $"is confirmed dead again, according to {NameOf(heard.From)}",
             _ when record.Address != held.Address && held.Status == MemberStatus.Alive =>
-                $"speaks from {record.Place} while alive at {held.Place}: moved, or two nodes share one id",
+                $"gossips from {record.Place} while alive at {held.Place}: it moved, or two nodes share one id",
             _ when record.Address != held.Address => $"is back, at {record.Place}",
-            _ when held.Status == MemberStatus.Alive => record.Facts != held.Facts ? "changed its facts" : "raised its incarnation",
-            _ when held.Status == MemberStatus.Suspect => "objected",
+            _ when held.Status == MemberStatus.Alive =>
+                record.Facts != held.Facts ? "updated its gossip metadata" : "renewed its gossip record",
+            _ when held.Status == MemberStatus.Suspect => "is alive: it refuted the suspicion",
             _ => "is back",
         };
     }
 
-    /// <summary>This node's own finding.</summary>
+    /// <summary>Changes a member's status, with this node as the origin of the update.</summary>
     private void Judge(Instant now, MemberRecord held, MemberStatus status, string reason) =>
         Put(now, held, new MemberUpdate(held with { Status = status }, oneself.Id), reason);
 
@@ -281,7 +291,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
 
     private Suspicion NewSuspicion(Instant now, NodeId accuser)
     {
-        // Besides the suspect and the first accuser, others must be there to come to the same finding.
+        // Independent accusations are expected only if the ring has enough members besides the suspect and the first accuser.
         var wanted = options.SuspicionMult - 2;
         var min = options.SuspicionMin(Size);
         return new Suspicion(now, accuser, Size - 2 < wanted ? 0 : wanted, min, min * options.SuspicionMaxMult);

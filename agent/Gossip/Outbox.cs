@@ -4,8 +4,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Gossip;
 
 /// <summary>
-/// What waits to be sent, with news packed into each datagram: first what must be in it (the sender's own record; what is held against the
-/// receiver, so that it can object at once), then as much of the queue as fits.
+/// The outgoing messages. Each datagram first gets its required updates: the sender's own record, and any accusation against the receiver,
+/// so that it can refute it at once. Queued updates fill the remaining space.
 /// </summary>
 internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQueue rumours, SwimOptions options)
 {
@@ -22,15 +22,15 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
     public void Ping((string Host, int Port) to, NodeId target, long sequence) =>
         Send(to, new Ping(oneself.Id, sequence, target, []), [oneself.Update, .. HeldAgainst(target)]);
 
-    /// <summary>Whoever is there.</summary>
+    /// <summary>Pings whichever node is at the address.</summary>
     public void PingAddress((string Host, int Port) to) => Send(to, new Ping(oneself.Id, NextSequence(), null, []), [oneself.Update]);
 
     public void PingRequest(MemberRecord to, long sequence, MemberRecord target) =>
         Send(to.Gossip, new PingRequest(oneself.Id, sequence, target.Id, target.Gossip.Host, target.Gossip.Port, []), []);
 
     /// <summary>
-    /// Answers a ping. <paramref name="said"/> is what the asking one said of itself: if more, or something else, is held of it, it is
-    /// told.
+    /// Answers a ping. <paramref name="said"/> is the record that the sender included about itself. If this node's record of the sender
+    /// differs, the answer includes it.
     /// </summary>
     public void Ack((string Host, int Port) to, Ping ping, MemberRecord? said)
     {
@@ -39,7 +39,7 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
         Send(to, new Ack(oneself.Id, ping.Sequence, oneself.Id, []), news ? [oneself.Update, held!.Update] : [oneself.Update]);
     }
 
-    /// <summary>Passes an answer on, with what the target said of itself.</summary>
+    /// <summary>Relays an answer, together with the target's record.</summary>
     public void PassOn((string Host, int Port) to, long sequence, NodeId target) =>
         Send(to, new Ack(oneself.Id, sequence, target, []), table.Find(target) is { } held ? [held.Update] : []);
 
@@ -47,10 +47,10 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
 
     public void News(MemberRecord to) => Send(to.Gossip, new News(oneself.Id, 0, []), HeldAgainst(to.Id));
 
-    /// <summary>Asks whether the other holds the same.</summary>
+    /// <summary>Starts a comparison of tables by sending this node's digest.</summary>
     public void Compare(NodeId to) => _exchanges.Add((to, new StateExchange(ExchangeKind.Compare, [], TableDigest.Of(table.All))));
 
-    /// <summary>Answers a comparison. False where both hold the same: then nothing is to be said.</summary>
+    /// <summary>Answers a comparison. If the tables are equal, sends nothing and returns false.</summary>
     public bool Difference(NodeId to, ImmutableArray<long> others)
     {
         var mine = TableDigest.Of(table.All, others.Length);
@@ -63,7 +63,7 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
         return true;
     }
 
-    /// <summary>Answers a difference, which was taken: what this node still holds otherwise.</summary>
+    /// <summary>After a difference was applied, sends the records that still differ on this node.</summary>
     public void Rest(NodeId to, StateExchange theirs)
     {
         var said = theirs.Members.ToHashSet();
@@ -97,7 +97,7 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
     private ImmutableArray<MemberUpdate> HeldAgainst(NodeId member) =>
         table.Find(member) is { } held && held.Record.Status != MemberStatus.Alive ? [held.Update] : [];
 
-    /// <summary>Its own record is in nearly every datagram and hardly ever changes.</summary>
+    /// <summary>Caches the size of this node's own record, which is in nearly every datagram and rarely changes.</summary>
     private int SizeOf(MemberUpdate update)
     {
         if (!ReferenceEquals(update.Record, oneself.Record))

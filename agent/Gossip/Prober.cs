@@ -8,7 +8,7 @@ namespace MySqlHa.Gossip;
 /// </summary>
 internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth health, SwimOptions options, Random random, Instant now)
 {
-    /// <summary>Suspects heard per period beside the one probed.</summary>
+    /// <summary>How many suspects are pinged per period, in addition to the probed member.</summary>
     private const int Hearings = 3;
 
     /// <summary>In a large ring, about this many members probe a suspect in a period, so that it is not flooded.</summary>
@@ -102,7 +102,7 @@ internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth healt
             return;
         }
 
-        // It spoke up since: a partition healed while this node, less than well, waited through a long period.
+        // The target raised its incarnation meanwhile: a partition healed during a period that this node's poor health had extended.
         if (table.Find(probe.Target)?.Record.Incarnation > probe.Incarnation)
         {
             return;
@@ -110,8 +110,8 @@ internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth healt
 
         // Healthy nodes that were asked sent a nack. Each one that is silent too is a sign that the problem is on this node.
         health.Worse(probe.Asked.Count == 0 ? 1 : probe.Silent.Count);
-        var helped = probe.Asked.Count switch { 0 => "", 1 => ", nor one of another node", var n => $", nor one of {n} other nodes" };
-        table.Accuse(now, probe.Target, $"answered no probe{helped}");
+        var helped = probe.Asked.Count switch { 0 => "", 1 => ", not even via another node", var n => $", not even via {n} others" };
+        table.Accuse(now, probe.Target, $"is suspected: it answered no probe{helped}");
     }
 
     /// <summary>
@@ -174,7 +174,7 @@ internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth healt
 
         public SortedSet<NodeId> Asked { get; } = [];
 
-        /// <summary>Asked, and not even a nack came.</summary>
+        /// <summary>The nodes that were asked to probe and have not even sent a nack.</summary>
         public SortedSet<NodeId> Silent { get; } = [];
     }
 }

@@ -15,7 +15,7 @@ internal sealed class SortedRecords(params IEnumerable<MemberRecord> first) : IR
     /// <summary>Null: no record has this id.</summary>
     public MemberRecord? Find(NodeId id) => PlaceOf(id) is >= 0 and var place ? _records[place] : null;
 
-    /// <summary>Replaces the one with the same id.</summary>
+    /// <summary>Adds the record, or replaces the one with the same id.</summary>
     public void Put(MemberRecord record)
     {
         var place = PlaceOf(record.Id);
@@ -41,7 +41,7 @@ internal sealed class SortedRecords(params IEnumerable<MemberRecord> first) : IR
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>Of the record; where there is none, the complement of where it would be.</summary>
+    /// <summary>The record's index or, if it is missing, the bitwise complement of its insertion point.</summary>
     private int PlaceOf(NodeId id)
     {
         var (from, to) = (0, _records.Count - 1);

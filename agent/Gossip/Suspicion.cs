@@ -28,11 +28,11 @@ internal sealed class Suspicion
 
     public TimeSpan Age(Instant now) => now - _start;
 
-    /// <summary>False where this accuser was counted already, or no further one is needed.</summary>
+    /// <summary>Adds an accuser. Returns false if it was already counted, or if no more accusers are needed.</summary>
     public bool Accuse(NodeId accuser) => _accusers.Count <= _expected && _accusers.Add(accuser);
 
     /// <summary>
-    /// Time left to object, negative where it is over: max − (max − min) × log(n + 1) / log(k + 1), at least min, less what has passed.
+    /// The time left to refute, negative after expiry: max − (max − min) × log(n + 1) / log(k + 1), at least min, minus the elapsed time.
     /// </summary>
     /// <param name="n">Independent accusers beside the first.</param>
     /// <param name="k">How many of them shorten the time to <paramref name="min"/>; with 0 it is min from the start.</param>

@@ -29,19 +29,21 @@ public sealed class Swim
     private readonly Prober _prober;
     private readonly ProbeRelays _relays;
 
-    /// <summary>Awake time: what the caller calls now, less <see cref="_slept"/>.</summary>
+    /// <summary>Awake time: the caller's time minus <see cref="_slept"/>.</summary>
     private Instant _now;
     private TimeSpan _slept;
     private Instant _nextGossip;
     private Instant _nextRejoin;
     private Instant _nextExchange;
-    private TimeSpan _pace; // of comparisons: doubles from where one found a difference, up to the longest
+    private TimeSpan _pace; // the interval between comparisons: reset after a difference, then doubled up to the maximum
     private Instant _nextMeeting;
     private Instant _nextSweep;
     private (long Version, int Seeds, ImmutableArray<(string Host, int Port)> Missing) _missing = (-1, 0, []);
 
-    /// <param name="self">This node, alive; incarnation 0 will do after a restart as well. <see cref="ArgumentException"/> where a part of
-    /// it is not allowed.</param>
+    /// <param name="self">
+    /// This node's record, with the status alive. Incarnation 0 also works after a restart. An invalid field causes an
+    /// <see cref="ArgumentException"/>.
+    /// </param>
     public Swim(MemberRecord self, SwimOptions options, Random random, Instant now)
     {
         Check(MemberLimits.Problem(self), nameof(self));
@@ -60,22 +62,23 @@ public sealed class Swim
         _rumours.Add(_oneself.Update);
     }
 
-    /// <summary>All that is held, this node included, sorted by id.</summary>
+    /// <summary>All known members, this node included, sorted by id.</summary>
     public IReadOnlyCollection<MemberRecord> Members => _table.All;
 
     public MemberRecord Self => _oneself.Record;
 
-    /// <summary>Null: nothing is known of it.</summary>
+    /// <summary>The member's record; null if the member is unknown.</summary>
     public MemberRecord? Find(NodeId id) => id == _oneself.Id ? _oneself.Record : _table.Find(id)?.Record;
 
-    /// <summary>Lifeguard's local health: 0 is well, <see cref="SwimOptions.MaxHealthScore"/> worst.</summary>
+    /// <summary>Lifeguard's local health: 0 is healthy, <see cref="SwimOptions.MaxHealthScore"/> worst.</summary>
     public int HealthScore => _health.Score;
 
-    /// <summary>When <see cref="Tick"/> wants to be called next.</summary>
+    /// <summary>When <see cref="Tick"/> must be called next.</summary>
     public Instant NextDeadline => NextAwake + _slept;
 
     /// <summary>
-    /// Never before the last step: what became due by that step itself (an update, or an accusation that shortens a suspicion) is not late.
+    /// The next deadline in awake time. It is never before the last step, so work that this step made due (an update, or an accusation that
+    /// shortens a suspicion) does not count as late.
     /// </summary>
     private Instant NextAwake
     {
@@ -92,8 +95,8 @@ public sealed class Swim
     }
 
     /// <summary>
-    /// Addresses to find the ring by; asked until somebody there is in the ring, and again whenever nobody is. At most 256;
-    /// <see cref="ArgumentException"/> for an address that is none.
+    /// Adds addresses at which to find the ring, at most 256. A seed is pinged whenever no living member is known at its address. Throws
+    /// <see cref="ArgumentException"/> for an invalid address.
     /// </summary>
     public void AddSeeds(IEnumerable<(string Host, int Port)> seeds)
     {
@@ -108,7 +111,7 @@ public sealed class Swim
         _nextRejoin = _now;
     }
 
-    /// <summary>One ping to an address of which nothing is known: an agent of this ring there hears of it, and answers.</summary>
+    /// <summary>Pings an unknown address once. If an agent of this ring runs there, it learns about this node and answers.</summary>
     public void Greet(Instant now, (string Host, int Port) address)
     {
         Check(MemberLimits.ProblemOfHost(address.Host) ?? MemberLimits.ProblemOfPort("port", address.Port), nameof(address));
@@ -150,7 +153,7 @@ public sealed class Swim
 
         if (message.Sender == _oneself.Id || MemberLimits.ProblemOfHost(from.Host) is not null)
         {
-            return; // its own words, come back by a seed's address; or those of a node with its id, heard above
+            return; // this node pinged itself as a seed, or another node has its id; the updates were applied above
         }
 
         switch (message)
@@ -169,7 +172,7 @@ public sealed class Swim
                 _relays.Begin(_now, from, request);
                 break;
             default:
-                break; // News is heard above.
+                break; // The updates were applied above.
         }
 
         // A new member, or one that is back, has a table of its own, so tables are compared with it; this is how the halves of a healed
@@ -181,7 +184,7 @@ public sealed class Swim
         }
     }
 
-    /// <param name="from">Who is at the other end of the connection.</param>
+    /// <param name="from">The node at the other end of the connection.</param>
     public void StepExchange(Instant now, NodeId from, StateExchange message)
     {
         Wake(now);
@@ -213,7 +216,7 @@ public sealed class Swim
                 _outbox.Rest(from, message);
                 break;
             default:
-                break; // An answer was heard above.
+                break; // An answer's records were applied above.
         }
 
         // Gossip has missed something, and perhaps more, so the next comparison comes sooner. This way a large ring whose members join by
@@ -225,7 +228,7 @@ public sealed class Swim
         }
     }
 
-    /// <summary>Says something new of this node. <see cref="ArgumentException"/> where a fact is not allowed.</summary>
+    /// <summary>Announces new facts about this node. Throws <see cref="ArgumentException"/> if a fact is invalid.</summary>
     public void SetFacts(Instant now, MemberFacts facts)
     {
         Check(MemberLimits.Problem(facts), nameof(facts));
@@ -235,8 +238,8 @@ public sealed class Swim
     }
 
     /// <summary>
-    /// Leaves the ring for good: the others hold this node departed until a later life of it says otherwise. It probes nobody any more and
-    /// still answers.
+    /// Leaves the ring. The other members treat this node as departed until a later run of its agent refutes that. This node stops probing,
+    /// but still answers.
     /// </summary>
     public void Leave(Instant now)
     {
@@ -247,7 +250,7 @@ public sealed class Swim
         Gossip();
     }
 
-    /// <summary>All that is due since the last call.</summary>
+    /// <summary>Returns the output collected since the last call.</summary>
     public SwimOutput TakeOutput() => _outbox.Take(_changes);
 
     private void Hear(MemberUpdate update, bool news = true)
@@ -258,7 +261,7 @@ public sealed class Swim
             return;
         }
 
-        if (_oneself.Hear(update))
+        if (_oneself.Hear(update, _table.NameOf))
         {
             _health.Worse(1);
         }
@@ -310,7 +313,7 @@ public sealed class Swim
         }
     }
 
-    /// <summary>Seeds at which nobody living is known. In a ring at rest this looks through no table.</summary>
+    /// <summary>The seeds at which no living member is known. The result is cached until the table or the seeds change.</summary>
     private (string Host, int Port)[] MissingSeeds()
     {
         if (_missing.Version != _table.Version || _missing.Seeds != _seeds.Count)
@@ -347,7 +350,7 @@ public sealed class Swim
         }
     }
 
-    /// <summary>Moves this node's own time on, without what it slept.</summary>
+    /// <summary>Advances the awake time, which excludes the time in which this node was suspended.</summary>
     private void Wake(Instant now)
     {
         var next = NextAwake;

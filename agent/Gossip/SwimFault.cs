@@ -1,11 +1,11 @@
 namespace MySqlHa.Gossip;
 
-/// <summary>Mistakes that tests switch on to see that they are found. None outside tests.</summary>
+/// <summary>Deliberate bugs that tests enable to show that the checkers find them. A running agent has none.</summary>
 internal enum SwimFault
 {
     None,
 
-    /// <summary>An accused member does not object.</summary>
+    /// <summary>An accused member does not refute the accusation.</summary>
     NoRefutation,
 
     /// <summary>Nobody else is asked before a member is suspected.</summary>
@@ -14,7 +14,7 @@ internal enum SwimFault
     /// <summary>Suspects stay suspects.</summary>
     SuspicionNeverEnds,
 
-    /// <summary>What was heard last is believed, however old it is.</summary>
+    /// <summary>The last update received wins, however old it is.</summary>
     OldOverwritesNew,
 
     /// <summary>Confirmed members and seeds are never asked again.</summary>
@@ -23,28 +23,28 @@ internal enum SwimFault
     /// <summary>Somebody else's incarnation is raised when it is suspected.</summary>
     RaisesOthersIncarnation,
 
-    /// <summary>News is packed without a look at the size.</summary>
+    /// <summary>Updates are added to a datagram without checking its size.</summary>
     IgnoresSize,
 
     /// <summary>Time that this node slept counts as the others' silence.</summary>
     CountsSleep,
 
-    /// <summary>Somebody's word that a member is dead is taken as it is.</summary>
+    /// <summary>Another node's claim that a member is dead is accepted at once.</summary>
     BelievesHearsay,
 
-    /// <summary>What a member says anew of itself is not taken from it.</summary>
+    /// <summary>A member's new facts are ignored.</summary>
     KeepsOldFacts,
 
     /// <summary>A restarted member keeps its low incarnation though others hold a higher one.</summary>
     ForgetsFormerLife,
 
-    /// <summary>Each piece of news is sent once by each member, however many there are.</summary>
+    /// <summary>Each member sends each update only once, however large the ring is.</summary>
     TellsOnce,
 
-    /// <summary>News of others is kept to oneself.</summary>
+    /// <summary>Updates about other members are not forwarded.</summary>
     PassesNothingOn,
 
-    /// <summary>Whole tables are exchanged, whatever both hold.</summary>
+    /// <summary>Whole tables are exchanged, even if they are equal.</summary>
     ComparesNothing,
 
     /// <summary>Every member asks each suspect in each period, however many members there are.</summary>

@@ -3,88 +3,86 @@ using MySqlHa.Model;
 namespace MySqlHa.Gossip;
 
 /// <summary>
-/// Times and sizes of the gossip, all derived from the lease L by <see cref="From"/>. With them a dead member of a ring of
-/// three is confirmed after about 3 L, at most 4 L where nothing else is wrong:
-/// up to 3 periods until a survivor probes it (each visits its two peers in random order, so twice in a row at the two ends of
-/// two rounds, at most 3 apart), 1 period for the probe to fail, 4 periods (SuspicionMult) to object: 8 × L/2 = 4 L; with two survivors the
-/// first
-/// probe comes after 0.7 periods in the mean, hence 2.9 L.
+/// Times and sizes of gossip; <see cref="From"/> derives the times from the lease L. In an otherwise healthy ring of three, a dead member
+/// is confirmed after at most 8 periods, or 4 L: up to 3 periods until a survivor probes it (each probes its two peers in random order), 1
+/// period for the probe to fail, and 4 periods (SuspicionMult) to refute. With two survivors, the first probe comes after 0.7 periods on
+/// average, so the mean is 2.9 L.
 /// </summary>
 public sealed record SwimOptions
 {
     /// <summary>
-    /// One member is probed each period. Default L/2. Shorter finds the dead sooner and costs a ping and an answer (about 600 bytes each)
-    /// more
-    /// per member; at least twice <see cref="ProbeTimeout"/>.
+    /// One member is probed each period. Default L/2; at least twice <see cref="ProbeTimeout"/>. A shorter period detects failures sooner.
+    /// Each period costs every member a ping and an answer, about 600 bytes each.
     /// </summary>
     public required TimeSpan Period { get; init; }
 
     /// <summary>
-    /// How long a direct answer may take before others are asked to try. Default L/5. Shorter asks needlessly on a slow network
-    /// (three more datagrams); longer leaves the others less than Period − ProbeTimeout. Above the round trip of nearly all packets.
+    /// How long a direct answer may take before indirect probes begin. Default L/5; it should exceed nearly all round trips. A shorter
+    /// timeout causes needless indirect probes on a slow network (three more datagrams). A longer one leaves them less time: Period −
+    /// ProbeTimeout.
     /// </summary>
     public required TimeSpan ProbeTimeout { get; init; }
 
     /// <summary>
-    /// How often news is pushed while there is any, beside what rides on probes. Default L/10. Shorter spreads sooner; it costs
-    /// <see cref="Fanout"/> datagrams each, none when there is no news.
+    /// How often pending updates are pushed, in addition to those that probes carry. Default L/10. A shorter period spreads updates sooner.
+    /// Each push costs <see cref="Fanout"/> datagrams; nothing is sent if no update is pending.
     /// </summary>
     public required TimeSpan GossipPeriod { get; init; }
 
     /// <summary>
-    /// How often one confirmed member and one seed that is not in the ring are asked whether they are back. Default L. This is
-    /// what joins the halves of a healed partition; it costs two datagrams each time there is somebody to ask.
+    /// How often one dead member and one seed that is not in the ring are pinged. Default L. This rejoins the halves of a healed partition,
+    /// and costs up to two datagrams each time.
     /// </summary>
     public required TimeSpan RejoinPeriod { get; init; }
 
     /// <summary>
-    /// How often tables are compared with a random member's over tcp, which repairs whatever gossip missed. Default 10 L, × ceil(log2(n/32)
-    /// + 1) above 32 members; there sooner behind one that found a difference. It costs about one byte a member where both hold the same;
-    /// what differs comes in parts of about 16 records, 200 bytes each.
+    /// How often the table is compared with a random member's over TCP, to repair what gossip missed. Default 10 L. Above 32 members it is
+    /// multiplied by ceil(log2(n/32) + 1), and shortened after a comparison found a difference. Equal tables cost about one byte per
+    /// member; differences are sent in parts of about 16 records, 200 bytes each.
     /// </summary>
     public required TimeSpan ExchangePeriod { get; init; }
 
     /// <summary>
-    /// Members asked to probe in this one's stead. 1 to 16. More survive more loss between here and there, and cost two datagrams each per
+    /// How many members are asked for an indirect probe, 1 to 16. More members tolerate more packet loss; each costs two datagrams per
     /// failing probe.
     /// </summary>
     public int IndirectProbes { get; init; } = 3;
 
-    /// <summary>Members told at each gossip. 1 to 16.</summary>
+    /// <summary>How many members receive each push of updates, 1 to 16.</summary>
     public int Fanout { get; init; } = 3;
 
     /// <summary>
-    /// Shortest time to object: SuspicionMult × max(1, log10 n) × Period; reached when SuspicionMult − 2 others found the same (at
-    /// once in rings too small for that). 2 to 20. Smaller confirms sooner and forgives shorter pauses.
+    /// The shortest time to refute is SuspicionMult × max(1, log10 n) × Period. It applies after SuspicionMult − 2 more nodes suspect the
+    /// member, or at once in a ring too small for that. 2 to 20. A smaller value confirms deaths sooner, but tolerates only shorter pauses.
     /// </summary>
     public int SuspicionMult { get; init; } = 4;
 
     /// <summary>
-    /// Longest time to object, while nobody else finds the same, in shortest times. 1 to 20. Larger protects from one slow accuser.
+    /// The time to refute a single accuser, as a multiple of the shortest time. 1 to 20. A larger value protects against one slow accuser.
     /// </summary>
     public int SuspicionMaxMult { get; init; } = 6;
 
     /// <summary>
-    /// Each piece of news is sent RetransmitMult × ceil(log10(n + 1)) times by each member. 1 to 20. Larger reaches more of a lossy ring
-    /// before the exchange must.
+    /// Each member sends each update RetransmitMult × ceil(log10(n + 1)) times. 1 to 20. A larger value reaches more members of a lossy
+    /// ring without a table exchange.
     /// </summary>
     public int RetransmitMult { get; init; } = 4;
 
     /// <summary>
-    /// Lifeguard's local health: 0 (well) to this; probes are made (score + 1) times slower. 0 to 16. Larger accuses less when this node
-    /// itself is slow.
+    /// The maximum of Lifeguard's local health score, 0 to 16. Probing slows down by a factor of score + 1, so a larger value causes fewer
+    /// accusations when this node itself is slow.
     /// </summary>
     public int MaxHealthScore { get; init; } = 8;
 
     /// <summary>
-    /// Longest encoded message. 1100 (two largest records and a head) to 60000. Keep it under the path's MTU: a fragment lost loses the
-    /// whole.
+    /// The size limit of an encoded message: 1100 (two of the largest records and a header) to 60000. Keep it below the path's MTU, because
+    /// one lost fragment loses the whole datagram.
     /// </summary>
     public int MaxDatagramBytes { get; init; } = 1200;
 
     /// <summary>
-    /// A member confirmed for this long counts as departed, and is forgotten after as long again. Default 3 days. Shorter than an outage
-    /// that a member comes back from costs it nothing but its line in the census.
+    /// A member that has been dead for this long counts as departed, and is forgotten after the same time again. Default 3 days. It can
+    /// still return after a longer outage; it is only missing from the census meanwhile.
     /// </summary>
     public TimeSpan DepartedAfter { get; init; } = TimeSpan.FromDays(3);
 
@@ -100,10 +98,10 @@ public sealed record SwimOptions
         ExchangePeriod = timing.Lease * 10,
     };
 
-    /// <summary>Shortest time that a suspect has to object in a ring of <paramref name="members"/>.</summary>
+    /// <summary>Shortest time that a suspect has to refute in a ring of <paramref name="members"/>.</summary>
     public TimeSpan SuspicionMin(int members) => Period * (SuspicionMult * Math.Max(1, Math.Log10(Math.Max(1, members))));
 
-    /// <summary>How often one member sends one piece of news.</summary>
+    /// <summary>How often one member sends one update.</summary>
     public int Transmissions(int members) => RetransmitMult * (int)Math.Ceiling(Math.Log10(members + 1));
 
     /// <summary>These options; throws <see cref="ArgumentException"/> naming the first key whose value is not allowed.</summary>

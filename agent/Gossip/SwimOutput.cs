@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Gossip;
 
 /// <summary>
-/// What one or more steps ask of the outside, in any order and with no promise needed: everything here may be lost.
+/// The output of one or more steps. The caller may send it in any order, and any message may be lost.
 /// <see cref="Exchanges"/> go over tcp (<see cref="Swim.Members"/> has the address); both kinds are encoded by <see cref="GossipCodec"/>.
 /// </summary>
 public sealed record SwimOutput
@@ -15,6 +15,6 @@ public sealed record SwimOutput
 
     public ImmutableArray<(NodeId To, StateExchange Message)> Exchanges { get; init; } = [];
 
-    /// <summary>In the order in which they happened.</summary>
+    /// <summary>The changes of members, in the order in which they happened.</summary>
     public ImmutableArray<MemberChange> Changes { get; init; } = [];
 }

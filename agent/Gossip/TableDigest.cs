@@ -15,7 +15,7 @@ internal static class TableDigest
     private const ulong Prime = 0x100000001b3;
     private const ulong Basis = 0xcbf29ce484222325;
 
-    /// <summary>In as many parts as a table of this size wants: 1 for up to 16 members, 64 for 1,000.</summary>
+    /// <summary>The digest, with a number of parts that suits the table's size: 1 for up to 16 members, 64 for 1,000.</summary>
     public static ImmutableArray<long> Of(ImmutableArray<MemberRecord> table) =>
         Of(table, (int)Math.Min(
             BitOperations.RoundUpToPowerOf2((uint)Math.Max(1, (table.Length + RecordsPerPart - 1) / RecordsPerPart)),
@@ -37,14 +37,14 @@ internal static class TableDigest
         return [.. sums];
     }
 
-    /// <summary>The records of those parts whose sums are not the other's.</summary>
+    /// <summary>The records of those parts whose sums differ from the other table's.</summary>
     public static ImmutableArray<MemberRecord> Differing(ImmutableArray<MemberRecord> table, ImmutableArray<long> others)
     {
         var mine = Of(table, others.Length);
         return mine.SequenceEqual(others) ? [] : [.. table.Where(r => PartOf(r.Id, mine.Length) is var part && mine[part] != others[part])];
     }
 
-    /// <summary>What is wrong with sums from outside; null: nothing.</summary>
+    /// <summary>Describes why a received number of sums is invalid; null if it is valid.</summary>
     public static string? Problem(int parts) =>
         parts is >= 1 and <= MemberLimits.Parts && BitOperations.IsPow2(parts) ? null
         : $"{parts} sums are not a power of two within 1 to {MemberLimits.Parts}";
@@ -66,7 +66,7 @@ internal static class TableDigest
         return (long)Mixed(sum);
     }
 
-    /// <summary>FNV-1a, with the end of the text in it.</summary>
+    /// <summary>FNV-1a, with a terminator after the text.</summary>
     private static ulong Sum(ulong sum, string text)
     {
         foreach (var c in text)
@@ -77,7 +77,7 @@ internal static class TableDigest
         return (sum ^ 0xff) * Prime;
     }
 
-    /// <summary>Every bit of it depends on every bit given.</summary>
+    /// <summary>Mixes the bits, so that every output bit depends on every input bit.</summary>
     private static ulong Mixed(ulong sum)
     {
         sum = (sum ^ (sum >> 33)) * 0xff51afd7ed558ccd;

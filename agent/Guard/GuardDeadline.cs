@@ -9,7 +9,9 @@ namespace MySqlHa.Guard;
 /// <param name="FenceAt">When the guard has to kill it; <see cref="Instant.Never"/>: it is not writable.</param>
 internal sealed record GuardDeadline(Instant At, ProcessName Mysqld, Instant FenceAt)
 {
-    /// <summary>Reads an order; null: the line is none, or it is from before the last boot, whose clock and processes are gone.</summary>
+    /// <summary>
+    /// Reads an order; null: the line is invalid, or it is from before the last boot, whose clock and processes are gone.
+    /// </summary>
     public static GuardDeadline? Parse(string? line, string bootId) =>
         line?.Split(' ') is ["order", var at, "mysqld", var pid, var start, "fence", var fence, "boot", var boot]
         && boot == bootId && Number(at) is { } written && Number(pid) is { } process and <= int.MaxValue

@@ -42,12 +42,12 @@ public sealed class GuardProcess : IDisposable
         try
         {
             using var guard = new GuardProcess(Path.GetFullPath(runDirectory), log);
-            guard.Say($"guards the mysqld of {Path.GetFullPath(runDirectory)}");
+            guard.Say($"the guard watches the mysqld of {Path.GetFullPath(runDirectory)}");
             while (guard.Turn(untilIdle))
             {
             }
 
-            guard.Say("ends: neither an agent nor a mysqld runs");
+            guard.Say("the guard exits: neither an agent nor a mysqld is running");
             return 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -90,7 +90,7 @@ public sealed class GuardProcess : IDisposable
             LinuxProcess.Kill(_handle);
             _killed = true;
             var late = (now - _order.FenceAt).TotalMilliseconds;
-            Say($"killed mysqld {_held.Pid}, {late:0.0} ms after its deadline: its agent did not extend the deadline");
+            Say($"the guard killed mysqld {_held.Pid}, {late:0.0} ms after its deadline: its agent did not extend the deadline");
         }
 
         _signs.Write(new GuardStatus(_order?.At ?? Instant.Zero, _self, _handle >= 0 ? _held : ProcessName.None).Line(BootClock.BootId));

@@ -15,7 +15,7 @@ internal enum GuardCare
 /// <summary>Decides what the agent does about its guard.</summary>
 internal static class GuardWatch
 {
-    /// <param name="silence">How long an order has been without an answer; zero: none is.</param>
+    /// <param name="silence">How long an order has been without an answer; zero: no order is pending.</param>
     /// <param name="lives">The process that answered last is running.</param>
     /// <param name="own">The agent starts its guard itself; otherwise a service manager does.</param>
     /// <param name="sinceStart">The time since the agent started one.</param>

@@ -20,9 +20,9 @@ internal static class HookFolder
 
         // The agent may run as root, so it must not run a file that anybody can change.
         problem = File.GetUnixFileMode(path) is var mode && (mode & Executable) == 0 ? $"{path} is not executable"
-            : (mode & UnixFileMode.OtherWrite) != 0 ? $"{path} can be written by anybody, so it is not run"
+            : (mode & UnixFileMode.OtherWrite) != 0 ? $"{path} can be written by anybody, so it is not run: chmod o-w it"
             : (File.GetUnixFileMode(directory) & UnixFileMode.OtherWrite) != 0
-                ? $"{directory} can be written by anybody, so nothing in it is run"
+                ? $"{directory} can be written by anybody, so nothing in it is run: chmod o-w it"
             : "";
         return problem.Length == 0 ? path : null;
     }

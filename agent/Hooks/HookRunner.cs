@@ -110,7 +110,7 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
         return new Suitability(false, null, outcome switch
         {
             { ExitCode: null } => outcome.Problem,
-            { ExitCode: 0 } => $"its last line is {Quoted.Of(outcome.LastLine)}; a number from 0 to 1000 is allowed, or nothing",
+            { ExitCode: 0 } => $"its last line is {Quoted.Of(outcome.LastLine)}; print a number from 0 to 1000, or nothing",
             _ => $"it ended with {outcome.ExitCode}{(outcome.LastLine.Length > 0 ? $": {Quoted.Of(outcome.LastLine)}" : "")}",
         });
     }

@@ -34,7 +34,7 @@ public sealed record DebianFile(string Path, string Version, string Architecture
                 return true;
             }
 
-            wrong = control is null ? "is no Debian package"
+            wrong = control is null ? "is not a Debian package"
                 : $"is the package '{control.GetValueOrDefault("Package")}'";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or FormatException)

@@ -9,7 +9,7 @@ namespace MySqlHa.Installation;
 /// <param name="Address">The address at which the other nodes reach it; null: the installer chooses one.</param>
 public sealed record InstallHost(string Word, string? Address)
 {
-    public const string Allowed = "HOST or HOST=ADDRESS, as ssh knows the host, and the IPv4 address at which the other nodes reach it";
+    public const string Allowed = "HOST or HOST=ADDRESS: an ssh host, and the IPv4 address at which the other nodes reach it";
 
     /// <summary>The host without the user.</summary>
     public string Name => Word[(Word.IndexOf('@', StringComparison.Ordinal) + 1)..];

@@ -24,7 +24,8 @@ internal static partial class Obstacles
         var nodes = all.Where(c => c.Survey.Node is not null).ToList();
         if (nodes.Count == 0 && all.Count < FewestMachines)
         {
-            yield return $"{all.Count} machines create no cluster: name {FewestMachines} or more; for a single node see docs/members.md";
+            yield return $"{all.Count} machines are too few for a cluster: name {FewestMachines} or more; "
+                + "for a single node see docs/members.md";
         }
 
         foreach (var same in all.Where(c => c.Address is not null).GroupBy(c => c.Address).Where(g => g.Count() > 1))
@@ -66,7 +67,7 @@ internal static partial class Obstacles
     {
         if (!survey.IsSupported)
         {
-            yield return $"it runs {survey.System}; allowed are Debian 12, Ubuntu 24.04, and newer ones";
+            yield return $"it runs {survey.System}; use Debian 12, Ubuntu 24.04, or newer";
         }
         else if (survey.Missing is { } missing)
         {
@@ -103,7 +104,7 @@ internal static partial class Obstacles
 
         if (survey.Agent is null && candidate.Package is null && !survey.HasOwnUnits)
         {
-            yield return $"no package was given for its architecture {survey.Architecture}: --package FILE names one";
+            yield return $"no package was given for its architecture {survey.Architecture}: pass one with --package FILE";
         }
 
         if (survey.Node is null && survey.HasData)
@@ -122,7 +123,7 @@ internal static partial class Obstacles
         }
         else if (survey.Addresses.All(a => a.Address.ToString() != address))
         {
-            yield return $"{address} is no address of it; it has {string.Join(", ", survey.Addresses.Select(a => a.Address))}";
+            yield return $"{address} is not its address; use one of {string.Join(", ", survey.Addresses.Select(a => a.Address))}";
         }
 
         if (survey.Node is null)
@@ -144,7 +145,7 @@ internal static partial class Obstacles
 
         if (survey.Node is null && survey.Databases is { } databases)
         {
-            yield return $"/var/lib/mysql has databases ({databases}): move them away, or bring them along as docs/own-data.md says";
+            yield return $"/var/lib/mysql has databases ({databases}): move them away, or import them as docs/own-data.md says";
         }
 
         if (survey.Mysqld is { } mysqld)

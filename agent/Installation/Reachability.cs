@@ -34,7 +34,7 @@ internal static class Reachability
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return [$"whether the machines reach each other is not known after {Timeout.TotalSeconds:0} s"];
+            return [$"the connectivity check between the machines timed out after {Timeout.TotalSeconds:0} s: run the command again"];
         }
         finally
         {
@@ -71,7 +71,7 @@ internal static class Reachability
             }
         }
 
-        throw new InstallException("the check whether the machines reach each other ended early: run the command again");
+        throw new InstallException("the connectivity check between the machines ended early: run the command again");
     }
 
     private static IEnumerable<string> Sentences(

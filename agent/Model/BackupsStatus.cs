@@ -23,7 +23,7 @@ public sealed record BackupsStatus
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WantedLog? Wanted { get; init; }
 
-    /// <summary>How much storage they use.</summary>
+    /// <summary>How much storage the backups use.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoredStatus? Stored { get; init; }
 
@@ -45,19 +45,19 @@ public sealed record BackupsStatus
 /// <param name="Begun">When the comparison was begun.</param>
 /// <param name="Seconds">How long it took.</param>
 /// <param name="Holds">The backups were restored, and no table differs.</param>
-/// <param name="Tables">How many were compared.</param>
+/// <param name="Tables">How many tables were compared.</param>
 public sealed record ProofStatus(DateTimeOffset Begun, long Seconds, bool Holds, int Tables);
 
-/// <param name="Epoch">The epoch whose leader needs them.</param>
+/// <param name="Epoch">The epoch whose leader needs the transactions.</param>
 /// <param name="Transactions">The transactions that it lacks.</param>
 public sealed record WantedLog(long Epoch, GtidSet Transactions);
 
-/// <param name="At">When they were counted.</param>
-/// <param name="Bytes">Compressed, as they are stored.</param>
-/// <param name="Objects">How many.</param>
+/// <param name="At">When the objects were counted.</param>
+/// <param name="Bytes">The stored, compressed size.</param>
+/// <param name="Objects">The number of stored objects.</param>
 public sealed record StoredStatus(DateTimeOffset At, long Bytes, long Objects)
 {
-    /// <summary>About what storage and writes cost in a month, in US cents; null: the storage is not Amazon's S3.</summary>
+    /// <summary>Approximate monthly cost of storage and writes, in US cents; null: the storage is not Amazon's S3.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? MonthlyCents { get; init; }
 }

@@ -1,9 +1,9 @@
 namespace MySqlHa.Model;
 
-/// <summary>Who sent a request: the name of the token, and the address. Never the token itself.</summary>
+/// <summary>The sender of a request: the name of the token, and the address. Never the token itself.</summary>
 /// <param name="Name">The token's name in the token file; <c>ring</c>: the ring's own token.</param>
 /// <param name="Role"><c>admin</c>, or <c>read</c>.</param>
-/// <param name="From">The sender's address, as the node saw it that received the request.</param>
+/// <param name="From">The sender's address, as seen by the node that received the request.</param>
 public sealed record Caller(string Name, string Role, string From)
 {
     public const string Admin = "admin";

@@ -10,7 +10,7 @@ public sealed record Reason(string Code, string Text)
     public override string ToString() => Text;
 }
 
-/// <summary>Habitat's words for how far the election of a service group is.</summary>
+/// <summary>The state of a service group's election, in Habitat's terms.</summary>
 public enum ElectionStatus
 {
     /// <summary>The cluster is not founded yet.</summary>
@@ -29,7 +29,7 @@ public enum ElectionStatus
 /// <summary>What a member does in the service group.</summary>
 public enum MemberRole
 {
-    /// <summary>Neither: starting, provisioning, fenced, or not heard of.</summary>
+    /// <summary>Neither: starting, provisioning, fenced, or not reporting.</summary>
     None,
     Leader,
     Follower,
@@ -191,7 +191,7 @@ public sealed record EpochView
     /// <summary>How long the change to this epoch took, phase by phase; null: not measured.</summary>
     public EpochPhases? Phases { get; init; }
 
-    /// <summary>Planned switchovers that were dropped in this epoch, oldest first; empty too where an older agent answers.</summary>
+    /// <summary>Planned switchovers that were dropped in this epoch, oldest first; empty too if an older agent answers.</summary>
     public ImmutableArray<DroppedPlanView> PlansDropped { get => field.IsDefault ? [] : field; init; }
 }
 
@@ -230,7 +230,7 @@ public sealed record ClusterView
     public string RaftRole { get; init; } = "";
     public int VotersExpected { get; init; }
 
-    /// <summary>How many members are to vote; 0: as many as do now.</summary>
+    /// <summary>How many members should vote; 0: as many as do now.</summary>
     public int VotersTarget { get; init; }
 
     /// <summary>This node is alone on purpose (topology standalone).</summary>

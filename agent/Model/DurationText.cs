@@ -5,13 +5,13 @@ namespace MySqlHa.Model;
 
 /// <summary>
 /// Durations as people write them: <c>500ms</c>, <c>1s</c>, <c>1.5s</c>, <c>2m</c>, <c>8h</c>, <c>3d</c>; 31 days at most. A number without
-/// a unit is none.
+/// a unit is invalid.
 /// </summary>
 public static partial class DurationText
 {
     public static bool TryParse(string text, out TimeSpan duration) => TryParse(text, TimeSpan.FromDays(31), out duration);
 
-    /// <summary>The same of up to <paramref name="longest"/>.</summary>
+    /// <summary>Parses a duration of at most <paramref name="longest"/>.</summary>
     public static bool TryParse(string text, TimeSpan longest, out TimeSpan duration)
     {
         duration = default;

@@ -52,7 +52,7 @@ public sealed record ExplainedMember
     public required string Name { get; init; }
     public required string Address { get; init; }
 
-    /// <summary>1: it would lead next; 2: it would lead if that one were lost too, and so on; 0: it is no candidate.</summary>
+    /// <summary>1: it would lead next; 2: it would lead if that one were lost too, and so on; 0: it is not a candidate.</summary>
     public int Rank { get; init; }
 
     /// <summary>It could give a valid promise.</summary>
@@ -64,7 +64,7 @@ public sealed record ExplainedMember
     /// <summary>How many received transactions it has to apply before it can lead; null: nothing is known about it.</summary>
     public long? ToApply { get; init; }
 
-    /// <summary>Every reason why it is no candidate; empty: it is one.</summary>
+    /// <summary>Every reason why the member is not a candidate; empty: it is one.</summary>
     public ImmutableArray<Reason> Reasons { get; init; } = [];
 
     /// <summary>Problems that would not prevent it from leading.</summary>

@@ -18,7 +18,7 @@ public static class ExplanationText
             var first = explained.NextBehindSeconds is >= 2 and var seconds
                 ? string.Create(CultureInfo.InvariantCulture, $", after it has applied a backlog of {seconds:0} s")
                 : "";
-            var leads = explained.Leader is null ? $"{Name(next)} is to lead next" : $"if it were lost now, {Name(next)} would lead next";
+            var leads = explained.Leader is null ? $"{Name(next)} will lead next" : $"if it were lost now, {Name(next)} would lead next";
             Line(0, leads + first);
         }
         else if (explained.Epoch > 0)

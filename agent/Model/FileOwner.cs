@@ -2,14 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace MySqlHa.Model;
 
-/// <summary>Whose files are: user and group, by their numbers.</summary>
+/// <summary>The numeric user and group that own a file.</summary>
 internal readonly unsafe partial record struct FileOwner(uint User, uint Group)
 {
     private const int CurrentFolder = -100; // AT_FDCWD
     private const uint WantsOwner = 0x18; // STATX_UID, STATX_GID
-    private const int UserOffset = 20; // of stx_uid, and stx_gid is behind it; the kernel's own layout, the same on every machine
+    private const int UserOffset = 20; // offset of stx_uid, followed by stx_gid; the layout is the same on every architecture
 
-    /// <summary>Null: there is no such file, or it cannot be looked at.</summary>
+    /// <summary>The file's owner; null if the file is missing or inaccessible.</summary>
     public static FileOwner? Of(string path)
     {
         var status = stackalloc byte[256];
@@ -18,7 +18,7 @@ internal readonly unsafe partial record struct FileOwner(uint User, uint Group)
             : null;
     }
 
-    /// <summary>Gives a folder and all that is in it to this owner, which only root can. Links are given, not what they lead to.</summary>
+    /// <summary>Changes the owner of a folder and its contents, which needs root. Changes symbolic links, not their targets.</summary>
     public void Take(string folder)
     {
         var all = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.None };
@@ -26,7 +26,7 @@ internal readonly unsafe partial record struct FileOwner(uint User, uint Group)
         {
             if (lchown(path, User, Group) != 0)
             {
-                throw new IOException($"'{path}' cannot be given to user {User}: {Marshal.GetLastPInvokeErrorMessage()}");
+                throw new IOException($"cannot change the owner of '{path}' to user {User}: {Marshal.GetLastPInvokeErrorMessage()}");
             }
         }
     }

@@ -31,7 +31,7 @@ public sealed class GtidSet : IEquatable<GtidSet>
     {
         get
         {
-            var count = 0UL; // two sources can hold more than a long counts, and no source more than it
+            var count = 0UL; // one source's count fits into a long, but the sum of two may not
             foreach (var source in _sources)
             {
                 foreach (var (first, last) in source.Intervals)
@@ -51,8 +51,8 @@ public sealed class GtidSet : IEquatable<GtidSet>
     public static GtidSet Of(string source, long first, long last) => Of(source, [new GtidInterval(first, last)]);
 
     /// <summary>
-    /// The same of any intervals, in any order; none: no transactions. Throws <see cref="ArgumentOutOfRangeException"/> where one is no
-    /// interval within 1 to <see cref="LastNumber"/>.
+    /// The set of these intervals of one source, in any order; empty if there are none. Throws <see cref="ArgumentOutOfRangeException"/> if
+    /// an interval is not within 1 to <see cref="LastNumber"/>.
     /// </summary>
     public static GtidSet Of(string source, IReadOnlyCollection<GtidInterval> intervals)
     {
@@ -60,7 +60,7 @@ public sealed class GtidSet : IEquatable<GtidSet>
         {
             if (!IsInterval(first, last))
             {
-                throw new ArgumentOutOfRangeException(nameof(intervals), $"{first}-{last} is no interval of transactions");
+                throw new ArgumentOutOfRangeException(nameof(intervals), $"{first}-{last} is not a valid interval of transactions");
             }
         }
 
@@ -176,7 +176,7 @@ public sealed class GtidSet : IEquatable<GtidSet>
     /// <summary>The transactions of one server alone, tagged ones included.</summary>
     public GtidSet OnlyServer(string serverUuid) => Minus(WithoutServer(serverUuid));
 
-    /// <summary>What both sets hold.</summary>
+    /// <summary>The intersection of both sets.</summary>
     public GtidSet Common(GtidSet other) => Minus(Minus(other));
 
     /// <summary>One transaction after another, each source in the order of its numbers.</summary>
@@ -281,7 +281,7 @@ public sealed class GtidSet : IEquatable<GtidSet>
         return [.. intervals[..(joined + 1)]];
     }
 
-    /// <summary>MySQL writes them sorted, so usually there is nothing to do.</summary>
+    /// <summary>MySQL writes intervals sorted, so usually there is nothing to do.</summary>
     private static bool IsSorted(List<GtidInterval> intervals)
     {
         for (var i = 1; i < intervals.Count; i++)

@@ -36,7 +36,7 @@ internal static class GtidText
         var colon = part.IndexOf(':');
         if (colon < 0 || !Guid.TryParseExact(part[..colon].Trim(), "D", out _))
         {
-            throw new FormatException($"'{Cut(part)}' is not a GTID set: 'uuid:1-5' is");
+            throw new FormatException($"'{Cut(part)}' is not a GTID set: use the form 'uuid:1-5'");
         }
 
         var uuid = part[..colon].Trim().ToString().ToLowerInvariant();
@@ -69,7 +69,7 @@ internal static class GtidText
         good = good && (dash < 0 || TryNumber(field[(dash + 1)..], out last));
         return good && GtidSet.IsInterval(first, last)
             ? new GtidInterval(first, last)
-            : throw new FormatException($"'{Cut(field)}' in '{Cut(part)}' is not an interval: '5' and '1-5' are");
+            : throw new FormatException($"'{Cut(field)}' in '{Cut(part)}' is not an interval: use the form '5' or '1-5'");
     }
 
     private static bool TryNumber(ReadOnlySpan<char> text, out long number) =>

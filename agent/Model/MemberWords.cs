@@ -16,8 +16,8 @@ public static class MemberWords
         return meant switch
         {
             [var one] => (one, ""),
-            [] => (null, $"no member is '{text}'; there are {List(view.Members)}"),
-            _ => (null, $"'{text}' is more than one member: {List(meant)}"),
+            [] => (null, $"no member matches '{text}'; choose one of {List(view.Members)}"),
+            _ => (null, $"'{text}' matches more than one member; choose one of {List(meant)}"),
         };
     }
 

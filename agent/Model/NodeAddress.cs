@@ -16,7 +16,7 @@ public sealed record NodeAddress(
     /// <summary>The longest host and node name, so that the records of two members fit into one datagram.</summary>
     public const int LongestHost = 63;
 
-    /// <summary>The most addresses in <c>peers</c>.</summary>
+    /// <summary>The maximum number of addresses in <c>peers</c>.</summary>
     public const int MostPeers = 128;
 
     public override string ToString() => Host;

@@ -22,11 +22,11 @@ public readonly record struct NodeId : IComparable<NodeId>
     /// <summary>The first eight digits, for people.</summary>
     public string Short => Hex[..8];
 
-    /// <summary>Reads 32 hex digits. Throws <see cref="FormatException"/> naming the text where it is anything else.</summary>
+    /// <summary>Reads 32 hex digits. Throws <see cref="FormatException"/> naming the text if it is anything else.</summary>
     public static NodeId Parse(string text) =>
-        TryParse(text, out var id) ? id : throw new FormatException($"'{text}' is not a node id: 32 hex digits are");
+        TryParse(text, out var id) ? id : throw new FormatException($"'{text}' is not a node id: use 32 hex digits");
 
-    /// <summary>Reads 32 hex digits; false where the text is anything else.</summary>
+    /// <summary>Reads 32 hex digits; false if the text is anything else.</summary>
     public static bool TryParse(string? text, out NodeId id)
     {
         id = default;

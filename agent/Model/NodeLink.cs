@@ -5,7 +5,7 @@ public static class NodeLink
 {
     private static readonly string[] Starts = ["http://", "https://"];
 
-    /// <summary>Host and port of a link, or the text itself where it is none.</summary>
+    /// <summary>Host and port of a link, or the text itself if it is not a link.</summary>
     public static string PlaceIn(string text)
     {
         var plain = text.Trim();

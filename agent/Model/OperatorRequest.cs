@@ -42,7 +42,7 @@ public abstract record OperatorRequest(long SeenEpoch);
 /// How long statements and transactions of the leader's clients may take to end before the switchover is dropped; 0: it is dropped if any
 /// is under way. Null: it waits only for statements that keep the leader writable, for 10 s.
 /// </param>
-/// <param name="Force">They are ended after that time, and the switchover is not dropped.</param>
+/// <param name="Force">The sessions are ended after that time, and the switchover is not dropped.</param>
 /// <remarks>Older agents refuse unknown properties, so values that were not requested are not sent.</remarks>
 public sealed record SwitchoverRequest(
     long SeenEpoch,
@@ -68,7 +68,7 @@ public sealed record CancelSwitchoverRequest(long SeenEpoch) : OperatorRequest(S
 /// <summary>
 /// Causes a failover on purpose: the leader's agent kills its mysqld. Refused, with all reasons, if no failover is possible now.
 /// </summary>
-/// <param name="DryRun">Only says whether it would be taken now. Changes nothing.</param>
+/// <param name="DryRun">Only checks whether the request would be accepted now. Changes nothing.</param>
 public sealed record DrillRequest(long SeenEpoch, bool DryRun) : OperatorRequest(SeenEpoch);
 
 /// <summary>
@@ -95,11 +95,11 @@ public sealed record ReinitRequest(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false)
     : OperatorRequest(SeenEpoch), IInterruptsClients;
 
-/// <summary>Sets how many members are to vote: 3, 5 or 7. Members that are ready get a vote, or some lose theirs, one at a time.</summary>
+/// <summary>Sets how many members should vote: 3, 5 or 7. Members that are ready get a vote, or some lose theirs, one at a time.</summary>
 public sealed record VotersRequest(long SeenEpoch, int Count) : OperatorRequest(SeenEpoch);
 
 /// <summary>Removes a member for good; if it leads, another node takes over first.</summary>
-/// <param name="DryRun">Only says whether it would be taken now. Changes nothing.</param>
+/// <param name="DryRun">Only checks whether the request would be accepted now. Changes nothing.</param>
 public sealed record RemoveRequest(long SeenEpoch, NodeId Node, bool DryRun = false) : OperatorRequest(SeenEpoch);
 
 /// <summary>Puts a node into maintenance, or ends that. If the node leads, it hands over first.</summary>
@@ -116,7 +116,7 @@ public sealed record MaintenanceRequest(long SeenEpoch, NodeId Node, long? ForMi
 public sealed record AddRequest(long SeenEpoch, string Host, int Port, bool? Votes) : OperatorRequest(SeenEpoch);
 
 /// <summary>
-/// Whether a member is to vote. The number of voters stays the same: a new voter replaces one that no operator chose, and a voter is
+/// Whether a member should vote. The number of voters stays the same: a new voter replaces one that no operator chose, and a voter is
 /// released only if another member can replace it. Done when the request is recorded; the change follows as soon as it is safe.
 /// </summary>
 public sealed record VotingRequest(long SeenEpoch, NodeId Node, bool Votes) : OperatorRequest(SeenEpoch);
@@ -125,7 +125,7 @@ public sealed record VotingRequest(long SeenEpoch, NodeId Node, bool Votes) : Op
 /// <param name="Set">Names and values of settings.</param>
 /// <param name="Unset">Settings that return to each node's own value, or to mysqld's default.</param>
 /// <param name="IfVersion">The version that the change is meant for; it is refused at another one. Null: any version.</param>
-/// <param name="DryRun">Only says whether it would be taken now. Changes nothing.</param>
+/// <param name="DryRun">Only checks whether the request would be accepted now. Changes nothing.</param>
 public sealed record ConfigRequest(
     long SeenEpoch, ImmutableSortedDictionary<string, string>? Set, ImmutableSortedSet<string>? Unset, long? IfVersion, bool DryRun)
     : OperatorRequest(SeenEpoch);

@@ -12,7 +12,7 @@ public static class PlainText
     public static string OneLine(string text) =>
         text.Any(IsUnseen) ? string.Concat(text.Select(c => IsUnseen(c) ? ' ' : c)) : text;
 
-    /// <summary>Those that join letters, or keep them apart, belong to the writing of some languages.</summary>
+    /// <summary>Zero-width joiners and non-joiners are kept, because some scripts need them.</summary>
     private static bool IsUnseen(char c) => c >= ' ' && c <= '~' ? false : char.GetUnicodeCategory(c) switch
     {
         UnicodeCategory.Control or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator => true,
@@ -20,8 +20,8 @@ public static class PlainText
         _ => false,
     };
 
-    /// <summary>Lines of at most so many characters, broken at blanks where there are any.</summary>
-    /// <param name="width">One at least; less is taken for one.</param>
+    /// <summary>Wraps the text into lines of at most the given width, at blanks if possible.</summary>
+    /// <param name="width">The line width in characters; a value below 1 counts as 1.</param>
     public static IReadOnlyList<string> Wrapped(string text, int width)
     {
         var (lines, rest) = (new List<string>(), text.Trim());

@@ -31,11 +31,11 @@ public sealed record RollingView
     /// <summary>How it ended; null: it is under way, or there never was one. Refused: it stopped, with the reason.</summary>
     public OperatorAnswer? End { get; init; }
 
-    /// <summary>What the same request does after an interruption: "goes on with those that are left".</summary>
+    /// <summary>What the same request does after an interruption: "continues with the remaining nodes".</summary>
     /// <param name="all">The request is for all members.</param>
     public static string AskedAgain(bool all) => all
-        ? "begins with all again; without --all it goes on with those that wait"
-        : "goes on with those that are left";
+        ? "restarts all nodes again; without --all it continues with those that need a restart"
+        : "continues with the remaining nodes";
 }
 
 /// <summary>One step of a rolling restart.</summary>

@@ -38,5 +38,5 @@ public sealed record StatementCost(
 public sealed record BlockedSession(SessionView Waits, SessionView Blocks, string On);
 
 /// <param name="Doing">Its statement without values, or that it is idle.</param>
-/// <param name="Milliseconds">For how long.</param>
+/// <param name="Milliseconds">How long the session has been in that state.</param>
 public sealed record SessionView(long Id, string Account, string Doing, long Milliseconds);

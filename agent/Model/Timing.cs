@@ -9,10 +9,10 @@ public sealed record Timing
     /// </summary>
     public required TimeSpan Lease { get; init; }
 
-    /// <summary>With a shorter one, an ordinary pause of a healthy machine would look like a failure.</summary>
+    /// <summary>With a shorter lease, an ordinary pause of a healthy machine would look like a failure.</summary>
     public static TimeSpan ShortestLease { get; } = TimeSpan.FromSeconds(0.3);
 
-    /// <summary>A longer one would make failovers useless.</summary>
+    /// <summary>A longer lease would make failovers useless.</summary>
     public static TimeSpan LongestLease { get; } = TimeSpan.FromSeconds(60);
 
     /// <summary>The largest difference of a clock's rate from true time, as a share: 0 to 0.1.</summary>
@@ -52,7 +52,7 @@ public sealed record Timing
     /// <summary>How long the agent of a leader may be away for a planned restart.</summary>
     public TimeSpan Rest => Lease * RestLeases;
 
-    /// <summary>1 to 20.</summary>
+    /// <summary>The length of <see cref="Rest"/> in leases, 1 to 20.</summary>
     public int RestLeases { get; init; } = 10;
 
     /// <summary>

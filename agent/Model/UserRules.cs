@@ -26,23 +26,23 @@ public static class UserRules
     public static string? AgainstName(string name) =>
         Misfit(name, LongestUser) is { } why ? $"NAME: '{PlainText.OneLine(name)}' {why}"
         : name == "root" || ((string[])["mysqlha", "mysql."]).Any(own => name.StartsWith(own, StringComparison.OrdinalIgnoreCase))
-            ? $"NAME: '{PlainText.OneLine(name)}' is kept for the cluster;"
-                + " allowed: any that is not root and does not begin with mysqlha or mysql."
+            ? $"NAME: '{PlainText.OneLine(name)}' is reserved for the cluster;"
+                + " choose a name that is not root and does not begin with mysqlha or mysql."
         : null;
 
     /// <param name="schema">Null: none is named.</param>
     public static string? AgainstSchema(string? schema, string purpose) =>
         schema is null ? null
         : !WithSchema.Contains(purpose)
-            ? $"--schema: an account for {purpose} has its rights in all schemas; allowed with: {string.Join(", ", WithSchema)}"
+            ? $"--schema: an account for {purpose} has its rights in all schemas; omit it, or use one of: {string.Join(", ", WithSchema)}"
         : Misfit(schema, LongestSchema) is { } why ? $"--schema: '{PlainText.OneLine(schema)}' {why}"
         : OwnSchemas.Contains(schema, StringComparer.OrdinalIgnoreCase)
-            ? $"--schema: '{schema}' is the cluster's or the server's; allowed: a schema of yours"
+            ? $"--schema: '{schema}' is reserved for the cluster or the server; choose one of your own schemas"
         : null;
 
     private static string? Misfit(string text, int longest) =>
-        text.Length == 0 || text.Length > longest ? $"has {text.Length} characters; allowed: 1 to {longest}"
+        text.Length == 0 || text.Length > longest ? $"has {text.Length} characters; use 1 to {longest}"
         : text.Any(c => char.IsControl(c) || char.IsSurrogate(c)) || text != text.Trim()
-            ? "has a control character, one beyond U+FFFF, or a blank at an end; allowed: all others"
+            ? "has a control character, one beyond U+FFFF, or a blank at an end; remove that character"
         : null;
 }

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization;
 namespace MySqlHa.Model;
 
 /// <summary>
-/// The view as JSON, for <c>/view</c> and for those who read it (command line, sandbox): camelCase names, enums as camelCase words.
-/// What a newer agent adds, an older reader skips.
+/// The view as JSON, for <c>/view</c> and for its readers (command line, sandbox): camelCase names, enums as camelCase words.
+/// An older reader skips properties that a newer agent adds.
 /// </summary>
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,

@@ -131,7 +131,7 @@ public static class ViewReader
     {
         if (!double.IsFinite(number))
         {
-            throw new JsonException($"'{name}' is no number that can be");
+            throw new JsonException($"'{name}' is not a finite number");
         }
     }
 

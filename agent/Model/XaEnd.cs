@@ -13,7 +13,7 @@ public sealed partial record XaEnd(string Source, long Number, bool Commit, stri
     /// </summary>
     public string ToStatement() => Written().IsMatch($"XA COMMIT {Branch}")
         ? $"XA {(Commit ? "COMMIT" : "ROLLBACK")} {Branch}"
-        : throw new FormatException("that is no XA transaction");
+        : throw new FormatException("the XA transaction id is invalid");
 
     public static GtidSet Gtids(IEnumerable<XaEnd> ends) =>
         ends.Aggregate(GtidSet.Empty, (set, end) => set.Union(GtidSet.Of(end.Source, end.Number)));

@@ -108,7 +108,7 @@ public sealed class ClientProxy : IDisposable
         _readOnly.Dispose();
     }
 
-    /// <summary>The first one accepts.</summary>
+    /// <summary>Runs one proxy thread. Thread 0 also accepts clients.</summary>
     private void Run(int number)
     {
         var listeners = number == 0 ? new ProxyListeners(Descriptor(_readWrite), Descriptor(_readOnly)) : null;

@@ -41,11 +41,11 @@ internal sealed class EarlyLogin(bool announced)
     private const int LongFinished = 4 + 48 + 1 + 16;
 
     private byte[] _kept = [];
-    private byte[] _begun = []; // what the client said first
+    private byte[] _begun = []; // the start of the client's first message
     private bool _clientSpoke;
     private bool _tls;
-    private int _rest; // of the client's record that its last message broke off in
-    private byte _before; // the type of its last one
+    private int _rest; // bytes still missing from the client's current TLS record
+    private byte _before; // the type of the client's previous record
     private Told _told;
 
     /// <summary>The server's next packet may be the final OK.</summary>

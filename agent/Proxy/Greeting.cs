@@ -13,7 +13,7 @@ internal static class Greeting
     /// </summary>
     public static ReadOnlySpan<byte> WithoutId(ReadOnlySpan<byte> packet)
     {
-        // Behind the header and the protocol's version: the server's version, which ends with a zero, and the id.
+        // After the header and the protocol's version: the server's version, which ends with a zero, and the id.
         var version = packet.Length > Header + 1 && packet[Header] == Protocol ? packet[(Header + 1)..].IndexOf((byte)0) : -1;
         var id = Header + 1 + version + 1;
         if (version < 0 || packet.Length < id + IdBytes)

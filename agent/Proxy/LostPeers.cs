@@ -6,12 +6,12 @@ namespace MySqlHa.Proxy;
 /// </summary>
 internal sealed class LostPeers
 {
-    /// <summary>How often this looks, in milliseconds.</summary>
+    /// <summary>The check interval, in milliseconds.</summary>
     public const int Interval = 10_000;
 
     private long _next;
 
-    /// <summary>Empty until the next look is due.</summary>
+    /// <summary>Empty until the next check is due.</summary>
     public IEnumerable<Session> In(SessionTable sessions, long now)
     {
         if (now < _next)

@@ -1,4 +1,4 @@
 namespace MySqlHa.Proxy;
 
-/// <summary>The two listening sockets by their numbers.</summary>
+/// <summary>The file descriptors of the two listening sockets.</summary>
 internal sealed record ProxyListeners(int ReadWrite, int ReadOnly);

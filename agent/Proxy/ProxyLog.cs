@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MySqlHa.Proxy;
 
-/// <summary>What the proxy logs: 4300 to 4399.</summary>
+/// <summary>Log messages of the proxy: event ids 4300 to 4399.</summary>
 internal static partial class ProxyLog
 {
     [LoggerMessage(4300, LogLevel.Information, "The proxy listens on {Host}: ports {ReadWrite} (leader) and {ReadOnly} (followers)")]

@@ -214,7 +214,7 @@ internal sealed partial class ProxyLoop
             _interest.Update(session);
         }
 
-        // Else it was the last word of a server that it had before.
+        // Otherwise this is a stale event from the session's previous server.
     }
 
     /// <summary>A follower that does not answer is not tried again for this client. A leader is, as long as the client waits.</summary>

@@ -156,9 +156,9 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
                     Connected(session);
                     break;
                 case SessionStage.Waiting when server:
-                    break; // the last word of a server that it had before, found together with the routes that took it away
+                    break; // a stale event from the previous server, polled together with the routes that removed it
                 case SessionStage.Waiting or SessionStage.Connecting:
-                    Close(session); // only its leaving is asked for
+                    Close(session); // only the client's disconnect is polled in these stages
                     break;
                 default:
                     Exchange(session, server ? session.Server : session.Client, ready);
@@ -299,7 +299,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
                 break;
             case SessionStage.Early when session.Used:
                 _counters.Add(ProxyCount.WaitedInVain);
-                Close(session); // in the middle of a login there is no word for it
+                Close(session); // no error packet can be sent in the middle of a login
                 break;
             case SessionStage.Waiting or SessionStage.Early:
                 _counters.Add(ProxyCount.WaitedInVain);

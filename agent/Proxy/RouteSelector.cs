@@ -11,7 +11,7 @@ internal sealed class RouteSelector(ServerLoads loads)
     /// For writing: the leader. For reading: a follower, or the leader if there is none. Null: no server now. The server's load includes
     /// the client until <see cref="Left"/>.
     /// </summary>
-    /// <param name="refused">Who did not take it.</param>
+    /// <param name="refused">The servers that refused this client.</param>
     public RouteTarget? Join(bool readWrite, IReadOnlyCollection<NodeId> refused) =>
         (readWrite ? null : loads.JoinFewest(Routes.Readers, refused)) ?? Joined(Routes.Writer, refused);
 

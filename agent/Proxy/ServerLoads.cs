@@ -16,7 +16,7 @@ internal sealed class ServerLoads
     /// The follower with the fewest clients of this proxy, in turn if several are equal. Its load then includes the new client. Null: there
     /// is none.
     /// </summary>
-    /// <param name="refused">Who did not take it.</param>
+    /// <param name="refused">The servers that refused this client.</param>
     public RouteTarget? JoinFewest(IReadOnlyList<RouteTarget> readers, IReadOnlyCollection<NodeId> refused)
     {
         lock (_gate)

@@ -60,10 +60,10 @@ internal sealed class Session(int slot, uint generation, bool readWrite, int cli
     /// <summary>The last bytes came from the client, so it waits for an answer.</summary>
     public bool Asking { get; set; }
 
-    /// <summary>Nothing is under way in it.</summary>
+    /// <summary>No request is pending and no bytes are buffered.</summary>
     public bool IsQuiet => !Asking && Client.Held.IsEmpty && Server.Held.IsEmpty;
 
-    /// <summary>The state of an early login; null: it is none.</summary>
+    /// <summary>The state of an early login; null: this is a normal login.</summary>
     public EarlyLogin? Early { get; set; }
 
     /// <summary>When the server last sent something during an early login, by the loop's clock in milliseconds.</summary>

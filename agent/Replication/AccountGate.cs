@@ -11,7 +11,7 @@ namespace MySqlHa.Replication;
 /// </summary>
 internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
 {
-    /// <summary>It releases the session's earlier lock first, so statements that wait for that one go ahead.</summary>
+    /// <summary>This statement releases the session's earlier lock first, so statements that wait for that one go ahead.</summary>
     private const string Close = "LOCK TABLES mysql.columns_priv READ";
 
     private const string Locks =
@@ -22,9 +22,7 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
           WHERE l.OBJECT_TYPE = 'TABLE' AND l.OBJECT_SCHEMA = 'mysql' AND l.OBJECT_NAME = 'columns_priv'
         """;
 
-    /// <summary>
-    /// The same without performance_schema. MySQL then does not tell for which table a session waits, so its statement has to tell.
-    /// </summary>
+    /// <summary>The same without performance_schema. MySQL then does not show the table, so the statement's text is matched.</summary>
     private static string Waiting(long holder) => string.Create(
         CultureInfo.InvariantCulture,
         $"""
@@ -41,8 +39,8 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
     private bool _disposed;
 
     /// <summary>Returns at once. The lock is taken in the background, and again whenever its connection is lost.</summary>
-    /// <param name="interrupts">Statements of clients end with error 1317 in place of waiting.</param>
-    /// <param name="interrupted">Is told of each statement that was ended.</param>
+    /// <param name="interrupts">Statements of clients end with error 1317 instead of waiting.</param>
+    /// <param name="interrupted">Called for each statement that was ended.</param>
     public void Hold(bool interrupts, Action<Reason> interrupted)
     {
         lock (_changing)
@@ -115,8 +113,8 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
             {
                 await Leading.InterruptAsync(watching, client.Number("id"));
                 interrupted(new Reason("statement-ended", $"an account statement of session {client.Number("id")} of"
-                    + $" {PlainText.OneLine(client.Text("account"))} was ended before it changed anything: it waited for followers, and was"
-                    + " in the way of connecting them"));
+                    + $" {PlainText.OneLine(client.Text("account"))} was ended before it changed anything: it waited for followers, and"
+                    + " kept them from connecting"));
             }
 
             // An interrupted statement must be gone before the lock is released, or it could still get it.

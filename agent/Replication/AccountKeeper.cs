@@ -24,7 +24,7 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
     private HashSet<string> _patterns = [];
     private string _problem = "";
 
-    /// <summary>Checks the accounts once and corrects them. Returns what operators should know.</summary>
+    /// <summary>Checks the accounts once and corrects them. Returns notices for operators.</summary>
     public async Task<ImmutableArray<Reason>> SeeToAsync(AccountOrder order, CancellationToken cancellation)
     {
         var seen = await _session.UseAsync(connection => connection.RowAsync(AccountStatements.Look), cancellation);
@@ -55,7 +55,7 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
             UserPasswordRequest change => await ToolAccounts.ChangePasswordAsync(connection, change.Name, order.NewPassword()),
             RepairUserRequest when order.Accounts.Application is { } application => await ToolAccounts.RepairAsync(connection, application),
             ListUsersRequest => await ToolAccounts.ToldAsync(connection),
-            _ => throw new InvalidOperationException($"nothing is known of {request.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
         }, cancellation);
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
@@ -161,7 +161,7 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == NoSuchGrant)
         {
-            // It was taken before.
+            // The privilege was already revoked.
         }
     }
 

@@ -58,7 +58,8 @@ internal static class AccountStatements
 
     /// <summary>Those of these accounts that can log in.</summary>
     public static string Unlocked(IEnumerable<string> users) =>
-        $"SELECT u.User AS user FROM mysql.user u WHERE u.account_locked = 'N' AND u.User IN ({string.Join(", ", users.Select(Sql.Quoted))})";
+        "SELECT u.User AS user FROM mysql.user u WHERE u.account_locked = 'N'"
+        + $" AND u.User IN ({string.Join(", ", users.Select(Sql.Quoted))})";
 
     /// <summary>Those of these accounts that exist.</summary>
     public static string Named(IEnumerable<string> users) =>

@@ -38,7 +38,8 @@ public static class Adopting
     /// <param name="mark">A random uuid.</param>
     /// <param name="tell">Receives what will not work as before, before anything is written.</param>
     public static async Task<Outcome<Nothing>> AdoptAsync(
-        string socket, IReadOnlyList<string> statements, MysqlAccount application, Guid mark, Action<string> tell, CancellationToken cancellation)
+        string socket, IReadOnlyList<string> statements, MysqlAccount application, Guid mark, Action<string> tell,
+        CancellationToken cancellation)
     {
         await using var session = new MysqlSession(new LocalServerAccess(socket, "root", ""));
         return await LocalServer.RunAsync(session, connection => AdoptAsync(connection, statements, application, mark, tell), cancellation);
@@ -59,7 +60,7 @@ public static class Adopting
         }
 
         await connection.ExecuteAsync("SET SESSION sql_log_bin = 0");
-        await connection.ExecuteAsync("FLUSH PRIVILEGES"); // a server that asks nobody for a password knows no accounts before
+        await connection.ExecuteAsync("FLUSH PRIVILEGES"); // a server without password checks has not loaded its accounts yet
         foreach (var statement in statements)
         {
             await connection.ExecuteAsync(statement);
@@ -74,20 +75,22 @@ public static class Adopting
         return default;
     }
 
-    /// <summary>Why the data cannot be used, with at most so many names in each reason.</summary>
+    /// <summary>Why the data cannot be used, with at most this many names in each reason.</summary>
     internal static async Task<List<string>> ProblemsAsync(DbConnection connection, string clientUser, int most)
     {
         var problems = new List<string>();
         var tables = await connection.QueryAsync(OtherEngines);
         if (tables.Length > 0)
         {
-            problems.Add("tables that are not InnoDB cannot be replicated safely (ALTER TABLE … ENGINE = InnoDB, or drop them): " + Some(tables));
+            problems.Add(
+                "tables that are not InnoDB cannot be replicated safely (ALTER TABLE … ENGINE = InnoDB, or drop them): " + Some(tables));
         }
 
         var sources = await connection.QueryAsync(Sources);
         if (sources.Length > 0)
         {
-            problems.Add($"it replicates by channel {Some(sources)}; end that with STOP REPLICA and RESET REPLICA ALL, once all is applied");
+            problems.Add(
+                $"it replicates by channel {Some(sources)}; run STOP REPLICA and RESET REPLICA ALL after everything is applied");
         }
 
         var prepared = await connection.QueryAsync(PreparedBranches.List);

@@ -46,12 +46,12 @@ internal static class AdoptionNotes
             SELECT CONCAT('the account ', {Name}, ' can log in from these addresses alone') AS note FROM mysql.user u
               WHERE {OfPeople} AND u.User <> '' AND u.Host NOT IN ('%', '') AND NOT {OwnMachine} AND NOT ({HostName}) AND {OnlyThere}
             """,
-            "if the nodes have others, RENAME USER … TO …@'%', because clients of the nodes' proxies come from the nodes"),
+            "if the nodes have other addresses, RENAME USER … TO …@'%', because clients of the nodes' proxies come from the nodes"),
         ($"""
             SELECT CONCAT('the account ', {Name}, ' will be dropped: nodes would log in as this account, and fail') AS note
               FROM mysql.user u WHERE {OfPeople} AND u.User = '' AND u.Host NOT IN ('%', 'localhost')
             """,
-            "an account with a name"),
+            "use a named account"),
         ($"""
             SELECT CONCAT('the rights of ', QUOTE(d.User), '@', QUOTE(d.Host), ' on ', QUOTE(d.Db),
               ' reach no schema: here names of schemas in GRANT are taken literally') AS note

@@ -38,7 +38,7 @@ internal static class ApplierPause
         {
             if (await LookAsync(connection) is { Applier: not "ON" })
             {
-                throw new RefusedException(RefusalReason.NotApplied, "This server applies no leader's transactions just now.");
+                throw new RefusedException(RefusalReason.NotApplied, "This server is not applying a leader's transactions at the moment.");
             }
 
             await StopAsync(connection);
@@ -58,7 +58,7 @@ internal static class ApplierPause
             }
         }
 
-        throw new RefusedException(RefusalReason.Busy, "The applier was started again each time that it was to stand still for a moment.");
+        throw new RefusedException(RefusalReason.Busy, "The applier was restarted during every attempt to pause it.");
     }
 
     private static async Task StopAsync(DbConnection connection)
@@ -69,7 +69,7 @@ internal static class ApplierPause
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == StillStopping)
         {
-            // Once told, it stops after its current transaction. Only then can it be started again.
+            // The applier stops after its current transaction. Only then can it be started again.
             while (await LookAsync(connection) is { Applier: "ON" })
             {
                 await Task.Delay(50);

@@ -24,7 +24,9 @@ internal sealed class ChangeReaders
     private const string Counted =
         "SELECT VARIABLE_VALUE AS n FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_clients'";
 
-    /// <summary>The count is read twice, because a member may come or go meanwhile. A killed session counts until it has ended.</summary>
+    /// <summary>
+    /// The count is read twice, because a member may connect or disconnect meanwhile. A killed session counts until it has ended.
+    /// </summary>
     private const string Reading =
         $"""
         {Counted};
@@ -91,7 +93,7 @@ internal sealed class ChangeReaders
         }
     }
 
-    /// <summary>What operators have not been told yet.</summary>
+    /// <summary>Returns the notices that have not been reported yet.</summary>
     public IEnumerable<Reason> TakeNews()
     {
         while (_untold.TryDequeue(out var reason))
@@ -101,7 +103,7 @@ internal sealed class ChangeReaders
     }
 
     /// <summary>
-    /// Without performance_schema MySQL tells only how many readers acknowledge. If the members do not explain that number, it may be any
+    /// Without performance_schema MySQL shows only how many readers acknowledge. If the members do not explain that number, it may be any
     /// of the others.
     /// </summary>
     private static async Task<ImmutableArray<Row>> SuspectsAsync(DbConnection connection)

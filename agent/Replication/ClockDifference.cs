@@ -5,9 +5,9 @@ namespace MySqlHa.Replication;
 /// contain their difference.
 /// </summary>
 /// <remarks>
-/// A transaction seems to need this difference, and the real time of its transfer, to get here. So each one that needs less lowers the
-/// estimate at once. After a reconnect or a clone, transactions come late, and each a little less late than the one before. So the estimate
-/// rises only if the fastest transactions of two successive seconds needed the same time.
+/// The apparent delay of a transaction is this difference plus the real transfer time, so any smaller delay lowers the estimate at once.
+/// After a reconnect or a clone, transactions arrive late, each a little less than the one before. So the estimate rises only if the
+/// fastest transactions of two successive seconds had the same delay.
 /// </remarks>
 internal sealed class ClockDifference
 {
@@ -19,7 +19,9 @@ internal sealed class ClockDifference
     private long? _before;
     private long _difference;
 
-    /// <summary>Returns the difference in microseconds, after a transaction was received. The same one may be told several times.</summary>
+    /// <summary>
+    /// Returns the difference in microseconds, after a transaction was received. The same one may be passed several times.
+    /// </summary>
     /// <param name="source">The leader's server_uuid.</param>
     /// <param name="second">When it arrived, by this host's clock.</param>
     /// <param name="needed">Microseconds from its commit, by the leader's clock, to its arrival, by this host's.</param>

@@ -103,14 +103,16 @@ internal sealed class Cloning(LocalServerAccess access, MysqlSession effects) : 
         return default;
     }
 
-    /// <summary>Null: the server does not tell.</summary>
+    /// <summary>Returns when the last clone began to delete old data; null: the query failed.</summary>
     private async Task<string?> DroppedAsync(CancellationToken cancellation) =>
-        await LocalServer.RunAsync(_watch, connection => connection.RowAsync(Statements.DataDropped), cancellation) is Outcome<Row>.Done done
+        await LocalServer.RunAsync(_watch, connection => connection.RowAsync(Statements.DataDropped), cancellation)
+            is Outcome<Row>.Done done
             ? done.Value.Text("began")
             : null;
 
     /// <summary>Reports the progress, and cancels the clone if there is none for too long.</summary>
-    private async Task WatchAsync(IProgress<CloneProgress> progress, TimeSpan timeout, CancellationTokenSource stands, CancellationToken cancellation)
+    private async Task WatchAsync(
+        IProgress<CloneProgress> progress, TimeSpan timeout, CancellationTokenSource stands, CancellationToken cancellation)
     {
         var (last, since) = (new CloneProgress("", 0, 0), Stopwatch.GetTimestamp());
         while (!cancellation.IsCancellationRequested)

@@ -54,7 +54,8 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
 
         string[] names = ["lower_case_table_names", "innodb_page_size", "innodb_data_file_path"];
         return new CopySource(
-            VersionPattern().Match(row.Text("version")).Value, names.ToImmutableSortedDictionary(n => n, row.Text, StringComparer.Ordinal), unfit.ToImmutable());
+            VersionPattern().Match(row.Text("version")).Value,
+            names.ToImmutableSortedDictionary(n => n, row.Text, StringComparer.Ordinal), unfit.ToImmutable());
 
         async Task NameAsync(string query, string what)
         {
@@ -115,7 +116,8 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
     }
 
     /// <summary>Ends running copies, also those of an earlier agent. Done: none is running.</summary>
-    public Task<Outcome<Nothing>> EndAsync() => LocalServer.RunAsync(_look, connection => Leading.KillAllAsync(connection, Running), Soon());
+    public Task<Outcome<Nothing>> EndAsync() =>
+        LocalServer.RunAsync(_look, connection => Leading.KillAllAsync(connection, Running), Soon());
 
     /// <summary>Needed if an agent was killed that had changed the rate.</summary>
     public Task<Outcome<Nothing>> ForgetRateAsync() => LocalServer.RunAsync(_look, async connection =>

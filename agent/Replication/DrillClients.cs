@@ -28,7 +28,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
     private Task[] _clients = [];
     private long _lastId;
 
-    /// <summary>Rows that a client was told are committed.</summary>
+    /// <summary>The number of rows whose commit was acknowledged to a client.</summary>
     public int Acknowledged => _acknowledged.Count;
 
     /// <summary>
@@ -46,7 +46,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
             {
                 throw new DrillClientsException(
                     $"the schema {Schema} exists already and contains more than a drill's table, so it is left alone; "
-                    + "a drill needs that name");
+                    + "move the other tables to another schema");
             }
 
             await DoAsync(connection, $"CREATE DATABASE IF NOT EXISTS {Schema}", LongTimeout);
@@ -214,7 +214,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
         }
         catch (Exception e) when (IsOfClient(e))
         {
-            // Whoever let it go knows.
+            // The caller has already handled the failure.
         }
 
         try
@@ -223,18 +223,18 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
         }
         catch (Exception e) when (IsOfClient(e))
         {
-            // Nobody is left to be told.
+            // No caller is left to report this to.
         }
     });
 
-    // What drivers throw when a server dies under them; a null reference is one driver's way to say it.
+    // Drivers throw these when the server dies; one driver throws NullReferenceException.
     private static bool IsOfClient(Exception e) =>
         e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException or SocketException;
 
     private string Sentence(Exception e) => e is DbException error && MysqlDriver.ErrorNumber(error) is var number
         ? number switch
         {
-            1044 or 1142 or 1227 => $"the account '{user}' may not do what a drill needs ({number}: {error.Message}): "
+            1044 or 1142 or 1227 => $"the account '{user}' lacks privileges for a drill ({number}: {error.Message}): "
                 + $"GRANT CREATE, DROP, INSERT, SELECT ON {Schema}.* TO '{user}'@'%'",
             1045 => $"the account '{user}' cannot log in: {error.Message}",
             _ => $"mysqld refuses a statement on the drill's table: {error.Message}",

@@ -17,11 +17,12 @@ internal static partial class Errant
     public const int UnknownBranch = 1397;
 
     /// <summary>Returns when each commit was acknowledged.</summary>
-    public static async Task<Nothing> TakeInAsync(DbConnection connection, IEnumerable<ErrantTransaction> errant, bool asLeader, SemaphoreSlim writing)
+    public static async Task<Nothing> TakeInAsync(
+        DbConnection connection, IEnumerable<ErrantTransaction> errant, bool asLeader, SemaphoreSlim writing)
     {
         if (!asLeader)
         {
-            _ = await Leading.RequireAcknowledgementsAsync(connection, 0); // it would wait for some that nobody gives
+            _ = await Leading.RequireAcknowledgementsAsync(connection, 0); // no replica would acknowledge the commit
         }
 
         foreach (var transaction in errant)
@@ -32,7 +33,9 @@ internal static partial class Errant
             {
                 if ((await connection.RowAsync(Statements.SemiSync)).Flag("super_read_only") == asLeader)
                 {
-                    throw new RefusedException(asLeader ? RefusalReason.ReadOnly : RefusalReason.Writable, "Errant transactions were not committed: this server no longer leads, or has begun to lead.");
+                    throw new RefusedException(
+                        asLeader ? RefusalReason.ReadOnly : RefusalReason.Writable,
+                        "Errant transactions were not committed: this server no longer leads, or has begun to lead.");
                 }
 
                 await CommitAsync(connection, transaction);

@@ -5,7 +5,7 @@ namespace MySqlHa.Replication;
 
 /// <summary>
 /// Scheduled events run only on the leader. MySQL shows every replicated event as disabled, whatever it was on the leader. So the leader
-/// records which events people have disabled, and the next leader enables all others.
+/// records which events users have disabled, and the next leader enables all others.
 /// </summary>
 internal static class Events
 {
@@ -47,14 +47,14 @@ internal static class Events
         """;
 
     /// <summary>
-    /// Warnings of statements that can define a table. "Using storage engine InnoDB for table …" is one of them. 0 where performance_schema
+    /// Warnings of statements that can define a table. "Using storage engine InnoDB for table …" is one of them. 0 if performance_schema
     /// is off.
     /// </summary>
     public static async Task<long> CountDefinitionWarningsAsync(DbConnection connection) =>
         (await connection.RowAsync(DefinitionWarnings)).Number("warnings");
 
     /// <summary>
-    /// On a leader: enables the events that ran on the previous leader, except those that people disabled. Returns how many were enabled.
+    /// On a leader: enables the events that ran on the previous leader, except those that users disabled. Returns how many were enabled.
     /// </summary>
     public static async Task<int> SettleAsync(DbConnection connection)
     {

@@ -36,7 +36,8 @@ public static class Greeting
         return await ComesAsync(socket, null, new UnixDomainSocketEndPoint(path), deadline, cancellation);
     }
 
-    private static async Task<bool> ComesAsync(Socket socket, EndPoint? from, EndPoint to, TimeSpan deadline, CancellationToken cancellation)
+    private static async Task<bool> ComesAsync(
+        Socket socket, EndPoint? from, EndPoint to, TimeSpan deadline, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(deadline);

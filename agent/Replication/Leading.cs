@@ -112,7 +112,8 @@ internal static class Leading
         return executed;
     }
 
-    private static async Task<GtidSet> RequireAppliedAsync(DbConnection connection, ImmutableArray<ImmutableArray<Row>> answers, GtidSet last)
+    private static async Task<GtidSet> RequireAppliedAsync(
+        DbConnection connection, ImmutableArray<ImmutableArray<Row>> answers, GtidSet last)
     {
         var (received, executed) = Probe.ReadSets(answers[^2], answers[^1]);
         var missing = received.Union(last).Minus(executed);
@@ -143,7 +144,8 @@ internal static class Leading
             return default;
         }
 
-        RequireInForce((await connection.QueryAllAsync($"{Statements.RequireAcknowledgements(count)}; {Statements.SemiSync}"))[^1][0], count);
+        RequireInForce(
+            (await connection.QueryAllAsync($"{Statements.RequireAcknowledgements(count)}; {Statements.SemiSync}"))[^1][0], count);
         return default;
     }
 
@@ -163,7 +165,8 @@ internal static class Leading
         if (count > 0 && !(read.Flag("source_enabled") && read.Flag("source_status") && read.Number("wait_count") == count
             && read.Number("timeout") == uint.MaxValue && read.Flag("wait_no_replica") && read.Text("wait_point") == "AFTER_SYNC"))
         {
-            throw new RefusedException(RefusalReason.NotInForce, $"mysqld does not require {count} acknowledgements per commit, although it was told to.");
+            throw new RefusedException(
+                RefusalReason.NotInForce, $"mysqld does not require {count} acknowledgements per commit, although the agent set that.");
         }
     }
 
@@ -196,7 +199,7 @@ internal static class Leading
     {
         var started = Stopwatch.GetTimestamp();
         // The order matters: when the SET has returned, no commit is under way, but a session within an XA transaction could still prepare
-        // it. What needs no stop of the writes comes before.
+        // it. Statements that do not need writes stopped run first.
         var answers = await connection.QueryAllAsync(
             $"{Statements.SeesXa}; {Statements.CloseToWrites}; {Statements.WithinXa}; {Statements.Sets}");
         var suspects = answers[0][0].Flag("sees") ? Statements.WithinXa : Statements.Clients;
@@ -278,7 +281,7 @@ internal static class Leading
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == UnknownThread)
         {
-            // It ended by itself.
+            // The session has already ended.
         }
     }
 }

@@ -40,7 +40,7 @@ internal static class Loads
         {
             QueriesRequest queries => TellAsync(connection, queries),
             KillRequest kill => KillAsync(connection, kill.Session),
-            _ => throw new InvalidOperationException($"nothing is known of {request.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
         }, cancellation);
     }
 
@@ -49,14 +49,16 @@ internal static class Loads
         if (!(await connection.RowAsync("SELECT @@performance_schema AS counts")).Flag("counts"))
         {
             return new OperatorAnswer(OperatorOutcome.Refused, new Reason(
-                "not-counted", "performance_schema is off on this server, so there are no statistics of statements; remove that from 'settings'"));
+                "not-counted",
+                "performance_schema is off on this server, so there are no statistics of statements; remove that from 'settings'"));
         }
 
         var costs = await connection.QueryAsync(Costs(asked.By, Math.Clamp(asked.Most, 1, ServerLoad.MostStatements)));
         var since = costs is [var any, ..] ? DateTimeOffset.FromUnixTimeSeconds(any.Number("since")) : default(DateTimeOffset?);
         var load = new ServerLoad(since, [.. costs.Select(CostOf)], await BlockedAsync(connection));
         return new OperatorAnswer(OperatorOutcome.Done, new Reason("queries", string.Create(
-            CultureInfo.InvariantCulture, $"{load.Statements.Count} kinds of statements; {load.Blocked.Count} sessions wait for another one")))
+            CultureInfo.InvariantCulture,
+            $"{load.Statements.Count} kinds of statements; {load.Blocked.Count} sessions wait for another one")))
         {
             Load = load,
         };
@@ -101,7 +103,8 @@ internal static class Loads
         return
         [
             .. from wait in waits
-               let both = (Waits: sessions.GetValueOrDefault(wait.Number("waits")), Blocks: sessions.GetValueOrDefault(wait.Number("blocks")))
+               let both = (
+                   Waits: sessions.GetValueOrDefault(wait.Number("waits")), Blocks: sessions.GetValueOrDefault(wait.Number("blocks")))
                where both.Waits is not null && both.Blocks is not null
                orderby both.Waits.Milliseconds descending
                select new BlockedSession(both.Waits, both.Blocks, wait.Text("locked")),
@@ -118,19 +121,22 @@ internal static class Loads
     {
         // This works without performance_schema too.
         if (await connection.QueryAsync(string.Create(
-            CultureInfo.InvariantCulture, $"SELECT USER AS user, HOST AS host FROM information_schema.PROCESSLIST WHERE ID = {id}")) is not [var session])
+            CultureInfo.InvariantCulture, $"SELECT USER AS user, HOST AS host FROM information_schema.PROCESSLIST WHERE ID = {id}"))
+            is not [var session])
         {
             return Refused("no-session", $"this server has no session {id}");
         }
 
         var who = $"{PlainText.OneLine(session.Text("user"))}@{session.Text("host")}";
-        if (session.Text("user") is "system user" or "event_scheduler" || session.Text("user").StartsWith("mysqlha", StringComparison.Ordinal))
+        if (session.Text("user") is "system user" or "event_scheduler"
+            || session.Text("user").StartsWith("mysqlha", StringComparison.Ordinal))
         {
             return Refused("not-a-client", $"session {id} ({who}) is the cluster's own; it is left alone");
         }
 
         await Leading.KillAsync(connection, id);
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason("killed", $"session {id} ({who}) is ended; what it had not committed is rolled back"));
+        return new OperatorAnswer(
+            OperatorOutcome.Done, new Reason("killed", $"session {id} ({who}) was ended; its uncommitted changes are rolled back"));
     }
 
     private static OperatorAnswer Refused(string code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));

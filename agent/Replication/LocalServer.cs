@@ -121,7 +121,7 @@ public sealed class LocalServer : IAsyncDisposable
             return default(Nothing);
         }, soon.Token);
         return stopped is Outcome<Nothing>.Unknown && !cancellation.IsCancellationRequested
-            ? new Outcome<Nothing>.Refused(new Refusal(RefusalReason.Busy, "The receiver was told to stop, but still runs."))
+            ? new Outcome<Nothing>.Refused(new Refusal(RefusalReason.Busy, "The receiver is still stopping."))
             : stopped is Outcome<Nothing>.Done ? await RunAsync(_effects, Leading.ForgetSourceAsync, cancellation) : stopped;
     }
 
@@ -137,13 +137,15 @@ public sealed class LocalServer : IAsyncDisposable
     /// wait for the applier.
     /// </summary>
     public Task<Outcome<LockHolders>> FreeApplierAsync(bool ends, LoggedBranches logged, CancellationToken cancellation) =>
-        RunAsync(_clients, connection => ends ? LockHolders.EndAsync(connection, logged) : LockHolders.OfApplierAsync(connection), cancellation);
+        RunAsync(
+            _clients, connection => ends ? LockHolders.EndAsync(connection, logged) : LockHolders.OfApplierAsync(connection), cancellation);
 
     /// <summary>
     /// Returns the sessions of a leader's clients that have been busy for at least this time, and ends those that <paramref name="ends"/>
     /// selects.
     /// </summary>
-    public Task<Outcome<ClientsAtWork>> ClientsAtWorkAsync(TimeSpan atLeast, Func<ServerSession, bool> ends, CancellationToken cancellation) =>
+    public Task<Outcome<ClientsAtWork>> ClientsAtWorkAsync(
+        TimeSpan atLeast, Func<ServerSession, bool> ends, CancellationToken cancellation) =>
         RunAsync(_clients, async connection =>
         {
             var found = await ServerSession.AtWorkAsync(connection, atLeast);
@@ -183,9 +185,11 @@ public sealed class LocalServer : IAsyncDisposable
         OnOwnConnectionAsync(Statements.DelayCommits(microseconds), cancellation);
 
     /// <summary>After the error log was moved away, mysqld continues in a new file.</summary>
-    public Task<Outcome<Nothing>> ReopenErrorLogAsync(CancellationToken cancellation) => OnOwnConnectionAsync(Statements.ReopenErrorLog, cancellation);
+    public Task<Outcome<Nothing>> ReopenErrorLogAsync(CancellationToken cancellation) =>
+        OnOwnConnectionAsync(Statements.ReopenErrorLog, cancellation);
 
-    public Task<Outcome<Nothing>> RotateLogsAsync(CancellationToken cancellation) => OnOwnConnectionAsync(Statements.RotateLogs, cancellation);
+    public Task<Outcome<Nothing>> RotateLogsAsync(CancellationToken cancellation) =>
+        OnOwnConnectionAsync(Statements.RotateLogs, cancellation);
 
     /// <summary>Lets ordinary clients in, right after the caller has confirmed once more that this is allowed.</summary>
     public Task<Outcome<Nothing>> OpenToClientsAsync(Func<bool> stillAllowed, CancellationToken cancellation) =>
@@ -197,12 +201,11 @@ public sealed class LocalServer : IAsyncDisposable
     /// </summary>
     public Task<Outcome<int>> EnableEventsAsync(CancellationToken cancellation) => RunAsync(_slow, Leading.EnableEventsAsync, cancellation);
 
-    /// <summary>
-    /// Called regularly on a leader: records which events people disabled, and enables events that came with a dump from a follower.
-    /// </summary>
+    /// <summary>Called regularly on a leader: records events that users disabled, and enables those from a follower's dump.</summary>
     public Task<Outcome<int>> SettleEventsAsync(CancellationToken cancellation) => RunAsync(_slow, Events.SettleAsync, cancellation);
 
-    public Task<Outcome<long>> CountDefinitionWarningsAsync(CancellationToken cancellation) => RunAsync(_slow, Events.CountDefinitionWarningsAsync, cancellation);
+    public Task<Outcome<long>> CountDefinitionWarningsAsync(CancellationToken cancellation) =>
+        RunAsync(_slow, Events.CountDefinitionWarningsAsync, cancellation);
 
     /// <summary>On a leader: loads named time zones if there are none. Returns how many.</summary>
     /// <param name="read">Returns the output of mysql_tzinfo_to_sql; called only if needed.</param>
@@ -210,7 +213,8 @@ public sealed class LocalServer : IAsyncDisposable
     {
         await using var session = new MysqlSession(_access); // it works in another schema
         return await RunAsync(
-            session, async connection => await TimeZones.AreMissingAsync(connection) ? await TimeZones.LoadAsync(connection, await read()) : 0, cancellation);
+            session, async connection =>
+                await TimeZones.AreMissingAsync(connection) ? await TimeZones.LoadAsync(connection, await read()) : 0, cancellation);
     }
 
     /// <summary>R12: commits a marker. Returns when it was acknowledged; several may be under way.</summary>
@@ -231,7 +235,8 @@ public sealed class LocalServer : IAsyncDisposable
         var demoting = RunAsync(_demotion, connection => DemoteAloneAsync(connection, limit.Token), limit.Token);
         var ended = ImmutableArray<ServerSession>.Empty;
         if (await Task.WhenAny(demoting, Task.Delay(timeout, CancellationToken.None)) != demoting
-            && await RunAsync(_clients, connection => ServerSession.EndWritersAsync(connection, demoting), limit.Token) is Outcome<ImmutableArray<ServerSession>>.Done { Value: var sessions })
+            && await RunAsync(_clients, connection => ServerSession.EndWritersAsync(connection, demoting), limit.Token)
+                is Outcome<ImmutableArray<ServerSession>>.Done { Value: var sessions })
         {
             ended = sessions;
         }
@@ -256,7 +261,8 @@ public sealed class LocalServer : IAsyncDisposable
     }
 
     /// <summary>The same, but waits for clients' statements until the deadline.</summary>
-    public Task<Outcome<Demoted>> DemoteAsync(TimeSpan deadline, CancellationToken cancellation) => DemoteAsync(deadline, deadline, cancellation);
+    public Task<Outcome<Demoted>> DemoteAsync(TimeSpan deadline, CancellationToken cancellation) =>
+        DemoteAsync(deadline, deadline, cancellation);
 
     /// <summary>
     /// The first step of fencing: disconnects ordinary clients and lets no more in. This is safe while commits wait, because their clients
@@ -282,7 +288,7 @@ public sealed class LocalServer : IAsyncDisposable
         IReadOnlyList<MysqlAccount> letIn, IReadOnlyList<string> lockedOut, CancellationToken cancellation) =>
         RunAsync(_effects, connection => Leading.SetAccessAsync(connection, letIn, lockedOut), cancellation);
 
-    /// <summary>On a writable server: corrects the accounts. Returns what operators should know.</summary>
+    /// <summary>On a writable server: corrects the accounts. Returns notices for operators.</summary>
     public Task<Outcome<ImmutableArray<Reason>>> SeeToAccountsAsync(AccountOrder order, CancellationToken cancellation) =>
         Outcomes.OfAsync(() => _accounts.SeeToAsync(order, cancellation), () => "accounts");
 
@@ -291,8 +297,9 @@ public sealed class LocalServer : IAsyncDisposable
         RunAsync(_clients, connection => _readLocks.EndAsync(connection, limit), cancellation);
 
     /// <summary>Carries out an operator's request on this server.</summary>
-    public Task<Outcome<OperatorAnswer>> SeeToAsync(ServerRequest request, AccountOrder order, CancellationToken cancellation) => Outcomes.OfAsync(
-        () => request is UserRequest users ? _accounts.SeeToUsersAsync(users, order, cancellation) : Loads.SeeToAsync(_access, request, cancellation), () => "a request");
+    public Task<Outcome<OperatorAnswer>> SeeToAsync(ServerRequest request, AccountOrder order, CancellationToken cancellation) =>
+        Outcomes.OfAsync(() => request is UserRequest users
+            ? _accounts.SeeToUsersAsync(users, order, cancellation) : Loads.SeeToAsync(_access, request, cancellation), () => "a request");
 
     /// <summary>Undoes <see cref="LockOutAsync"/>.</summary>
     public Task<Outcome<Nothing>> LetInAsync(string user, CancellationToken cancellation) => RunAsync(_effects, async connection =>
@@ -342,7 +349,8 @@ public sealed class LocalServer : IAsyncDisposable
 
     /// <summary>The names of all schemas.</summary>
     public Task<Outcome<IReadOnlyList<string>>> SchemasAsync(CancellationToken cancellation) =>
-        RunAsync<IReadOnlyList<string>>(_slow, async connection => [.. (await connection.QueryAsync(Statements.Schemas)).Select(r => r.Text("name"))], cancellation);
+        RunAsync<IReadOnlyList<string>>(
+            _slow, async connection => [.. (await connection.QueryAsync(Statements.Schemas)).Select(r => r.Text("name"))], cancellation);
 
     /// <summary>Returns when all transactions of the set are applied.</summary>
     public Task<Outcome<Nothing>> WaitForAsync(GtidSet set, CancellationToken cancellation) => RunAsync(_slow, async connection =>

@@ -52,7 +52,7 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
         SELECT COUNT(*) AS n FROM performance_schema.setup_instruments WHERE NAME = 'wait/lock/metadata/sql/mdl' AND ENABLED = 'YES'
         """;
 
-    /// <summary>Uses what MySQL tells about blocking sessions: locks of tables, global locks, and locks of rows.</summary>
+    /// <summary>Uses what MySQL reports about blocking sessions: locks of tables, global locks, and locks of rows.</summary>
     internal static async Task<LockHolders> OfApplierAsync(DbConnection connection)
     {
         var sessions = await connection.QueryAsync(Blockers);

@@ -16,7 +16,7 @@ internal sealed class Markers(LocalServerAccess access, ChangeReaders readers) :
     private int _underWay;
     private int _slot;
     private long _last;
-    private long _unlocked; // the epoch
+    private long _unlocked; // the epoch whose first marker has ended global read locks
 
     /// <summary>
     /// Opens the connection for the first marker. If clients use all other connections, the one that MySQL reserves for administrators has

@@ -44,7 +44,7 @@ internal static class MemberAccounts
             await connection.UnloggedAsync([.. BootstrapSql.ReplicationAccount(account)]);
         }
 
-        // Only where it is needed, because clients' statements wait while an account is changed.
+        // Only if needed, because clients' statements wait while an account is changed.
         await UnlockAsync(connection, [.. accounts.Where(a => isLocked.GetValueOrDefault(a.User, true))]);
         return string.Join("; ", problems);
     }

@@ -1,6 +1,6 @@
 namespace MySqlHa.Replication;
 
-/// <summary>Parts of queries that tell who holds a lock on a table or on the server, and who waits for it.</summary>
+/// <summary>Query fragments that find the sessions that hold or wait for a lock on a table or on the server.</summary>
 internal static class MetadataLocks
 {
     /// <summary>

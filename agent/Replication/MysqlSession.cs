@@ -107,12 +107,14 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
 
             try
             {
-                await (Blocks ? Task.FromResult(connection.QueryAll(Statements.NewSession)) : connection.ExecuteAsync(Statements.NewSession));
+                await (Blocks
+                    ? Task.FromResult(connection.QueryAll(Statements.NewSession))
+                    : connection.ExecuteAsync(Statements.NewSession));
                 await OnOpen(connection);
             }
             catch
             {
-                await connection.CloseAsync(); // the next work must not find it open and take it for readied
+                await connection.CloseAsync(); // otherwise the next call would treat the open connection as initialised
                 throw;
             }
         }

@@ -40,13 +40,13 @@ public sealed record Refusal(RefusalReason Reason, string Sentence);
 /// <summary>The result of an operation on the server: one of the four below.</summary>
 public abstract record Outcome<T>
 {
-    /// <summary>It happened.</summary>
+    /// <summary>The operation succeeded.</summary>
     public sealed record Done(T Value) : Outcome<T>;
 
-    /// <summary>The agent did not begin it.</summary>
+    /// <summary>The agent did not begin the operation.</summary>
     public sealed record Refused(Refusal Refusal) : Outcome<T>;
 
-    /// <summary>The server refused it. <paramref name="ErrorNumber"/> is MySQL's.</summary>
+    /// <summary>The server refused the operation. <paramref name="ErrorNumber"/> is MySQL's.</summary>
     public sealed record Failed(int ErrorNumber, string Sentence) : Outcome<T>;
 
     /// <summary>There was no answer in time, or the connection broke: it may have happened, or may still happen.</summary>

@@ -6,7 +6,7 @@ namespace MySqlHa.Replication;
 
 /// <summary>
 /// The prepared XA transactions of a server. They belong to no session, and XA RECOVER does not say how old they are. So their age counts
-/// from the first look that found them.
+/// from the first query that found them.
 /// </summary>
 internal sealed class PreparedBranches
 {
@@ -19,7 +19,7 @@ internal sealed class PreparedBranches
 
     private Dictionary<string, long> _since = [];
 
-    /// <summary>Those that have been prepared for at least this time, oldest first.</summary>
+    /// <summary>Returns the transactions that have been prepared for at least this time, oldest first.</summary>
     public async Task<ImmutableArray<(string Xid, long Milliseconds)>> LookAsync(DbConnection connection, TimeSpan atLeast)
     {
         var rows = await connection.QueryAsync(List);
@@ -34,7 +34,7 @@ internal sealed class PreparedBranches
 
     /// <summary>
     /// Rolls back the prepared transactions that only read, and returns them. They hold locks on tables, but are in neither InnoDB nor the
-    /// binary log, and a restart would forget them too. MySQL does not tell which they are. So nothing is rolled back unless the binary
+    /// binary log, and a restart would forget them too. MySQL does not show which they are. So nothing is rolled back unless the binary
     /// log names as many of the prepared transactions as InnoDB has transactions that wrote.
     /// </summary>
     public static async Task<ImmutableArray<string>> EndReadersAsync(DbConnection connection, LoggedBranches logged)

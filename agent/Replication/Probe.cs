@@ -36,7 +36,8 @@ internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
         catch (DbException e) when (
             MysqlDriver.ErrorNumber(e) is var number and (1040 or 1044 or 1045 or 1129 or 1130 or 1203 or 1226 or 3032 or 3118))
         {
-            return new ProbeOutcome.TurnedAway(number, $"mysqld runs, but rejected the agent's connection, error {number}: {Quoted.Of(e.Message)}");
+            return new ProbeOutcome.TurnedAway(
+                number, $"mysqld runs, but rejected the agent's connection, error {number}: {Quoted.Of(e.Message)}");
         }
         catch (Exception e) when (e is DbException or IOException or System.Net.Sockets.SocketException or TimeoutException)
         {
@@ -133,7 +134,7 @@ internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
         "ON" => ReplicationState.On,
         "OFF" => ReplicationState.Off,
         "CONNECTING" => ReplicationState.Connecting,
-        _ => throw new FormatException($"'{word}' is no known state of a replication thread"),
+        _ => throw new FormatException($"'{word}' is not a known state of a replication thread"),
     };
 
     [GeneratedRegex("#[0-9]+?(?=:|$|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})")]

@@ -6,7 +6,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>
-/// Limits how long FLUSH TABLES WITH READ LOCK stops a leader's writes. MySQL does not tell the age of a lock, so it counts from when the
+/// Limits how long FLUSH TABLES WITH READ LOCK stops a leader's writes. MySQL does not show the age of a lock, so it counts from when the
 /// lock was first seen.
 /// </summary>
 internal sealed class ReadLockWatch

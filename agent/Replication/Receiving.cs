@@ -42,7 +42,9 @@ internal static class Receiving
         if (keeps && channel!.Text("applier") != "ON" && (await connection.QueryAsync(Statements.UnknownBranch)).Length > 0)
         {
             // If the applier were started, it would end again at once, and the change of source would delete the relay log.
-            throw new RefusedException(RefusalReason.NotApplied, "The applier stopped at the end of an XA transaction that is unknown here: this event is skipped first.");
+            throw new RefusedException(
+                RefusalReason.NotApplied,
+                "The applier stopped at the end of an XA transaction that is unknown here: this event is skipped first.");
         }
 
         if (keeps && await MoveAsync(connection, order) is { IsEmpty: false } lost)
@@ -158,7 +160,8 @@ internal static class Receiving
     /// </summary>
     private static async Task<GtidSet> MoveAsync(DbConnection connection, FollowOrder order)
     {
-        var answers = await connection.QueryAllAsync($"{Statements.StartApplier}; {Statements.Sets}; {Statements.MoveTo(order)}; {Statements.Sets}");
+        var answers = await connection.QueryAllAsync(
+            $"{Statements.StartApplier}; {Statements.Sets}; {Statements.MoveTo(order)}; {Statements.Sets}");
         var (before, after) = (Probe.ReadSets(answers[^4], answers[^3]), Probe.ReadSets(answers[^2], answers[^1]));
         return before.Received.Union(before.Executed).Minus(after.Received.Union(after.Executed));
     }
@@ -207,7 +210,7 @@ internal static class Receiving
         channel.Text("host") == order.Host
         && channel.Number("port") == order.Port
         && channel.Text("user") == order.User
-        && channel.Text("password").Length == 0 // earlier agents had it kept
+        && channel.Text("password").Length == 0 // earlier agents stored it
         && channel.Text("bind") == order.BindAddress
         && channel.Flag("auto_position")
         && channel.Flag("tls");
@@ -219,8 +222,9 @@ internal static class Receiving
         bool acknowledging;
         do
         {
-            // The full status costs the server milliseconds, which a receiver that connects can use better.
-            while (!timeout.IsCompleted && await connection.QueryAsync(Statements.Receiver) is [var row] && row.Text("receiver") == "CONNECTING")
+            // The full status query costs the server milliseconds, which would slow a connecting receiver.
+            while (!timeout.IsCompleted
+                && await connection.QueryAsync(Statements.Receiver) is [var row] && row.Text("receiver") == "CONNECTING")
             {
                 await Task.Delay(2);
             }

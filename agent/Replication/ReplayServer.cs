@@ -10,7 +10,9 @@ public sealed class ReplayServer(LocalServerAccess access) : IAsyncDisposable
 {
     private const string Forget = "STOP REPLICA; RESET REPLICA ALL";
 
-    /// <summary>Two counters of InnoDB show whether it works, because a large transaction takes long to complete.</summary>
+    /// <summary>
+    /// Two counters of InnoDB show whether the applier makes progress, because a large transaction takes long to complete.
+    /// </summary>
     private const string State =
         """
         SHOW REPLICA STATUS;
@@ -21,7 +23,8 @@ public sealed class ReplayServer(LocalServerAccess access) : IAsyncDisposable
     private readonly MysqlSession _session = new(access);
 
     public Task<Outcome<GtidSet>> ExecutedAsync(CancellationToken cancellation) => LocalServer.RunAsync(
-        _session, async connection => (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed"), cancellation);
+        _session, async connection => (await connection.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed"),
+        cancellation);
 
     /// <summary>Stops the applier, and deletes its relay logs and all source settings, including the password.</summary>
     public Task<Outcome<Nothing>> ForgetSourceAsync(CancellationToken cancellation) => DoAsync(Forget, cancellation);
@@ -32,13 +35,17 @@ public sealed class ReplayServer(LocalServerAccess access) : IAsyncDisposable
         + " START REPLICA SQL_THREAD", cancellation);
 
     /// <summary>Returns when the whole set is applied, or after a second.</summary>
-    public Task<Outcome<ReplayState>> WaitAsync(GtidSet set, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
+    public Task<Outcome<ReplayState>> WaitAsync(
+        GtidSet set, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
     {
         _ = await connection.QueryAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}, 1) AS late");
         var answers = await connection.QueryAllAsync(State);
-        var status = answers[0] is [var row, ..] ? row : throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");
-        var work = string.Join(' ', answers[1].Select(r => r.Text("Value")).Append(status.Text("Relay_Log_File")).Append(status.Text("Relay_Log_Pos")));
-        return new ReplayState(answers[2][0].Gtids("executed"), status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), work);
+        var status = answers[0] is [var row, ..] ? row
+            : throw new RefusedException(RefusalReason.NotInForce, "The replication channel is gone.");
+        var work = string.Join(
+            ' ', answers[1].Select(r => r.Text("Value")).Append(status.Text("Relay_Log_File")).Append(status.Text("Relay_Log_Pos")));
+        return new ReplayState(
+            answers[2][0].Gtids("executed"), status.Text("Replica_SQL_Running") == "Yes", status.Text("Last_SQL_Error"), work);
     }, cancellation);
 
     /// <summary>
@@ -50,7 +57,8 @@ public sealed class ReplayServer(LocalServerAccess access) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 
-    private Task<Outcome<Nothing>> DoAsync(string statements, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
+    private Task<Outcome<Nothing>> DoAsync(
+        string statements, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
     {
         await connection.ExecuteAsync(statements);
         return default(Nothing);
@@ -59,6 +67,6 @@ public sealed class ReplayServer(LocalServerAccess access) : IAsyncDisposable
 
 /// <param name="Executed">All transactions of the server.</param>
 /// <param name="Runs">The applier has not ended.</param>
-/// <param name="Error">Why it ended; empty: it does not say.</param>
+/// <param name="Error">Why the applier ended; empty: no error was reported.</param>
 /// <param name="Work">Changes as long as the server works.</param>
 public sealed record ReplayState(GtidSet Executed, bool Runs, string Error, string Work);

@@ -21,12 +21,13 @@ public sealed record FollowOrder(
 
     /// <summary>
     /// This server led and became read-only for good. A commit that waits for an acknowledgement is then the end of an XA transaction,
-    /// which a read-only server accepts, and its client is told OK, as on any follower.
+    /// which a read-only server accepts, and its client gets an OK, as on any follower.
     /// </summary>
     public bool AfterFinalSet { get; init; }
 
     /// <summary>
-    /// Whether nobody can log statements in place of rows. In data that was adopted, accounts may have the right to do so, and the applier
+    /// Whether no account can log statements instead of rows. In data that was adopted, accounts may have the right to do so, and the
+    /// applier
     /// would stop at such a transaction.
     /// </summary>
     public bool RowsOnly { get; init; }

@@ -16,10 +16,12 @@ internal static class RestoredData
     /// <summary>
     /// Applications use terms as fencing tokens, so no term may be repeated, and the former cluster may have continued to count.
     /// </summary>
-    private const string RaiseTerms = $"UPDATE {BootstrapSql.ElectionSchema}.lease SET term = term + 1000000, holder = NULL, closing = FALSE";
+    private const string RaiseTerms =
+        $"UPDATE {BootstrapSql.ElectionSchema}.lease SET term = term + 1000000, holder = NULL, closing = FALSE";
 
     private const string HasTerms =
-        $"SELECT COUNT(*) AS n FROM information_schema.TABLES WHERE TABLE_SCHEMA = '{BootstrapSql.ElectionSchema}' AND TABLE_NAME = 'lease'";
+        "SELECT COUNT(*) AS n FROM information_schema.TABLES"
+        + $" WHERE TABLE_SCHEMA = '{BootstrapSql.ElectionSchema}' AND TABLE_NAME = 'lease'";
 
     /// <summary>The last one is the account of this session.</summary>
     private const string OwnAccounts =
@@ -48,7 +50,7 @@ internal static class RestoredData
 
         try
         {
-            // Events that arrived by replication are shown as disabled. Which ones people had disabled is recorded in the schema that is
+            // Events that arrived by replication are shown as disabled. Which ones users had disabled is recorded in the schema that is
             // removed.
             _ = await Events.SettleAsync(connection);
         }

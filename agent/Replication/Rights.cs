@@ -8,7 +8,7 @@ namespace MySqlHa.Replication;
 /// </summary>
 internal static class Rights
 {
-    /// <summary>What an application does in its schemas.</summary>
+    /// <summary>The privileges of an application in its schemas.</summary>
     private const string Data = $"{Reads}, {Writes}";
 
     private const string Reads = "SELECT, EXECUTE, SHOW VIEW";
@@ -93,7 +93,7 @@ internal static class Rights
         .. Without(PerformanceWrites, user, "performance_schema"),
     ];
 
-    /// <summary>With <c>mysql</c>: a dump of all databases is empty without.</summary>
+    /// <summary>Includes the schema <c>mysql</c>, because a dump of all databases is empty without it.</summary>
     public static IReadOnlyList<string> Backup(string user) =>
     [
         $"GRANT SELECT, LOCK TABLES, SHOW VIEW, EVENT, TRIGGER, PROCESS, REPLICATION CLIENT ON *.* TO {user}",

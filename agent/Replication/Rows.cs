@@ -61,7 +61,9 @@ internal static class Sql
 
     /// <summary>The beginning of the last statement of a connection, without values, so without secrets. Empty: there was none.</summary>
     public static string LastAsked(this DbConnection connection) =>
-        Last.TryGetValue(connection, out var sql) ? string.Join(' ', sql.Split(default(char[]), 4, StringSplitOptions.RemoveEmptyEntries).Take(3)) : "";
+        Last.TryGetValue(connection, out var sql)
+            ? string.Join(' ', sql.Split(default(char[]), 4, StringSplitOptions.RemoveEmptyEntries).Take(3))
+            : "";
 
     private static DbCommand Command(DbConnection connection, string sql)
     {
@@ -136,7 +138,7 @@ internal static class Sql
     private static string? Text(object? value) => value switch
     {
         null => null,
-        byte[] bytes => Encoding.UTF8.GetString(bytes), // some drivers give text of binary collation so
+        byte[] bytes => Encoding.UTF8.GetString(bytes), // some drivers return text with a binary collation as bytes
         _ => Convert.ToString(value, CultureInfo.InvariantCulture),
     };
 }

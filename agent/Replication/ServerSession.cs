@@ -49,7 +49,8 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
     internal static async Task<ImmutableArray<ServerSession>> AtWorkAsync(DbConnection connection, TimeSpan atLeast)
     {
         var rows = await connection.QueryAsync(Statements.ClientsAtWork);
-        return [.. rows.Select(Of).Where(s => s.Milliseconds >= atLeast.TotalMilliseconds).OrderByDescending(s => s.Milliseconds).Take(Most)];
+        return [.. rows.Select(Of).Where(s => s.Milliseconds >= atLeast.TotalMilliseconds)
+            .OrderByDescending(s => s.Milliseconds).Take(Most)];
     }
 
     /// <summary>Sessions that lock tables or the server, or whose statement or transaction is a second old, longest first.</summary>

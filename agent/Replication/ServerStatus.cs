@@ -38,12 +38,13 @@ public sealed record ApplierStatus(ReplicationState State, int ErrorNumber, stri
 /// Sessions whose commit waits for an acknowledgement now. Commits queued behind those are not counted: 1 means at least one.
 /// </param>
 /// <param name="SourceClients">Acknowledging replicas attached now.</param>
-/// <param name="WaitCount">How many must acknowledge a commit, where the source side is enabled.</param>
+/// <param name="WaitCount">How many must acknowledge a commit, if the source side is enabled.</param>
 public sealed record SemiSyncStatus(
     bool SourceEnabled, bool SourceActive, int SourceClients, int WaitSessions, int WaitCount, bool ReplicaEnabled, bool ReplicaActive);
 
 /// <summary>Settings that decide whether a server can be cloned.</summary>
-public sealed record CloneSettings(string CharacterSet, string Collation, string PageSize, string DataFilePath, string LowerCase, long MaxAllowedPacket);
+public sealed record CloneSettings(
+    string CharacterSet, string Collation, string PageSize, string DataFilePath, string LowerCase, long MaxAllowedPacket);
 
 /// <summary>The server's own status at one moment.</summary>
 /// <param name="Received">
@@ -93,7 +94,7 @@ public abstract record ProbeOutcome
     /// <summary>The server is alive and refuses the connection (too many connections, a wrong password).</summary>
     public sealed record TurnedAway(int ErrorNumber, string Sentence) : ProbeOutcome;
 
-    /// <summary>Nobody listens, or the connection broke.</summary>
+    /// <summary>No server is listening, or the connection broke.</summary>
     public sealed record Unreachable(string Sentence) : ProbeOutcome;
 
     /// <summary>No answer by the deadline.</summary>

@@ -28,7 +28,8 @@ internal static partial class Settings
     public static async Task<SettingsOutcome> ApplyAsync(DbConnection connection, IReadOnlyDictionary<string, string?> values)
     {
         await connection.ExecuteAsync(Strictly);
-        var (atStart, notTaken) = (ImmutableArray.CreateBuilder<string>(), ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal));
+        var (atStart, notTaken) =
+            (ImmutableArray.CreateBuilder<string>(), ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal));
         foreach (var (name, value) in values)
         {
             switch (await SetAsync(connection, name, value, ""))
@@ -51,7 +52,8 @@ internal static partial class Settings
     public static async Task<SettingsOutcome> CheckAsync(DbConnection connection, IReadOnlyDictionary<string, string> values)
     {
         await connection.ExecuteAsync(Strictly);
-        var (atStart, notTaken) = (ImmutableArray.CreateBuilder<string>(), ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal));
+        var (atStart, notTaken) =
+            (ImmutableArray.CreateBuilder<string>(), ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal));
         foreach (var (name, value) in values)
         {
             switch (await SetAsync(connection, name, value, $", GLOBAL {Sentinel} = 'mysqlha'"))
@@ -76,8 +78,9 @@ internal static partial class Settings
     /// <summary>Tries values that look like numbers as numbers first, because only the server knows the type of a variable.</summary>
     private static async Task<(int Error, string Why)> SetAsync(DbConnection connection, string name, string? value, string behind)
     {
-        name = name == "default_time_zone" ? "time_zone" : name; // an option has that name, no variable
-        var (error, why) = await TryAsync(connection, $"SET GLOBAL {Sql.Name(name)} = {(value is null ? "DEFAULT" : Literal(value))}{behind}");
+        name = name == "default_time_zone" ? "time_zone" : name; // the option and the variable have different names
+        var (error, why) = await TryAsync(
+            connection, $"SET GLOBAL {Sql.Name(name)} = {(value is null ? "DEFAULT" : Literal(value))}{behind}");
         return error == WrongType && why.Contains($"'{name}'", StringComparison.Ordinal) && value is not null && Literal(value)[0] != '\''
             ? await TryAsync(connection, $"SET GLOBAL {Sql.Name(name)} = {Sql.Quoted(value)}{behind}")
             : (error, why);
@@ -110,7 +113,8 @@ internal static partial class Settings
         }
 
         var power = "KMGTPE".IndexOf(char.ToUpperInvariant(sized.Groups["unit"].Value[0]), StringComparison.Ordinal) + 1;
-        return (UInt128.Parse(sized.Groups["number"].Value, CultureInfo.InvariantCulture) << (10 * power)) is var bytes && bytes <= ulong.MaxValue
+        return (UInt128.Parse(sized.Groups["number"].Value, CultureInfo.InvariantCulture) << (10 * power)) is var bytes
+            && bytes <= ulong.MaxValue
             ? bytes.ToString(CultureInfo.InvariantCulture)
             : Sql.Quoted(value);
     }
@@ -120,8 +124,11 @@ internal static partial class Settings
         try
         {
             var rows = await connection.QueryAsync(
-                $"SELECT MIN_VALUE AS least, MAX_VALUE AS most FROM performance_schema.variables_info WHERE VARIABLE_NAME = {Sql.Quoted(name)}");
-            return rows is [var row] && row.Text("most") is { Length: > 0 } most && most != "0" ? $"; allowed: {row.Text("least")} to {most}" : "";
+                "SELECT MIN_VALUE AS least, MAX_VALUE AS most FROM performance_schema.variables_info"
+                + $" WHERE VARIABLE_NAME = {Sql.Quoted(name)}");
+            return rows is [var row] && row.Text("most") is { Length: > 0 } most && most != "0"
+                ? $"; allowed: {row.Text("least")} to {most}"
+                : "";
         }
         catch (DbException e) when (MysqlSession.IsServersAnswer(e))
         {

@@ -36,12 +36,13 @@ internal static class Statements
 
     public static string KillQuery(long connection) => string.Create(CultureInfo.InvariantCulture, $"KILL QUERY {connection}");
 
-    // -- looking ------------------------------------------------------------------------------------------------------
+    // -- status -------------------------------------------------------------------------------------------------------
 
     public const string Certificate = "SELECT @@global.ssl_cert AS certificate";
 
     public static string UseCertificate(string certificate, string authority) =>
-        $"SET GLOBAL ssl_cert = {Sql.Quoted(certificate)}, GLOBAL ssl_key = {Sql.Quoted(certificate)}, GLOBAL ssl_ca = {Sql.Quoted(authority)}";
+        $"SET GLOBAL ssl_cert = {Sql.Quoted(certificate)}, GLOBAL ssl_key = {Sql.Quoted(certificate)},"
+        + $" GLOBAL ssl_ca = {Sql.Quoted(authority)}";
 
     /// <summary>
     /// Existing connections continue with the old certificate. If the new one cannot be used, new connections get the old one too.
@@ -49,9 +50,9 @@ internal static class Statements
     public const string ReloadCertificate = "ALTER INSTANCE RELOAD TLS";
 
     /// <summary>
-    /// The probe: one round trip, six answers. (Drivers read CHAR(36) as a Guid and stumble over the empty one: hence the blank.) No
-    /// statement here takes a lock that a waiting commit, a hanging
-    /// super_read_only or a hanging STOP REPLICA holds (SHOW BINARY LOG STATUS would).
+    /// The probe: one round trip, six results. (Drivers read CHAR(36) as a Guid and fail on an empty one, so a space is appended.) No
+    /// statement here takes a lock that a waiting commit, a hanging super_read_only or a hanging STOP REPLICA holds (SHOW BINARY LOG STATUS
+    /// would).
     /// </summary>
     public const string Probe =
         """
@@ -114,7 +115,7 @@ internal static class Statements
           LEFT JOIN mysql.slave_master_info i ON i.Channel_name = c.CHANNEL_NAME WHERE c.CHANNEL_NAME = ''
         """;
 
-    /// <summary>It names global_status once, because MySQL collects all counters of all sessions each time.</summary>
+    /// <summary>Reads global_status only once, because MySQL collects all counters of all sessions each time.</summary>
     public const string SemiSync =
         """
         SELECT @@global.rpl_semi_sync_source_enabled AS source_enabled, @@global.rpl_semi_sync_source_wait_for_replica_count AS wait_count,
@@ -196,12 +197,13 @@ internal static class Statements
         """;
 
     /// <summary>
-    /// Needs both threads off, and deletes the relay log, of which everything must be applied. With GTID_ONLY the applier does not write its
+    /// Needs both threads off, and deletes the relay log, which must be fully applied. With GTID_ONLY the applier does not write its
     /// position into a table for each transaction, which is a sixth of its work. After a restart it begins with the oldest relay log, and
-    /// skips what is applied. It requires that the source logs rows only (<see cref="FollowOrder.RowsOnly"/>).
+    /// skips what is applied. GTID_ONLY requires that the source logs rows only (<see cref="FollowOrder.RowsOnly"/>).
     /// </summary>
     public static string Follow(FollowOrder order) =>
-        $"{MoveTo(order)}, SOURCE_AUTO_POSITION = 1, REQUIRE_ROW_FORMAT = {(order.RowsOnly ? 1 : 0)}, GTID_ONLY = {(order.RowsOnly ? 1 : 0)}";
+        $"{MoveTo(order)}, SOURCE_AUTO_POSITION = 1,"
+        + $" REQUIRE_ROW_FORMAT = {(order.RowsOnly ? 1 : 0)}, GTID_ONLY = {(order.RowsOnly ? 1 : 0)}";
 
     /// <summary>Keeps the relay log only while the applier runs. Otherwise MySQL deletes transactions that are not applied yet.</summary>
     public static string MoveTo(FollowOrder order) => string.Create(

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace MySqlHa.Replication;
 
-/// <summary>The definition of a users' table.</summary>
+/// <summary>The definition of a user table.</summary>
 /// <param name="Schema">The schema; never one of the system or the cluster.</param>
 /// <param name="Name">Within its schema.</param>
 /// <param name="Columns">In their order.</param>
@@ -12,10 +12,10 @@ public sealed record TableShape(string Schema, string Name, ImmutableArray<Table
     public override string ToString() => $"{Schema}.{Name}";
 }
 
-/// <param name="Name">Of the column.</param>
+/// <param name="Name">The column's name.</param>
 /// <param name="Kind">Like 'varchar'.</param>
 /// <param name="Type">Like 'varchar(20) utf8mb4'.</param>
-/// <param name="IsVirtual">It is computed when it is read, and stored nowhere.</param>
+/// <param name="IsVirtual">The column is computed when it is read, and stored nowhere.</param>
 public sealed record TableColumn(string Name, string Kind, string Type, bool IsVirtual);
 
 /// <summary>The checksum of a part of a table's rows.</summary>

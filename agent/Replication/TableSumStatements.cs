@@ -49,7 +49,8 @@ internal sealed class TableSumStatements(TableShape table)
 
     /// <summary>The key's only column, if it is an integer; otherwise null.</summary>
     public string? Number =>
-        table.Key is [var only] && table.Columns.First(c => c.Name == only) is { Type: not "bigint unsigned" } column && Whole.Contains(column.Kind)
+        table.Key is [var only] && table.Columns.First(c => c.Name == only) is { Type: not "bigint unsigned" } column
+            && Whole.Contains(column.Kind)
             ? only : null;
 
     private string From => $"{Sql.Name(table.Schema)}.{Sql.Name(table.Name)}";
@@ -76,9 +77,11 @@ internal sealed class TableSumStatements(TableShape table)
     /// </summary>
     public string Sum(bool isFirst, bool isLast)
     {
-        string[] limits = [.. isFirst ? Array.Empty<string>() : [$"({After("from")})"], .. isLast ? Array.Empty<string>() : [$"NOT ({After("to")})"]];
+        string[] limits =
+            [.. isFirst ? Array.Empty<string>() : [$"({After("from")})"], .. isLast ? Array.Empty<string>() : [$"NOT ({After("to")})"]];
         var longest = _key.IsEmpty ? $"/*+ MAX_EXECUTION_TIME({LongestWhole}) */ " : "";
-        return $"SELECT {longest}COUNT(*) AS n, HEX(BIT_XOR(UNHEX(IFNULL(SHA2(CONCAT_WS(',', '', {Values}), 256), '00')))) AS sum FROM {FromInOrder}"
+        return $"SELECT {longest}COUNT(*) AS n, HEX(BIT_XOR(UNHEX(IFNULL(SHA2(CONCAT_WS(',', '', {Values}), 256), '00')))) AS sum"
+            + $" FROM {FromInOrder}"
             + (limits.Length > 0 ? $" WHERE {string.Join(" AND ", limits)}" : "");
     }
 
@@ -97,7 +100,7 @@ internal sealed class TableSumStatements(TableShape table)
         "bit" => $"IFNULL({column} + 0, 'N')",
         _ when Strings.Contains(kind) => $"IFNULL(CONCAT(LENGTH({column}), ':', CAST({column} AS BINARY)), 'N')",
         _ when Ordered.Contains(kind) => $"IFNULL({column}, 'N')",
-        _ => $"IFNULL(SHA2({column}, 256), 'N')", // text, blobs, JSON and others: as long as they like
+        _ => $"IFNULL(SHA2({column}, 256), 'N')", // text, blobs, JSON and others: of any length
     };
 
     /// <summary>Written out column by column, because MySQL uses no index for a comparison of row constructors.</summary>

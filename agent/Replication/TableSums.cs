@@ -22,8 +22,9 @@ public sealed class TableSums : IAsyncDisposable
         _session = new MysqlSession(access)
         {
             OnOpen = connection => _inSnapshot
-                ? throw new RefusedException(RefusalReason.NotInForce, "The session that read the tables as they were at one moment has ended.")
-                : connection.ExecuteAsync("SET SESSION time_zone = '+00:00', lock_wait_timeout = 60, transaction_isolation = 'REPEATABLE-READ'"),
+                ? throw new RefusedException(RefusalReason.NotInForce, "The session that held the snapshot of the tables has ended.")
+                : connection.ExecuteAsync(
+                    "SET SESSION time_zone = '+00:00', lock_wait_timeout = 60, transaction_isolation = 'REPEATABLE-READ'"),
         };
     }
 
@@ -58,8 +59,8 @@ public sealed class TableSums : IAsyncDisposable
     /// <summary>The checksum of the next rows of a table, in the order of its key; of all rows, if it has none.</summary>
     /// <param name="table">One at a time, from its beginning to its end.</param>
     /// <param name="isFirst">Begin with the first row.</param>
-    /// <param name="rows">So many, at most.</param>
-    /// <param name="cancellation">The run that is being summed up is finished by the server.</param>
+    /// <param name="rows">The maximum number of rows.</param>
+    /// <param name="cancellation">After a cancellation the server still finishes the current run.</param>
     public Task<Outcome<RowsSum>> NextAsync(TableShape table, bool isFirst, long rows, CancellationToken cancellation) =>
         LocalServer.RunAsync(_session, connection => WithoutLocksAsync(connection, async () =>
         {
@@ -79,7 +80,8 @@ public sealed class TableSums : IAsyncDisposable
     /// Problems that MySQL finds in a table and its indexes; empty: none. Never use this on a server with clients, because a damaged table
     /// may stop it.
     /// </summary>
-    public Task<Outcome<string>> CheckAsync(TableShape table, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
+    public Task<Outcome<string>> CheckAsync(
+        TableShape table, CancellationToken cancellation) => LocalServer.RunAsync(_session, async connection =>
     {
         var said = await connection.QueryAsync(new TableSumStatements(table).Check);
         return said is [.., var last] && last.Text("Msg_type") == "status" && last.Text("Msg_text") == "OK" ? ""
@@ -122,7 +124,8 @@ public sealed class TableSums : IAsyncDisposable
         [
             .. answers[0].GroupBy(Of).Select(table =>
             {
-                var columns = table.Select(r => new TableColumn(r.Text("name"), r.Text("kind"), r.Text("type"), r.Flag("is_virtual"))).ToImmutableArray();
+                var columns = table.Select(r => new TableColumn(r.Text("name"), r.Text("kind"), r.Text("type"), r.Flag("is_virtual")))
+                    .ToImmutableArray();
                 var isOrdered = keys[table.Key].All(
                     k => k["part"] is null && TableSumStatements.HasOrder(columns.First(c => c.Name == k.Text("name")).Kind));
                 return new TableShape(

@@ -77,7 +77,7 @@ internal static class ToolAccounts
         {
             return Refused(
                 "user-is-definer",
-                $"{first.Text("name")} names {Shown(add.Name)} as its definer and would run with its rights; take another name");
+                $"{first.Text("name")} names {Shown(add.Name)} as its definer and would run with its rights; choose another name");
         }
 
         var mark = JsonSerializer.Serialize(
@@ -90,7 +90,7 @@ internal static class ToolAccounts
         }
 
         await connection.ExecuteAsync($"ALTER USER {user} ACCOUNT UNLOCK");
-        return Done("user-added", $"the account {Shown(add.Name)} for {add.For} is made") with { User = add.Name, Password = password };
+        return Done("user-added", $"the account {Shown(add.Name)} for {add.For} was created") with { User = add.Name, Password = password };
     }
 
     public static async Task<OperatorAnswer> RemoveAsync(DbConnection connection, string name)
@@ -103,7 +103,7 @@ internal static class ToolAccounts
 
         await connection.ExecuteAsync(AccountStatements.Drop(AccountStatements.Account(name, "%")));
         _ = await Leading.KillAllAsync(connection, Sessions(name));
-        return Done("user-removed", $"the account {Shown(name)} is removed") with { User = name };
+        return Done("user-removed", $"the account {Shown(name)} was removed") with { User = name };
     }
 
     public static async Task<OperatorAnswer> ChangePasswordAsync(DbConnection connection, string name, string password)
@@ -122,7 +122,7 @@ internal static class ToolAccounts
         };
     }
 
-    /// <summary>The statements by which an account gets what its tool needs.</summary>
+    /// <summary>The statements that grant an account the privileges for its tool.</summary>
     internal static IEnumerable<string> StatementsOf(AddUserRequest add, string user)
     {
         var rights = add.For switch

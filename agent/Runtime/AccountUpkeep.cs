@@ -24,6 +24,8 @@ internal sealed class AccountUpkeep(MysqldSetup setup, DeferredLoop loop)
             loop.PostSurely(new AccountsNoted(what));
         }
 
-        return outcome is Outcome<ImmutableArray<Reason>>.Failed or Outcome<ImmutableArray<Reason>>.Refused ? EffectResults.Sentence(outcome) : "";
+        return outcome is Outcome<ImmutableArray<Reason>>.Failed or Outcome<ImmutableArray<Reason>>.Refused
+            ? EffectResults.Sentence(outcome)
+            : "";
     }
 }

@@ -28,7 +28,8 @@ public static class AgentRunner
 {
     private static readonly TimeSpan CertificatesEvery = TimeSpan.FromSeconds(5);
 
-    public static string Version { get; } = typeof(AgentRunner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0";
+    public static string Version { get; } =
+        typeof(AgentRunner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0";
 
     /// <summary>
     /// The options have passed <see cref="StartChecks"/>. Runs until cancelled: 0. Returns 1, with one sentence in the log, if the agent
@@ -59,7 +60,8 @@ public static class AgentRunner
         {
             return 0;
         }
-        catch (Exception e) when (e is StorageException or SupervisionException or RingKeyException or RingBindException or ApiListenException or ProxyListenException
+        catch (Exception e) when (e is StorageException or SupervisionException or RingKeyException or RingBindException
+            or ApiListenException or ProxyListenException
             or IOException or UnauthorizedAccessException or FormatException)
         {
             NodeLog.CannotStart(logger, e.Message);
@@ -84,8 +86,10 @@ public static class AgentRunner
 
         if (KeptLog.Unreadable(log.Kept) is { } unreadable)
         {
-            throw new StorageException($"{Path.Combine(options.StateDirectory, "raft")} was written by a later version than this agent ({Version}), "
-                + $"which cannot read it ({PlainText.OneLine(unreadable)}). Start the later version again on this node; nothing was changed");
+            throw new StorageException(
+                $"{Path.Combine(options.StateDirectory, "raft")} was written by a later version than this agent ({Version}), "
+                + $"which cannot read it ({PlainText.OneLine(unreadable)}). "
+                + "Start the later version again on this node; nothing was changed");
         }
 
         var self = NodeIdentity.LoadOrMake(Path.Combine(options.StateDirectory, "node-id"));
@@ -98,7 +102,7 @@ public static class AgentRunner
         using var guard = new GuardClient(
             options.RunDirectory, Path.Combine(options.Data, "guard.log"), options.Guard == GuardOwner.Agent, options.Timing, logger);
         // The effect runner needs the loop, the loop needs the core, and the core needs what the runner finds. This object breaks the
-        // circle.
+        // cycle.
         var late = new DeferredLoop();
         var certificate = new CertificateKeeper(options, keys, late.MembersNames);
         await using var effects = new EffectRunner(options, self, late, () => late.Local(local), guard, certificate, logger);
@@ -126,7 +130,8 @@ public static class AgentRunner
         await using var ring = RingTransport.Start(new RingOptions(self, options.Listen, options.Ports.Ring, keys), loop, logger);
         loop.Ring = ring;
         using var proxy = options.Proxy is { } settings
-            ? ClientProxy.Start(ProxyOptionsOf(settings) with { Self = self, MostFiles = files, LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero }, logger)
+            ? ClientProxy.Start(
+                ProxyOptionsOf(settings) with { Self = self, MostFiles = files, LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero }, logger)
             : null;
         loop.Proxy = proxy;
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -143,7 +148,8 @@ public static class AgentRunner
             RunHooksAsync(options, loop, logger, ends.Token));
         try
         {
-            await using var api = await ApiServer.StartAsync(ApiOptionsOf(options, keys, loop), new NodeClusterPort(loop, options.Timing), logger, stopping);
+            await using var api = await ApiServer.StartAsync(
+                ApiOptionsOf(options, keys, loop), new NodeClusterPort(loop, options.Timing), logger, stopping);
             loop.Api = api;
             watching = Task.WhenAll(watching, WatchKeysAsync(options, keys, ring, api, certificate, loop, logger, ends.Token));
             await using var publisher = EventPublisher.Start(loop.Events, () => loop.View, WebhooksOf(options), TracesOf(options), logger);
@@ -204,8 +210,8 @@ public static class AgentRunner
     }
 
     private static Task WatchKeysAsync(
-        AgentOptions options, RingKeys keys, RingTransport ring, ApiServer api, CertificateKeeper certificate, NodeLoop loop, ILogger logger,
-        CancellationToken stopping)
+        AgentOptions options, RingKeys keys, RingTransport ring, ApiServer api, CertificateKeeper certificate, NodeLoop loop,
+        ILogger logger, CancellationToken stopping)
     {
         var watch = new RingKeyWatch(
             options.RingKeyPath,
@@ -233,7 +239,7 @@ public static class AgentRunner
         }
         catch (JsonException e)
         {
-            throw new StorageException($"{path} is not as this release writes it ({e.Message}). Start the release that wrote it", e);
+            throw new StorageException($"{path} is not in this release's format ({e.Message}). Start the release that wrote it", e);
         }
     }
 
@@ -243,7 +249,8 @@ public static class AgentRunner
         if (local is { ClusterId.Length: > 0, Group.Length: > 0 } && local.Group != options.Group)
         {
             throw new StorageException($"group: '{options.Group}' is not the group of this node, which belongs to a cluster of "
-                + $"{new ServiceGroup(local.Group)}; allowed: '{local.Group}'. It can join another group only with an empty data directory");
+                + $"{new ServiceGroup(local.Group)}; allowed: '{local.Group}'. "
+                + "It can join another group only with an empty data directory");
         }
     }
 
@@ -284,7 +291,8 @@ public static class AgentRunner
     private static TraceTarget? TracesOf(AgentOptions options) =>
         options.Telemetry is { } telemetry ? new TraceTarget(telemetry.Traces, telemetry.Grpc, telemetry.Headers, Version) : null;
 
-    private static ApiOptions ApiOptionsOf(AgentOptions options, RingKeys keys, NodeLoop loop) => new(options.HttpListen, options.Ports.Http)
+    private static ApiOptions ApiOptionsOf(
+        AgentOptions options, RingKeys keys, NodeLoop loop) => new(options.HttpListen, options.Ports.Http)
     {
         Access = new AccessOptions
         {

@@ -13,7 +13,7 @@ internal sealed class BackupConditions(DeferredLoop loop)
     private readonly SortedDictionary<string, string> _problems = [];
     private BackupsNoted _told = new("");
 
-    /// <summary>Says what is wrong with one part of the backups; empty: nothing.</summary>
+    /// <summary>Sets the problem of one part of the backups; empty: none.</summary>
     public void Problem(string part, string problem)
     {
         lock (_gate)
@@ -23,7 +23,7 @@ internal sealed class BackupConditions(DeferredLoop loop)
         }
     }
 
-    /// <summary>Which transactions are in no backup; empty: none.</summary>
+    /// <summary>Sets the description of the transactions that are in no backup; empty: none.</summary>
     public void Gap(string gap)
     {
         lock (_gate)
@@ -32,7 +32,7 @@ internal sealed class BackupConditions(DeferredLoop loop)
         }
     }
 
-    /// <summary>Something was seen.</summary>
+    /// <summary>Updates the status of the backups.</summary>
     public void Seen(Func<BackupsStatus, BackupsStatus> change)
     {
         lock (_gate)

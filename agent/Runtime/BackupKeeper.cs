@@ -35,7 +35,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
     /// <summary>Runs until cancelled. Does nothing if the configuration names no backups.</summary>
     public Task RunAsync(CancellationToken cancellation) => _log is null ? Task.CompletedTask
         : Task.WhenAll(
-            _log.RunAsync(cancellation), _filling!.RunAsync(cancellation), Task.Run(() => _copies!.RunAsync(cancellation), CancellationToken.None),
+            _log.RunAsync(cancellation), _filling!.RunAsync(cancellation),
+            Task.Run(() => _copies!.RunAsync(cancellation), CancellationToken.None),
             Task.Run(() => _proofs!.RunAsync(cancellation), CancellationToken.None));
 
     public async Task<OperatorAnswer> AnswerAsync(ServerRequest request, CancellationToken cancellation)
@@ -60,8 +61,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
     }
 
     /// <summary>
-    /// Those of the transactions that the archive does not need from a binary log any more; all of them if there are no backups. The
-    /// storage is asked, because there may be no leader that knows. Throws <see cref="IOException"/> if it does not tell.
+    /// Returns the transactions that the archive no longer needs from a binary log; all of them if there are no backups. Reads the storage,
+    /// because there may be no leader to ask. Throws <see cref="IOException"/> if that fails.
     /// </summary>
     public async Task<GtidSet> ArchivedOfAsync(GtidSet transactions, CancellationToken cancellation)
     {
@@ -74,7 +75,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
         }
         catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException or OperationCanceledException)
         {
-            throw new IOException($"the backups do not tell which logs are archived: {e.Message}", e);
+            throw new IOException($"the agent cannot determine which logs are archived: {e.Message}", e);
         }
     }
 
@@ -98,7 +99,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
         var copies = await BaseCopies.ListAsync(vault, cancellation);
         var end = await ArchiveEnd.FindAsync(vault, _loop.View?.Epoch ?? 0, cancellation);
         var views = copies.Select(c => new BaseCopyView(
-            c.Id, c.Copy.Node, c.Copy.Begun, c.Copy.Ended, c.Copy.Files.Sum(f => f.Length), c.Copy.Transactions)).Reverse().ToImmutableArray();
+            c.Id, c.Copy.Node, c.Copy.Begun, c.Copy.Ended, c.Copy.Files.Sum(f => f.Length), c.Copy.Transactions))
+            .Reverse().ToImmutableArray();
         var from = await BaseCopies.ContinuedFromAsync(vault, copies, end, cancellation);
         var view = new BackupsView(vault.Place, _backups!.Key, from, end?.Until, views)
         {
@@ -107,11 +109,15 @@ internal sealed class BackupKeeper : IAsyncDisposable
                 : null,
             Proof = await ProofRecords.NewestAsync(vault, cancellation) is { } proof ? BackupProving.View(proof) : null,
         };
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason("backups", $"{views.Length} base copies in {vault.Place}")) { Backups = view };
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason("backups", $"{views.Length} base copies in {vault.Place}"))
+        {
+            Backups = view,
+        };
     }
 
     private async Task<OperatorAnswer> KeepAsync(BackupVault vault, string answer, CancellationToken cancellation) =>
         await KeptKey.ConfirmAsync(vault, _backups!.Key, answer, DateTimeOffset.UtcNow, cancellation)
-            ? new OperatorAnswer(OperatorOutcome.Done, new Reason("key-kept", $"your copy of the backup key {_backups.Key} opens the backups"))
-            : Refused("wrong-key", $"that is not what the backup key {_backups.Key} opens");
+            ? new OperatorAnswer(
+                OperatorOutcome.Done, new Reason("key-kept", $"your copy of the backup key {_backups.Key} opens the backups"))
+            : Refused("wrong-key", $"the answer does not match the backup key {_backups.Key}; check your copy of the key");
 }

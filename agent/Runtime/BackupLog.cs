@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>What the agent logs of backups: 4120 to 4139.</summary>
+/// <summary>Log messages about backups: 4120 to 4139.</summary>
 internal static partial class BackupLog
 {
     [LoggerMessage(4120, LogLevel.Information, "Committed transactions are archived in {Place}, sealed with key {Key}")]
@@ -17,10 +17,10 @@ internal static partial class BackupLog
     [LoggerMessage(4123, LogLevel.Warning, "No base copy was made: {Why}")]
     public static partial void NotCopied(ILogger logger, string why);
 
-    [LoggerMessage(4124, LogLevel.Information, "Backups older than what is to be kept are deleted: {Copies} base copies and {Logs} objects of the log")]
+    [LoggerMessage(4124, LogLevel.Information, "The agent deleted expired backups: {Copies} base copies and {Logs} log objects")]
     public static partial void Retired(ILogger logger, int copies, int logs);
 
-    [LoggerMessage(4125, LogLevel.Information, "The backups were restored, and are as the cluster was: {What}")]
+    [LoggerMessage(4125, LogLevel.Information, "The backups were restored, and match the cluster: {What}")]
     public static partial void Proved(ILogger logger, string what);
 
     [LoggerMessage(4126, LogLevel.Error, "The backups do not restore what the cluster held: {Why}")]
@@ -29,13 +29,14 @@ internal static partial class BackupLog
     [LoggerMessage(4127, LogLevel.Warning, "The backups were not compared with the cluster: {Why}")]
     public static partial void NotProved(ILogger logger, string why);
 
-    [LoggerMessage(4129, LogLevel.Information, "The leader's log lacks {Count} transactions that have to be archived; this node has given what it has of them")]
+    [LoggerMessage(4129, LogLevel.Information,
+        "The leader's log lacks {Count} transactions that have to be archived; this node supplied those that it has")]
     public static partial void Filled(ILogger logger, long count);
 
-    [LoggerMessage(4130, LogLevel.Warning, "Transactions that the leader has to archive could not be given to it: {Why}")]
+    [LoggerMessage(4130, LogLevel.Warning, "This node could not supply transactions that the leader has to archive: {Why}")]
     public static partial void NotFilled(ILogger logger, string why);
 
-    [LoggerMessage(4131, LogLevel.Warning, "What the backups take in the storage could not be counted: {Why}")]
+    [LoggerMessage(4131, LogLevel.Warning, "The agent could not measure the size of the backups: {Why}")]
     public static partial void NotCounted(ILogger logger, string why);
 
     [LoggerMessage(4128, LogLevel.Warning, "{Gap}")]

@@ -11,8 +11,8 @@ namespace MySqlHa.Runtime;
 
 /// <summary>Proves the backups on this node: every day if this node makes the base copies, and on an operator's request.</summary>
 internal sealed class BackupProving(
-    OpenBackups backups, AgentOptions options, MysqldSetup setup, MysqldHost host, BackupTurn turn, DeferredLoop loop, BackupConditions conditions,
-    ILogger logger)
+    OpenBackups backups, AgentOptions options, MysqldSetup setup, MysqldHost host, BackupTurn turn, DeferredLoop loop,
+    BackupConditions conditions, ILogger logger)
 {
     private static readonly TimeSpan Look = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Every = TimeSpan.FromDays(1);
@@ -26,7 +26,7 @@ internal sealed class BackupProving(
     private DateTimeOffset _notBefore;
     private string _notMade = "";
 
-    /// <summary>The last proof failed for want of disk or memory. That is reported at once, because it does not pass by itself.</summary>
+    /// <summary>The last proof lacked disk space or memory. This is reported at once, because an operator has to fix it.</summary>
     private bool _lacksRoom;
 
     private string Scratch => ScratchIn(options.Backup?.Scratch ?? options.Data);
@@ -35,7 +35,7 @@ internal sealed class BackupProving(
         proof.Holds, proof.Node, proof.Moment, proof.Begun, proof.Ended, proof.Compared, proof.Bytes, proof.BytesCompared,
         [.. proof.NotCompared.Select(t => $"{t.Table}: {t.Why}")], proof.Differences, proof.Problem);
 
-    /// <summary>Until cancelled.</summary>
+    /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         ClearAway();
@@ -52,7 +52,7 @@ internal sealed class BackupProving(
             {
                 if (++_looksInVain > Tolerated)
                 {
-                    Tell($"nobody knows whether the backups were compared: {e.Message}");
+                    Tell($"the agent cannot check whether the backups were compared: {e.Message}");
                 }
             }
             catch (OperationCanceledException)
@@ -70,25 +70,29 @@ internal sealed class BackupProving(
         if (loop.View is not { Established: true, Standalone: false } view || view.Leader == view.Self)
         {
             return new OperatorAnswer(OperatorOutcome.Refused, new Reason(
-                "no-follower", $"{options.Name} does not follow a leader just now, and only a follower can stand still for a moment; name one with --node"));
+                "no-follower",
+                $"{options.Name} is not following a leader, and only a follower can pause for the comparison; name one with --node"));
         }
 
         if (!Take())
         {
-            return new OperatorAnswer(OperatorOutcome.Refused, new Reason("backup-runs", $"{options.Name} is busy with backups already: {turn.Doing}"));
+            return new OperatorAnswer(
+                OperatorOutcome.Refused, new Reason("backup-runs", $"{options.Name} is busy with backups already: {turn.Doing}"));
         }
 
         _ = Task.Run(() => ProveAsync(host.AgentEnded));
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(
-            "proof-begun", $"{options.Name} restores the newest backup and compares it with its own tables; 'mysqlha backup list' has the result"));
+            "proof-begun",
+            $"{options.Name} restores the newest backup and compares it with its own tables; 'mysqlha backup list' has the result"));
     }
 
     /// <summary>Whether the newest proof is a day old, or failed an hour ago, and this is the node that makes the next one.</summary>
     private async Task<bool> IsDueAsync(CancellationToken cancellation)
     {
-        if (loop.View is not { Established: true, Standalone: false } view || BaseCopying.Copier(view) != view.Self || backups.Vault is not { } vault)
+        if (loop.View is not { Established: true, Standalone: false } view || BaseCopying.Copier(view) != view.Self
+            || backups.Vault is not { } vault)
         {
-            Tell(""); // another node's business
+            Tell(""); // another node is responsible
             TellLack("");
             return false;
         }
@@ -106,7 +110,8 @@ internal sealed class BackupProving(
         Tell(newest is { Holds: false } ? $"the backups do not restore what the cluster held: {Why(newest)}"
             : now - since > Overdue ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"no backup was restored and compared since {since.UtcDateTime:yyyy-MM-dd HH:mm} UTC{(_notMade.Length > 0 ? $": {_notMade}" : "")}")
+                $"no backup was restored and compared since {since.UtcDateTime:yyyy-MM-dd HH:mm} UTC"
+                + $"{(_notMade.Length > 0 ? $": {_notMade}" : "")}")
             : "");
         return now >= _notBefore
             && (_lacksRoom || newest is null || now - newest.Begun > Every || (!newest.Holds && now - newest.Ended > AfterFailure));
@@ -139,7 +144,7 @@ internal sealed class BackupProving(
         }
         catch (OperationCanceledException)
         {
-            NotMade("this node leads now, or its server or agent ended; another node does it");
+            NotMade("this node leads now, or its server or agent ended; another node runs the comparison");
         }
         finally
         {
@@ -159,7 +164,8 @@ internal sealed class BackupProving(
 
     private void See(ProofRecord? proof) => conditions.Seen(known => known with
     {
-        Proof = proof is null ? null : new ProofStatus(proof.Begun, (long)(proof.Ended - proof.Begun).TotalSeconds, proof.Holds, proof.Compared),
+        Proof = proof is null ? null
+            : new ProofStatus(proof.Begun, (long)(proof.Ended - proof.Begun).TotalSeconds, proof.Holds, proof.Compared),
     });
 
     private void Tell(ProofRecord proof)
@@ -178,15 +184,16 @@ internal sealed class BackupProving(
         }
 
         loop.PostSurely(new AccountsNoted(new Reason("backup-proved", proof.Holds
-            ? $"the newest backup was restored on {options.Name}, and is as the cluster was: {what}"
-            : $"the newest backup was restored on {options.Name}, and is not as the cluster was: {what}")));
+            ? $"the newest backup was restored on {options.Name}, and matches the cluster: {what}"
+            : $"the newest backup was restored on {options.Name}, and does not match the cluster: {what}")));
     }
 
     private static string Why(ProofRecord proof) => proof.Problem.Length > 0 ? proof.Problem : string.Join("; ", proof.Differences.Take(3));
 
     private static string Compared(ProofRecord proof) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{proof.Compared} tables with {proof.BytesCompared >> 20} MiB are equal{(proof.NotCompared.IsEmpty ? "" : $", {proof.NotCompared.Length} were not compared")}");
+        $"{proof.Compared} tables with {proof.BytesCompared >> 20} MiB are equal"
+        + $"{(proof.NotCompared.IsEmpty ? "" : $", {proof.NotCompared.Length} were not compared")}");
 
     private void NotMade(string why)
     {
@@ -198,12 +205,12 @@ internal sealed class BackupProving(
     {
         try
         {
-            BackupProof.Clear(ScratchIn(options.Data)); // from before there was a scratch folder
+            BackupProof.Clear(ScratchIn(options.Data)); // left from before a scratch folder was configured
             BackupProof.Clear(Scratch);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            BackupLog.NotProved(logger, $"what an earlier comparison left cannot be removed: {e.Message}");
+            BackupLog.NotProved(logger, $"the files of an earlier comparison cannot be removed: {e.Message}");
         }
     }
 

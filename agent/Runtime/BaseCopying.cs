@@ -10,8 +10,8 @@ namespace MySqlHa.Runtime;
 
 /// <summary>Makes base copies of this node's data: on an operator's request, and when one is due and this node has to make it.</summary>
 internal sealed class BaseCopying(
-    BackupSettings settings, OpenBackups backups, AgentOptions options, MysqldSetup setup, MysqldHost host, BackupTurn turn, DeferredLoop loop,
-    BackupConditions conditions, ILogger logger)
+    BackupSettings settings, OpenBackups backups, AgentOptions options, MysqldSetup setup, MysqldHost host, BackupTurn turn,
+    DeferredLoop loop, BackupConditions conditions, ILogger logger)
 {
     private static readonly TimeSpan Look = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan AfterFailures = TimeSpan.FromMinutes(15);
@@ -32,7 +32,7 @@ internal sealed class BaseCopying(
 
     private string Scratch => ScratchIn(settings.Scratch ?? options.Data);
 
-    /// <summary>Until cancelled.</summary>
+    /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         while (!cancellation.IsCancellationRequested)
@@ -49,7 +49,7 @@ internal sealed class BaseCopying(
             }
             catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException)
             {
-                Failed(++_looksInVain > Tolerated, "copy-due", $"nobody knows whether a base copy is due: {e.Message}");
+                Failed(++_looksInVain > Tolerated, "copy-due", $"the agent cannot check whether a base copy is due: {e.Message}");
             }
             catch (OperationCanceledException)
             {
@@ -65,12 +65,14 @@ internal sealed class BaseCopying(
     {
         if (!Take())
         {
-            return new OperatorAnswer(OperatorOutcome.Refused, new Reason("backup-runs", $"{options.Name} is busy with backups already: {turn.Doing}"));
+            return new OperatorAnswer(
+                OperatorOutcome.Refused, new Reason("backup-runs", $"{options.Name} is busy with backups already: {turn.Doing}"));
         }
 
         // The operator chose this node, so it is copied even if it leads, because perhaps no follower can be copied.
         _ = Task.Run(() => CopyAsync(onLeader: true, host.AgentEnded));
-        return new OperatorAnswer(OperatorOutcome.Done, new Reason("backup-begun", $"{options.Name} makes a base copy; 'mysqlha backup list' has it when it is complete"));
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason(
+            "backup-begun", $"{options.Name} is making a base copy; 'mysqlha backup list' shows it when it is complete"));
     }
 
     private static string ScratchIn(string folder) => Path.Combine(folder, "base-copy");
@@ -82,7 +84,7 @@ internal sealed class BaseCopying(
     {
         List<string> left = _cleared ? [] : [.. new[] { Scratch, ScratchIn(options.Data) }.Where(Directory.Exists)];
         if (left.Count == 0 || loop.View is not { Established: true } || backups.Vault is not { } vault
-            || !turn.Take("removing what an earlier base copy left"))
+            || !turn.Take("removing the files of an earlier base copy"))
         {
             return;
         }
@@ -98,7 +100,7 @@ internal sealed class BaseCopying(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            BackupLog.NotCopied(logger, $"what an earlier copy left cannot be removed: {e.Message}");
+            BackupLog.NotCopied(logger, $"the files of an earlier copy cannot be removed: {e.Message}");
         }
         finally
         {
@@ -113,7 +115,7 @@ internal sealed class BaseCopying(
         {
             if (loop.View is { Established: true } other && Copier(other) is { } copier && copier != other.Self)
             {
-                InOrder(); // another node's business
+                InOrder(); // another node is responsible
             }
 
             return false;
@@ -124,7 +126,9 @@ internal sealed class BaseCopying(
         conditions.Seen(known => known with { Copied = newest });
         _looksInVain = 0;
         conditions.Problem("copy-due", newest is { } last && DateTimeOffset.UtcNow - last > settings.Every * 2
-            ? string.Create(CultureInfo.InvariantCulture, $"the newest base copy is of {last.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and a newer one is due since long")
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"the newest base copy is from {last.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and the next one is overdue")
             : "");
         if (newest is not null && DateTimeOffset.UtcNow - _counted > Count)
         {
@@ -153,7 +157,7 @@ internal sealed class BaseCopying(
     public static string GapOf(ClusterView? view) =>
         view?.Members.SelectMany(m => m.Problems).FirstOrDefault(p => p.Code == "backup-gap")?.Text ?? "";
 
-    /// <summary>For the page and the metrics. An error of the storage decides nothing, because the next copy counts again.</summary>
+    /// <summary>For the page and the metrics. A storage error is only logged, because the next copy counts again.</summary>
     private async Task CountAsync(BackupVault vault, CancellationToken cancellation)
     {
         _counted = DateTimeOffset.UtcNow;
@@ -207,7 +211,8 @@ internal sealed class BaseCopying(
             var bytes = copy.Files.Sum(f => f.Length);
             BackupLog.Copied(logger, options.Name, bytes, (long)(copy.Ended - copy.Begun).TotalSeconds);
             loop.PostSurely(new AccountsNoted(new Reason("backup-made", string.Create(
-                CultureInfo.InvariantCulture, $"a base copy of {options.Name} is complete: {bytes >> 20} MiB in {(copy.Ended - copy.Begun).TotalSeconds:0} s"))));
+                CultureInfo.InvariantCulture,
+                $"a base copy of {options.Name} is complete: {bytes >> 20} MiB in {(copy.Ended - copy.Begun).TotalSeconds:0} s"))));
             _madeFor = gap;
             InOrder();
             conditions.Seen(known => known with { Copied = copy.Begun });
@@ -219,8 +224,8 @@ internal sealed class BaseCopying(
 
             await CountAsync(vault, ends.Token);
         }
-        catch (Exception e) when (e is CopyException or BackupStorageException or BackupConflictException or BackupDamagedException or BackupKeyException
-            or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is CopyException or BackupStorageException or BackupConflictException or BackupDamagedException
+            or BackupKeyException or IOException or UnauthorizedAccessException)
         {
             BackupLog.NotCopied(logger, e.Message);
             var lacksRoom = e is CopyException { Problem: CopyProblem.NoRoom } or UnauthorizedAccessException;
@@ -259,10 +264,14 @@ internal sealed class BaseCopying(
         Longest = settings.Rate is null ? settings.Every / 4 : null,
         Format = FormatFor(loop.View?.Members.Select(m => m.AgentVersion) ?? []),
         Acknowledged = _ => Task.FromResult(
-            loop.View is { Established: true, Leader: { } leader } view && view.Member(leader) is { Executed.IsEmpty: false } known ? known.Executed : null),
+            loop.View is { Established: true, Leader: { } leader } view && view.Member(leader) is { Executed.IsEmpty: false } known
+                ? known.Executed
+                : null),
     };
 
     private string Describe(CopyProgress? progress) => progress is not { Total: > 0 } known
         ? $"making a base copy of {options.Name}"
-        : string.Create(CultureInfo.InvariantCulture, $"making a base copy: {known.Step.ToString().ToLowerInvariant()}, {known.Done * 100 / known.Total} %");
+        : string.Create(
+            CultureInfo.InvariantCulture,
+            $"making a base copy: {known.Step.ToString().ToLowerInvariant()}, {known.Done * 100 / known.Total} %");
 }

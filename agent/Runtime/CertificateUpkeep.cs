@@ -41,7 +41,8 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
         }
         else if (outcome is Outcome<bool>.Failed or Outcome<bool>.Refused)
         {
-            _refused = (DateTimeOffset.UtcNow + RefusedPause, $"mysqld does not accept the cluster's certificate: {EffectResults.Sentence(outcome)}");
+            _refused = (DateTimeOffset.UtcNow + RefusedPause,
+                $"mysqld does not accept the cluster's certificate: {EffectResults.Sentence(outcome)}");
             return _refused.Why;
         }
 

@@ -13,7 +13,8 @@ namespace MySqlHa.Runtime;
 /// member.
 /// </summary>
 internal sealed class DataEffects(
-    AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, DataOwnership ownership, Func<LocalRecord> local, DeferredLoop loop, ILogger logger)
+    AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, DataOwnership ownership, Func<LocalRecord> local,
+    DeferredLoop loop, ILogger logger)
 {
     private bool _droppedData;
     private volatile RunningMysqld? _recipient;
@@ -36,12 +37,14 @@ internal sealed class DataEffects(
 
         if (ownership.Adopts)
         {
-            return EffectResults.Failed("foreign-data", $"adopt: '{Directory}' holds data that no agent made, and this cluster began without it;"
+            return EffectResults.Failed(
+                "foreign-data", $"adopt: '{Directory}' holds data that no agent made, and this cluster began without it;"
                 + " it is left alone. Move it away, and this node is cloned from the others");
         }
 
         await MysqldProcess.InitialiseAsync(
-            setup.Options with { Cluster = local().ClusterId, Node = self.Hex }, setup.Accounts.InitialSql(initialise.Members), host.AgentEnded);
+            setup.Options with { Cluster = local().ClusterId, Node = self.Hex }, setup.Accounts.InitialSql(initialise.Members),
+            host.AgentEnded);
         return new EffectResult();
     }
 
@@ -51,7 +54,7 @@ internal sealed class DataEffects(
         var held = BinlogHeld.Read(Directory);
         return held.Refusal is null
             ? new EffectResult { Set = held.Transactions.Union(read.Began), ServerUuid = held.ServerUuid }
-            : EffectResults.Failed("log-unread", $"what this node holds is known only when its mysqld runs: {held.Refusal}");
+            : EffectResults.Failed("log-unread", $"this node's transactions are known only when its mysqld runs: {held.Refusal}");
     }
 
     /// <summary>
@@ -81,7 +84,8 @@ internal sealed class DataEffects(
         {
             // The logs are copied while mysqld is down, so that they do not change meanwhile.
             await host.KillExpectedlyAsync();
-            var (path, _) = await BinlogArchive.ArchiveAsync(Directory, reseed.Extra, options.ArchiveDirectory, DateTimeOffset.UtcNow, host.AgentEnded);
+            var (path, _) = await BinlogArchive.ArchiveAsync(
+                Directory, reseed.Extra, options.ArchiveDirectory, DateTimeOffset.UtcNow, host.AgentEnded);
             archived = new ArchivedTail(self, reseed.Extra, path, DateTimeOffset.UtcNow);
             EffectLog.Archived(logger, reseed.Extra.ToString(), path);
             var again = await host.StartAsync();
@@ -101,7 +105,7 @@ internal sealed class DataEffects(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidOperationException)
         {
-            problem = e.Message; // the disk became full at that very moment, say, or mysqld ended
+            problem = e.Message; // for example, the disk filled up or mysqld exited
         }
         finally
         {
@@ -157,8 +161,8 @@ internal sealed class DataEffects(
         try
         {
             outcome = await Adopting.AdoptAsync(
-                PrivateMysqld.SocketOf(setup.Options), setup.Accounts.AdoptionSql(initialise.Members), setup.Accounts.Application, Guid.NewGuid(), Note,
-                host.AgentEnded);
+                PrivateMysqld.SocketOf(setup.Options), setup.Accounts.AdoptionSql(initialise.Members), setup.Accounts.Application,
+                Guid.NewGuid(), Note, host.AgentEnded);
         }
         finally
         {
@@ -209,6 +213,7 @@ internal sealed class DataEffects(
     }
 
     private static string Describe(MemberInfo donor, CloneProgress progress) => progress.EstimatedBytes > 0
-        ? $"cloning from {donor.Address.Host}: {Math.Min(100, progress.DoneBytes * 100 / progress.EstimatedBytes)} % ({progress.Stage.ToLowerInvariant()})"
+        ? $"cloning from {donor.Address.Host}: {Math.Min(100, progress.DoneBytes * 100 / progress.EstimatedBytes)} %"
+            + $" ({progress.Stage.ToLowerInvariant()})"
         : $"cloning from {donor.Address.Host} ({progress.Stage.ToLowerInvariant()})";
 }

@@ -13,7 +13,7 @@ internal sealed class DataOwnership(AgentOptions options, NodeId self)
     public bool Adopts { get; private set; }
 
     /// <param name="cluster">The cluster of this node; empty: none yet.</param>
-    /// <exception cref="SupervisionException">The data is not this node's to serve.</exception>
+    /// <exception cref="SupervisionException">The data does not belong to this node.</exception>
     public DataDirectoryState Inspect(string cluster)
     {
         var state = DataDirectory.Inspect(options.MysqldDirectory);
@@ -37,8 +37,9 @@ internal sealed class DataOwnership(AgentOptions options, NodeId self)
     {
         (DataDirectoryState.ForeignData, true) => true,
         (DataDirectoryState.ForeignData, false) => throw new SupervisionException(
-            SupervisionError.ForeignData, $"data: '{options.MysqldDirectory}' holds data that no agent made; it is left alone. Name another directory,"
-            + " or say --adopt to begin a new cluster with this data"),
+            SupervisionError.ForeignData,
+            $"data: '{options.MysqldDirectory}' holds data that no agent made; it is left alone. Name another directory,"
+            + " or pass --adopt to start a new cluster with this data"),
         (DataDirectoryState.Missing or DataDirectoryState.Empty, true) when !founded => throw NothingToAdopt(),
         _ => false,
     };
@@ -51,21 +52,21 @@ internal sealed class DataOwnership(AgentOptions options, NodeId self)
         var (owner, node) = DataDirectory.OwnerOf(options.MysqldDirectory);
         if (cluster.Length == 0)
         {
-            throw Foreign($"data of a cluster{Named(owner)}, but '{options.StateDirectory}' knows of none; it is left alone. Bring the state back, or"
-                + " move the data away");
+            throw Foreign($"data of a cluster{Named(owner)}, but '{options.StateDirectory}' knows of none; it is left alone."
+                + " Restore the state directory, or move the data away");
         }
 
         if (owner.Length > 0 && owner != cluster)
         {
-            throw Foreign($"data of a cluster{Named(owner)}, but this node belongs to cluster {cluster}; it is left alone. Bring this node's own data"
-                + " back, or move this data away, and the node is cloned from the others");
+            throw Foreign($"data of a cluster{Named(owner)}, but this node belongs to cluster {cluster}; it is left alone."
+                + " Restore this node's own data, or move this data away, and the node is cloned from the others");
         }
 
         // Data that was copied by hand has the other node's server_uuid, so its transactions look like this node's own. It also lacks what
         // this node acknowledged.
         if (node.Length > 0 && node != self.Hex)
         {
-            throw Foreign($"the data of node {node}, and this is node {self.Hex}; it is left alone. Bring this node's own data back, or move"
+            throw Foreign($"the data of node {node}, and this is node {self.Hex}; it is left alone. Restore this node's own data, or move"
                 + " this data away, and the node is cloned from the others");
         }
 

@@ -2,13 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>What the runner of effects logs: 4100 to 4199.</summary>
+/// <summary>Log messages of the effect runner: 4100 to 4199.</summary>
 internal static partial class EffectLog
 {
     [LoggerMessage(4100, LogLevel.Information, "mysqld {Pid} of an earlier agent is taken over; {How}")]
     public static partial void Adopted(ILogger logger, int pid, string how);
 
-    [LoggerMessage(4101, LogLevel.Warning, "Killing mysqld: {Why}")]
+    [LoggerMessage(4101, LogLevel.Warning, "The agent kills mysqld: {Why}")]
     public static partial void Killing(ILogger logger, string why);
 
     [LoggerMessage(4102, LogLevel.Error, "{Effect} failed because of an internal error")]
@@ -17,13 +17,15 @@ internal static partial class EffectLog
     [LoggerMessage(4103, LogLevel.Warning, "Transactions {Gtids}, which no other node has, are archived in {Path}")]
     public static partial void Archived(ILogger logger, string gtids, string path);
 
-    [LoggerMessage(4104, LogLevel.Information, "Taking over the data in {Directory}, which no agent made: a private mysqld checks it first")]
+    [LoggerMessage(4104, LogLevel.Information,
+        "The agent takes over the data in {Directory}, which no agent made: a private mysqld checks it first")]
     public static partial void TakingOver(ILogger logger, string directory);
 
     [LoggerMessage(4105, LogLevel.Information, "The data in {Directory} belongs to the cluster now; its own accounts are unchanged")]
     public static partial void TakenOver(ILogger logger, string directory);
 
-    [LoggerMessage(4106, LogLevel.Warning, "mysqld {Pid} is killed: an earlier agent did not finish cloning its data, so the data is cloned again")]
+    [LoggerMessage(4106, LogLevel.Warning,
+        "mysqld {Pid} is killed: an earlier agent did not finish cloning its data, so the data is cloned again")]
     public static partial void HalfCloned(ILogger logger, int pid);
 
     [LoggerMessage(4107, LogLevel.Warning,
@@ -31,16 +33,17 @@ internal static partial class EffectLog
         + "raise the agent's hard limit (ulimit -Hn; LimitNOFILE= of a systemd unit)")]
     public static partial void FewFiles(ILogger logger, int clients, int wanted, int files, int needed);
 
-    [LoggerMessage(4108, LogLevel.Information, "Empty folders that no schema owns, left behind by statements that were undone, are removed: {Names}")]
+    [LoggerMessage(4108, LogLevel.Information,
+        "The agent removed empty folders that belong to no schema and were left by undone statements: {Names}")]
     public static partial void FoldersRemoved(ILogger logger, string names);
 
     [LoggerMessage(4109, LogLevel.Warning, "The accounts on this leader could not be checked and updated: {Why}")]
     public static partial void AccountsNotKept(ILogger logger, string why);
 
-    [LoggerMessage(4110, LogLevel.Warning, "The certificate by which clients verify this mysqld is not as it should be: {Why}")]
+    [LoggerMessage(4110, LogLevel.Warning, "The certificate by which clients verify this mysqld could not be updated: {Why}")]
     public static partial void CertificateNotKept(ILogger logger, string why);
 
-    [LoggerMessage(4111, LogLevel.Warning, "Scheduled events or time zones are not as they should be: {Why}")]
+    [LoggerMessage(4111, LogLevel.Warning, "Scheduled events or time zones could not be updated: {Why}")]
     public static partial void EventsNotKept(ILogger logger, string why);
 
     [LoggerMessage(4112, LogLevel.Warning, "Tables that were created with InnoDB instead of another engine could not be listed: {Why}")]

@@ -28,7 +28,7 @@ internal static class EffectResults
     public static CancellationToken Within(TimeSpan deadline, CancellationToken life)
     {
         var limit = CancellationTokenSource.CreateLinkedTokenSource(life);
-        _ = limit.Token.Register(limit.Dispose); // else it would stay with the server's life
+        _ = limit.Token.Register(limit.Dispose); // otherwise it stays registered until the server exits
         limit.CancelAfter(deadline);
         return limit.Token;
     }

@@ -25,7 +25,8 @@ internal sealed class EffectRunner : IAsyncDisposable
     private readonly Lock _deleting = new();
 
     public EffectRunner(
-        AgentOptions options, NodeId self, DeferredLoop loop, Func<LocalRecord> local, GuardClient guard, CertificateKeeper certificate, ILogger logger)
+        AgentOptions options, NodeId self, DeferredLoop loop, Func<LocalRecord> local, GuardClient guard, CertificateKeeper certificate,
+        ILogger logger)
     {
         (_options, _loop, _logger) = (options, loop, logger);
         _setup = new MysqldSetup(options, self, local, certificate, why => EffectLog.CertificateNotKept(logger, why));
@@ -109,7 +110,8 @@ internal sealed class EffectRunner : IAsyncDisposable
             {
                 result = await DoAsync(effect, kept ?? Task.CompletedTask, life);
             }
-            catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException or InvalidOperationException or OperationCanceledException)
+            catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException or InvalidOperationException
+                or OperationCanceledException)
             {
                 result = EffectResults.Failed("effect-failed", e.Message);
             }
@@ -123,7 +125,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         });
     }
 
-    /// <summary>The loop has ended because the disk has no byte left. Deletes binary logs by what the node knew last.</summary>
+    /// <summary>Called after a full disk has ended the loop. Deletes binary logs based on the node's last known state.</summary>
     public async Task MakeRoomAsync(GtidSet had, CancellationToken stopping)
     {
         if (had.IsEmpty)
@@ -170,7 +172,7 @@ internal sealed class EffectRunner : IAsyncDisposable
             case PurgeLogs { Stopped: true } purge:
                 return new EffectResult { Freed = await DeleteLogsAsync(purge.Had), Set = BinlogPurge.Committed(_options.MysqldDirectory) };
             case StartMysqld:
-                DiskWatch.RequireRoom(_options.Data); // an agent that has just started may not have heard of a full disk yet
+                DiskWatch.RequireRoom(_options.Data); // an agent that has just started may not have detected a full disk yet
                 return await _host.StartAsync();
             case MeasureReach measure:
                 return await MeasureAsync(measure);

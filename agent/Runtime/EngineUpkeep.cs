@@ -6,7 +6,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>
-/// On a leader: reports tables for which a client requested another engine, and which were created with InnoDB. MySQL tells only the
+/// On a leader: reports tables for which a client requested another engine, and which were created with InnoDB. MySQL notifies only the
 /// client, in a warning that most tools do not show, so the agent lists these tables as events.
 /// </summary>
 internal sealed class EngineUpkeep(string dataDirectory, DeferredLoop loop)
@@ -33,7 +33,9 @@ internal sealed class EngineUpkeep(string dataDirectory, DeferredLoop loop)
         foreach (var some in _log.ReadOn(life).Distinct().Chunk(ListedAtOnce))
         {
             loop.PostSurely(new AccountsNoted(new Reason(
-                "engine-replaced", $"created with InnoDB instead of the requested engine: {string.Join(", ", some.Select(t => $"{t.Table} ({t.Engine})"))}")));
+                "engine-replaced",
+                "these tables were created with InnoDB instead of the requested engine: "
+                + string.Join(", ", some.Select(t => $"{t.Table} ({t.Engine})")))));
         }
 
         return "";

@@ -11,7 +11,7 @@ internal static class ErrorLogWatch
     private const long Longest = 32 << 20;
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(1);
 
-    /// <summary>Until cancelled.</summary>
+    /// <summary>Runs until cancelled.</summary>
     /// <param name="reopen">Makes mysqld begin a new file; does nothing if none is running.</param>
     public static Task WatchAsync(string path, Action reopen, ILogger logger, CancellationToken cancellation) =>
         Watching.UntilCancelledAsync("the size of mysqld's log", Every, () => Rotate(path, Longest, reopen), logger, cancellation);
@@ -29,6 +29,6 @@ internal static class ErrorLogWatch
             log.MoveTo($"{path}.1", overwrite: true);
         }
 
-        reopen(); // also where an earlier look moved the file, and mysqld did not answer
+        reopen(); // also if an earlier check moved the file, and mysqld did not answer
     }
 }

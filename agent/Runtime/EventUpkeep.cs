@@ -3,7 +3,7 @@ using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>On a leader: keeps scheduled events enabled or disabled as people left them, and loads named time zones.</summary>
+/// <summary>On a leader: keeps scheduled events enabled or disabled as users left them, and loads named time zones.</summary>
 /// <param name="mysqld">The path of mysqld, in whose folder MySQL's other tools may be.</param>
 internal sealed class EventUpkeep(string mysqld)
 {

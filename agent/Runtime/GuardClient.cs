@@ -8,7 +8,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>
-/// The agent's side of the guard: tells it until when mysqld may run, checks that it answers, and starts one if that is this agent's task.
+/// The agent's side of the guard: sends it mysqld's deadline, checks that it answers, and starts one if that is this agent's task.
 /// The guard outlives the agent, as mysqld does.
 /// </summary>
 /// <param name="own">This agent starts its guard; otherwise a service manager does.</param>
@@ -84,7 +84,7 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         _signs.Dispose();
     }
 
-    private string Whose => own ? $"the agent cannot keep one running; look at {log}" : "its service does not run (mysqlha guard)";
+    private string Whose => own ? $"the agent cannot keep one running; see {log}" : "its service does not run (mysqlha guard)";
 
     private GuardStatus? Sign() => GuardStatus.Parse(_signs.Read(), BootClock.BootId);
 
@@ -160,7 +160,9 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
     private static IEnumerable<string> OwnProgram()
     {
         var program = Environment.ProcessPath
-            ?? throw new SupervisionException(SupervisionError.SystemCall, "This program does not know where it is.");
-        return Path.GetFileNameWithoutExtension(program) == "dotnet" ? [program, Path.Combine(AppContext.BaseDirectory, "mysqlha.dll")] : [program];
+            ?? throw new SupervisionException(SupervisionError.SystemCall, "The agent cannot determine the path of its executable.");
+        return Path.GetFileNameWithoutExtension(program) == "dotnet"
+            ? [program, Path.Combine(AppContext.BaseDirectory, "mysqlha.dll")]
+            : [program];
     }
 }

@@ -6,7 +6,7 @@ namespace MySqlHa.Runtime;
 /// The loop's queue of inputs. A waiting thread sleeps at once. A <c>BlockingCollection</c> spins first, and with a hundred short waits per
 /// second that was most of an idle agent's processor time.
 /// </summary>
-/// <param name="limit">The longest queue.</param>
+/// <param name="limit">The maximum length of the queue.</param>
 internal sealed class Inbox(int limit)
 {
     private readonly object _gate = new(); // not a Lock: those have no Wait
@@ -54,7 +54,7 @@ internal sealed class Inbox(int limit)
     /// The oldest input; null: none arrived in time. Throws <see cref="OperationCanceledException"/> if cancelled, even if inputs are
     /// waiting.
     /// </summary>
-    /// <param name="milliseconds">From 0 up.</param>
+    /// <param name="milliseconds">The timeout; 0 or more.</param>
     public CoreInput? Take(int milliseconds, CancellationToken cancellation)
     {
         using var woken = cancellation.UnsafeRegister(static gate =>

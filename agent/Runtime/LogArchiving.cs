@@ -8,7 +8,8 @@ namespace MySqlHa.Runtime;
 
 /// <summary>While this node leads an established epoch: archives committed transactions within a second.</summary>
 internal sealed class LogArchiving(
-    OpenBackups backups, string dataDirectory, MysqldSetup setup, MysqldHost host, DeferredLoop loop, BackupConditions conditions, ILogger logger)
+    OpenBackups backups, string dataDirectory, MysqldSetup setup, MysqldHost host, DeferredLoop loop, BackupConditions conditions,
+    ILogger logger)
     : IAsyncDisposable
 {
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(700);
@@ -37,7 +38,7 @@ internal sealed class LogArchiving(
     private DateTimeOffset _othersLook;
     private DateTimeOffset _seen;
 
-    /// <summary>Until cancelled.</summary>
+    /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         var pause = Every;
@@ -103,7 +104,8 @@ internal sealed class LogArchiving(
         }
 
         var read = DateTimeOffset.UtcNow;
-        _executed ??= new ExecutedTransactions(new LocalServerAccess(setup.Options.Socket, setup.Accounts.Agent.User, setup.Accounts.Agent.Password));
+        _executed ??= new ExecutedTransactions(
+            new LocalServerAccess(setup.Options.Socket, setup.Accounts.Agent.User, setup.Accounts.Agent.Password));
         var executed = await _executed.ReadAsync(EffectResults.Within(Timeout, host.Life));
         if (EpochNow() != _epoch)
         {
@@ -119,7 +121,7 @@ internal sealed class LogArchiving(
         TellWanted(epoch, _archiver.Wanted);
         if (!_archiver.Wanted.IsEmpty)
         {
-            return "the other nodes are asked for transactions that this node's log lacks, for it was cloned lately";
+            return "this node was cloned recently, and waits for other nodes to supply the transactions that its log lacks";
         }
 
         _since = read;
@@ -145,7 +147,7 @@ internal sealed class LogArchiving(
             _othersLook = DateTimeOffset.UtcNow;
             var others = await ArchiveEnd.IsPassedAsync(vault, _epoch, cancellation) && EpochNow() == _epoch;
             conditions.Problem("others", others
-                ? $"another cluster with this one's id archives to {vault.Place} too, and both spoil each other's backups:"
+                ? $"another cluster with this one's id archives to {vault.Place} too, and they corrupt each other's backups:"
                     + " give each of them a new 'backup.to'"
                 : "");
         }
@@ -172,7 +174,8 @@ internal sealed class LogArchiving(
             }
         }
 
-        TellGap(archiver.Missing.IsEmpty ? "" : $"the archived log lacks transactions that nobody has in a log any more: {RestorePlanner.Shortened(archiver.Missing)}. "
+        TellGap(archiver.Missing.IsEmpty ? ""
+            : $"the archived log lacks transactions that no node has in a log any more: {RestorePlanner.Shortened(archiver.Missing)}. "
             + "Moments from then to the next base copy cannot be restored; a follower makes that copy now");
     }
 
@@ -206,8 +209,9 @@ internal sealed class LogArchiving(
     private void TellIfLate()
     {
         var late = (_problem.Length > 0 || _archiver is not null) && DateTimeOffset.UtcNow - _since > Late;
-        var why = _problem.Length > 0 ? _problem : "the storage is slow or silent, or more is committed than it takes";
+        var why = _problem.Length > 0 ? _problem : "the storage is slow, does not answer, or cannot keep up with the commits";
         conditions.Problem("log", !late ? "" : string.Create(
-            CultureInfo.InvariantCulture, $"nothing that was committed since {_since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC is archived: {why}"));
+            CultureInfo.InvariantCulture,
+            $"nothing that was committed since {_since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC is archived: {why}"));
     }
 }

@@ -9,14 +9,14 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, Defe
 {
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a member that lags applies what it received, before it supplies what it has. The leader waits for longer.</summary>
+    /// <summary>How long a lagging member may catch up before it supplies the transactions that it has. The leader waits longer.</summary>
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(30);
 
     private WantedLog? _given;
     private WantedLog? _asked;
     private DateTimeOffset _since;
 
-    /// <summary>Until cancelled.</summary>
+    /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         while (!cancellation.IsCancellationRequested)
@@ -25,8 +25,8 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, Defe
             {
                 await LookAsync(cancellation);
             }
-            catch (Exception e) when (e is BackupStorageException or BackupConflictException or BackupKeyException or Supervision.SupervisionException
-                or IOException or UnauthorizedAccessException)
+            catch (Exception e) when (e is BackupStorageException or BackupConflictException or BackupKeyException
+                or Supervision.SupervisionException or IOException or UnauthorizedAccessException)
             {
                 BackupLog.NotFilled(logger, e.Message);
             }
@@ -41,8 +41,10 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, Defe
 
     private async Task LookAsync(CancellationToken cancellation)
     {
-        if (loop.View is not { Backups.Wanted: { } wanted } view || wanted.Epoch != view.Epoch || view.Leader == view.Self || wanted.Equals(_given)
-            || view.Member(view.Self) is not { Executed: var executed } || executed.Common(wanted.Transactions).IsEmpty || backups.Vault is not { } vault)
+        if (loop.View is not { Backups.Wanted: { } wanted } view || wanted.Epoch != view.Epoch || view.Leader == view.Self
+            || wanted.Equals(_given)
+            || view.Member(view.Self) is not { Executed: var executed } || executed.Common(wanted.Transactions).IsEmpty
+            || backups.Vault is not { } vault)
         {
             return;
         }

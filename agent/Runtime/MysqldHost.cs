@@ -7,7 +7,8 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Owns this node's mysqld process, from its start or adoption until it ends, and the connection to it.</summary>
-internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, ServerLook look, DeferredLoop loop, ILogger logger) : IAsyncDisposable
+internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, ServerLook look, DeferredLoop loop, ILogger logger)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private readonly Lock _gate = new();
@@ -131,7 +132,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
                 _ = await unwanted.Exited;
             }
 
-            return EffectResults.Failed("killed", "it was killed while it started");
+            return EffectResults.Failed("killed", "mysqld was killed during startup");
         }
         finally
         {
@@ -202,7 +203,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         }
     }
 
-    /// <summary>Watches a running mysqld, and tells the loop when it ends.</summary>
+    /// <summary>Watches a running mysqld, and notifies the loop when it ends.</summary>
     private LocalServer Hold(RunningMysqld running)
     {
         var agent = setup.Accounts.Agent;
@@ -267,7 +268,8 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     private async Task RemoveUnownedFoldersAsync(LocalServer server, CancellationToken cancellation)
     {
         if (await server.SchemasAsync(cancellation) is Outcome<IReadOnlyList<string>>.Done schemas
-            && SchemaFolders.RemoveUnowned(options.MysqldDirectory, schemas.Value, setup.WithCluster().Settings.Values) is { IsEmpty: false } removed)
+            && SchemaFolders.RemoveUnowned(options.MysqldDirectory, schemas.Value, setup.WithCluster().Settings.Values)
+                is { IsEmpty: false } removed)
         {
             EffectLog.FoldersRemoved(logger, string.Join(", ", removed));
         }

@@ -14,7 +14,8 @@ namespace MySqlHa.Runtime;
 /// Collects everything that this node's mysqld is started with: the agent's options, this node's settings, the cluster's settings, accounts
 /// and the certificate.
 /// </summary>
-internal sealed class MysqldSetup(AgentOptions options, NodeId self, Func<LocalRecord> local, CertificateKeeper certificate, Action<string> onNoCertificate)
+internal sealed class MysqldSetup(
+    AgentOptions options, NodeId self, Func<LocalRecord> local, CertificateKeeper certificate, Action<string> onNoCertificate)
 {
     private const string CommitDelay = "binlog_group_commit_sync_delay";
     private const string TrustsCreators = "log_bin_trust_function_creators";
@@ -44,7 +45,8 @@ internal sealed class MysqldSetup(AgentOptions options, NodeId self, Func<LocalR
     public ClusterAccountNames Accounts => new(Convert.FromBase64String(local().ClusterSecret), options.ClientUser);
 
     /// <summary>The commit delay that this node's own configuration sets; null: none.</summary>
-    public int? OwnCommitDelay => options.Settings.FirstOrDefault(s => Configuration.MysqldSettings.Bare(s.Key) == CommitDelay).Value is { } text
+    public int? OwnCommitDelay =>
+        options.Settings.FirstOrDefault(s => Configuration.MysqldSettings.Bare(s.Key) == CommitDelay).Value is { } text
         && int.TryParse(text, out var set) ? set : null;
 
     /// <summary>The accounts that a leader's server has to have.</summary>
@@ -88,7 +90,7 @@ internal sealed class MysqldSetup(AgentOptions options, NodeId self, Func<LocalR
         catch (Exception e) when (e is StorageException or IOException or UnauthorizedAccessException)
         {
             onNoCertificate(e.Message);
-            return wanted; // mysqld makes its own, and gets this one as soon as there is one
+            return wanted; // mysqld creates its own certificate, and gets the cluster's once that exists
         }
     }
 }

@@ -18,7 +18,8 @@ internal sealed class NodeClusterPort(NodeLoop loop, Timing timing) : IClusterPo
 
     /// <summary>The address of a node that the ring does not know is checked first, because gossip alone would only time out.</summary>
     public async Task<OperatorAnswer> AskAsync(OperatorRequest request, Caller caller, CancellationToken cancellation) =>
-        request is AddRequest add && !loop.View.Standalone && loop.View.Members.All(m => m.Address.Host != add.Host || m.Address.RingPort != add.Port)
+        request is AddRequest add && !loop.View.Standalone
+        && loop.View.Members.All(m => m.Address.Host != add.Host || m.Address.RingPort != add.Port)
             && loop.Ring is { } ring
             ? await loop.AskAsync(request, caller, await ring.ProbeAsync(add.Host, add.Port, cancellation), cancellation)
             : await loop.AskAsync(request, caller, refused: null, cancellation);

@@ -18,7 +18,9 @@ internal static class NodeIdentity
             var text = Encoding.ASCII.GetString(kept).Trim();
             return NodeId.TryParse(text, out var id)
                 ? id
-                : throw new StorageException($"{path}: '{text}' is no node id (32 hex digits). Restore the file; with another id this node would not be a member of its cluster");
+                : throw new StorageException(
+                    $"{path}: '{text}' is not a node id (32 hex digits). "
+                    + "Restore the file; with another id this node would not be a member of its cluster");
         }
 
         var made = NodeId.From(RandomNumberGenerator.GetBytes(16));

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>What the loop logs: 4000 to 4099.</summary>
+/// <summary>Log messages of the loop: 4000 to 4099.</summary>
 internal static partial class NodeLog
 {
     [LoggerMessage(4000, LogLevel.Information, "Agent {Version} of node {Node} at {Address} started (pid {Pid}, mysqld {Mysqld})")]
@@ -14,13 +14,14 @@ internal static partial class NodeLog
     [LoggerMessage(4001, LogLevel.Information, "{Text}")]
     public static partial void Happened(ILogger logger, string text, string code, string node, long epoch);
 
-    [LoggerMessage(4002, LogLevel.Warning, "Frame of {Peer} dropped: {Why}")]
+    [LoggerMessage(4002, LogLevel.Warning, "The agent dropped a frame from {Peer}: {Why}")]
     public static partial void FrameDropped(ILogger logger, string peer, string why);
 
     [LoggerMessage(4003, LogLevel.Critical, "{Why}: the agent stops, because it must not continue without storing its state")]
     public static partial void CannotKeep(ILogger logger, string why);
 
-    [LoggerMessage(4004, LogLevel.Critical, "An internal error stops the agent; mysqld keeps running, and if it leads, the guard kills it when its lease expires.")]
+    [LoggerMessage(4004, LogLevel.Critical,
+        "An internal error stops the agent; mysqld keeps running, and if it leads, the guard kills it when its lease expires.")]
     public static partial void CoreFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(4005, LogLevel.Information, "Agent stops; mysqld keeps running")]
@@ -35,10 +36,10 @@ internal static partial class NodeLog
     [LoggerMessage(4008, LogLevel.Critical, "The agent cannot start: {Why}")]
     public static partial void CannotStart(ILogger logger, string why);
 
-    [LoggerMessage(4009, LogLevel.Critical, "The disk of {Data} is full: this node stays out until there is room; nothing is lost")]
+    [LoggerMessage(4009, LogLevel.Critical, "The disk of {Data} is full: this node is offline until space is freed; nothing is lost")]
     public static partial void WaitsForRoom(ILogger logger, string data);
 
-    [LoggerMessage(4010, LogLevel.Information, "The disk of {Data} has room again: this node comes back")]
+    [LoggerMessage(4010, LogLevel.Information, "The disk of {Data} has free space again: this node rejoins")]
     public static partial void HasRoom(ILogger logger, string data);
 
     [LoggerMessage(4020, LogLevel.Warning, "The disk is full: {Mebibytes} MiB of binary logs were purged while mysqld was down")]
@@ -50,6 +51,7 @@ internal static partial class NodeLog
     [LoggerMessage(4011, LogLevel.Error, "The agent could not check {What}, and tries again: {Why}")]
     public static partial void LookFailed(ILogger logger, string what, string why);
 
-    [LoggerMessage(4012, LogLevel.Error, "A message to {Peer} was not sent, and the node goes on: {Why}; not logged again for {Minutes} minutes")]
+    [LoggerMessage(4012, LogLevel.Error,
+        "A message to {Peer} was not sent, and this node continues: {Why}; not logged again for {Minutes} minutes")]
     public static partial void FrameNotSent(ILogger logger, string peer, string why, int minutes);
 }

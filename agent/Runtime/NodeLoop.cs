@@ -46,7 +46,8 @@ internal sealed class NodeLoop : IRingReceiver
     private Instant _viewAt;
     private volatile bool _viewWanted;
 
-    public NodeLoop(NodeCore core, RaftLogFile log, string localFile, LeaseFile lease, GuardClient guard, AnnouncedFile announced, ILogger logger)
+    public NodeLoop(
+        NodeCore core, RaftLogFile log, string localFile, LeaseFile lease, GuardClient guard, AnnouncedFile announced, ILogger logger)
     {
         (_core, _log, _localFile, _lease, _guard, _announced, _logger) = (core, log, localFile, lease, guard, announced, logger);
         _frames = new FrameSender(logger);
@@ -85,7 +86,8 @@ internal sealed class NodeLoop : IRingReceiver
 
                 _viewWanted = true;
                 Post(Tick.Instance);
-                while (_viewAt < asked && asked + ViewTimeout - BootClock.Now is { TotalMilliseconds: >= 1 } left && Monitor.Wait(_viewGate, left))
+                while (_viewAt < asked && asked + ViewTimeout - BootClock.Now is { TotalMilliseconds: >= 1 } left
+                    && Monitor.Wait(_viewGate, left))
                 {
                 }
 
@@ -116,7 +118,7 @@ internal sealed class NodeLoop : IRingReceiver
     /// </summary>
     public void PostSurely(CoreInput input) => _inbox.Add(input);
 
-    /// <param name="refused">Why it is refused already; null: it is not.</param>
+    /// <param name="refused">Why the request is already refused; null: it is not.</param>
     public async Task<OperatorAnswer> AskAsync(OperatorRequest request, Caller caller, Reason? refused, CancellationToken cancellation)
     {
         var call = Interlocked.Increment(ref _nextCall);
@@ -281,7 +283,8 @@ internal sealed class NodeLoop : IRingReceiver
 
     private void Tell(ImmutableArray<ClusterEvent> events)
     {
-        _events.Add(DateTimeOffset.UtcNow, events.Select(e => e.Scope == EventScope.Node && e.Node is null ? e with { Node = _view.Self } : e));
+        _events.Add(
+            DateTimeOffset.UtcNow, events.Select(e => e.Scope == EventScope.Node && e.Node is null ? e with { Node = _view.Self } : e));
         foreach (var one in events)
         {
             NodeLog.Happened(_logger, one.Text, one.Code, one.Node?.Hex ?? "", one.Epoch);
@@ -297,11 +300,12 @@ internal sealed class NodeLoop : IRingReceiver
 
         if (output.Local is { } local)
         {
-            DurableFile.WriteChecked(_localFile, JsonSerializer.SerializeToUtf8Bytes(local, FailoverJson.Default.LocalRecord), DurableFile.Private);
+            DurableFile.WriteChecked(
+                _localFile, JsonSerializer.SerializeToUtf8Bytes(local, FailoverJson.Default.LocalRecord), DurableFile.Private);
         }
     }
 
-    /// <summary>Discards the cached view, so that a reader who was told of a change sees it.</summary>
+    /// <summary>Discards the cached view, so that a reader that was notified of a change sees it.</summary>
     private void Outdate()
     {
         lock (_viewGate)

@@ -17,7 +17,8 @@ internal static class RoomWatch
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
 
     /// <summary>Reports each change of the state, and each change by a hundredth of the disk, until cancelled.</summary>
-    public static Task WatchAsync(string data, Func<string, (long Free, long Size)> look, Action<RoomNoted> tell, ILogger logger, CancellationToken cancellation)
+    public static Task WatchAsync(
+        string data, Func<string, (long Free, long Size)> look, Action<RoomNoted> tell, ILogger logger, CancellationToken cancellation)
     {
         var (room, sentence, told) = (DiskRoom.Enough, "", default(DiskSpace));
         return Watching.UntilCancelledAsync($"the free space on the disk of {data}", Every, Look, logger, cancellation);
@@ -50,6 +51,8 @@ internal static class RoomWatch
     {
         var low = Math.Clamp(size / 10, LeastLow, MostLow);
         long Needed(DiskRoom room, long least) => before >= room ? least / 4 * 5 : least;
-        return free < Needed(DiskRoom.Scarce, low / 2) ? DiskRoom.Scarce : free < Needed(DiskRoom.Low, low) ? DiskRoom.Low : DiskRoom.Enough;
+        return free < Needed(DiskRoom.Scarce, low / 2) ? DiskRoom.Scarce
+            : free < Needed(DiskRoom.Low, low) ? DiskRoom.Low
+            : DiskRoom.Enough;
     }
 }

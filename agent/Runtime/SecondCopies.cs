@@ -33,7 +33,7 @@ internal sealed class SecondCopies
         }
     }
 
-    /// <summary>The same, but other bytes are not noted as a first copy. So it can be asked before a message is decoded.</summary>
+    /// <summary>The same, but other bytes are not noted as a first copy. So it can be called before a message is decoded.</summary>
     public bool IsExpected(Instant now, NodeId from, bool asDatagram, ReadOnlySpan<byte> bytes)
     {
         lock (_gate)

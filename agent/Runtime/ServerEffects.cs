@@ -47,7 +47,8 @@ internal sealed class ServerEffects(
         PurgeLogs purge => await PurgeAsync(server, purge, life),
         SetAccess set => await SetAccessAsync(server, set.Access, life),
         WriteMarker marker => Of(await server.MarkerAsync(marker.Epoch, life)),
-        OpenServerToClients => await ThenLookAsync(server, await server.OpenToClientsAsync(loop.LeaseRuns, Within(Lease * 2, life)), life),
+        OpenServerToClients =>
+            await ThenLookAsync(server, await server.OpenToClientsAsync(loop.LeaseRuns, Within(Lease * 2, life)), life),
         EnableEvents => Of(await server.EnableEventsAsync(life)),
         SeeToRequest asked => await RequestedAsync(server, asked.Request, life),
         TakeInErrants order => await TakeInAsync(server, order, life),
@@ -68,7 +69,8 @@ internal sealed class ServerEffects(
         return seen;
     }
 
-    private Task<EffectResult> LookAsync(LocalServer server, CancellationToken life) => look.LookAsync(server, host.Running?.Pid ?? 0, life);
+    private Task<EffectResult> LookAsync(LocalServer server, CancellationToken life) =>
+        look.LookAsync(server, host.Running?.Pid ?? 0, life);
 
     private async Task<EffectResult> ThenLookAsync<T>(LocalServer server, Outcome<T> outcome, CancellationToken life) =>
         await LookAsync(server, life) with { Failure = outcome is Outcome<T>.Done ? null : Of(outcome).Failure };
@@ -78,12 +80,14 @@ internal sealed class ServerEffects(
         _ = Task.Run(() => ShortenLogAsync(server, life), life);
         // A receiver that is connecting stops only after that attempt. The status queries notice a mysqld that hangs sooner.
         var outcome = await server.PromiseAsync(Within(options.Timing.HungTimeout, life));
-        return outcome is Outcome<GtidSet>.Done done ? await LookAsync(server, life) with { Set = done.Value, Failure = null } : Of(outcome);
+        return outcome is Outcome<GtidSet>.Done done
+            ? await LookAsync(server, life) with { Set = done.Value, Failure = null }
+            : Of(outcome);
     }
 
     /// <summary>
-    /// A leader reads its binary log file from the beginning for each follower that connects, and commits wait meanwhile. So a node that may
-    /// lead next begins a new file. Nothing waits for that, and a failure costs only time.
+    /// A leader reads its binary log file from the beginning for each follower that connects, and commits wait meanwhile. So a node that
+    /// may lead next begins a new file. Nothing waits for that, and a failure costs only time.
     /// </summary>
     private async Task ShortenLogAsync(LocalServer server, CancellationToken life)
     {
@@ -96,7 +100,8 @@ internal sealed class ServerEffects(
     private async Task<EffectResult> FollowAsync(LocalServer server, FollowSource follow, CancellationToken life)
     {
         var (account, leader) = (setup.Accounts.Replication(self), follow.Leader.Address);
-        var order = new FollowOrder(leader.Host, leader.MysqlPort, account.User, account.Password, options.Listen, follow.SemiSync, OpenToReaders: true)
+        var order = new FollowOrder(
+            leader.Host, leader.MysqlPort, account.User, account.Password, options.Listen, follow.SemiSync, OpenToReaders: true)
         {
             ConnectTimeout = Lease / 4,
             AfterFinalSet = follow.ReportedFinalSet,
@@ -127,7 +132,9 @@ internal sealed class ServerEffects(
         }
 
         // No status query follows, because clients wait, and the promotion has read the result back.
-        return outcome is Outcome<Promoted>.Done done ? new EffectResult { Set = done.Value.First } : await ThenLookAsync(server, outcome, life);
+        return outcome is Outcome<Promoted>.Done done
+            ? new EffectResult { Set = done.Value.First }
+            : await ThenLookAsync(server, outcome, life);
     }
 
     private async Task<EffectResult> DemoteAsync(LocalServer server, DemoteServer demote, CancellationToken life)
@@ -193,7 +200,7 @@ internal sealed class ServerEffects(
 
     private async Task<EffectResult> FreeAsync(LocalServer server, bool ends, CancellationToken life)
     {
-        // The search ends first: what it has not found by then is no reason to repeat it for ever.
+        // The search times out before the effect does, so that a long search is not repeated for ever.
         var search = Within(Lease * 4, life);
         var outcome = await server.FreeApplierAsync(
             ends, (branches, enough) => ErrantLog.Prepared(options.MysqldDirectory, branches, enough, search), Within(Lease * 6, life));
@@ -243,7 +250,8 @@ internal sealed class ServerEffects(
 
         return await server.PassKnownEndAsync(EndOf, pass.Whatever, Within(Lease * 10, life)) switch
         {
-            Outcome<bool>.Done { Value: false } => Failed("ended-otherwise", $"the XA transaction {ended} ended otherwise here than on the leader"),
+            Outcome<bool>.Done { Value: false } =>
+                Failed("ended-otherwise", $"the XA transaction {ended} ended differently here than on the leader"),
             var outcome => Of(outcome),
         };
     }

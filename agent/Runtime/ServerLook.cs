@@ -24,7 +24,10 @@ internal sealed class ServerLook(AgentOptions options, string socket, DeferredLo
         return await look switch
         {
             ProbeOutcome.Answered { Status: var status } =>
-                new EffectResult { Status = SeenServer.StatusOf(status) with { RelayLogProblem = RelayLogProblem(status) }, MysqldPid = pid },
+                new EffectResult
+                {
+                    Status = SeenServer.StatusOf(status) with { RelayLogProblem = RelayLogProblem(status) }, MysqldPid = pid,
+                },
             ProbeOutcome.TurnedAway turned => EffectResults.Failed("turned-away", turned.Sentence),
             ProbeOutcome.Unreachable gone => EffectResults.Failed("unreachable", gone.Sentence),
             ProbeOutcome.Hangs hangs => EffectResults.Failed("hangs", hangs.Sentence),

@@ -18,7 +18,7 @@ internal sealed class ServerUpkeep(
     private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(30);
     private bool _anyBusy;
 
-    /// <summary>Until cancelled.</summary>
+    /// <summary>Runs until cancelled.</summary>
     public Task RunAsync(CancellationToken cancellation)
     {
         var accounts = new AccountUpkeep(setup, loop);
@@ -30,7 +30,7 @@ internal sealed class ServerUpkeep(
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
             RepeatAsync(Every, WhileLeading(events.LookAsync), EffectLog.EventsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(engines.LookAsync), EffectLog.EnginesNotKnown, cancellation),
-            RepeatAsync(Every, ClientsAsync, (to, why) => NodeLog.LookFailed(to, "what clients do", why), cancellation),
+            RepeatAsync(Every, ClientsAsync, (to, why) => NodeLog.LookFailed(to, "the client sessions", why), cancellation),
             CertificateAsync(shown, cancellation));
     }
 
@@ -42,7 +42,7 @@ internal sealed class ServerUpkeep(
         }
     }
 
-    /// <summary>If the server does not tell, the last result stays valid.</summary>
+    /// <summary>If the query fails, the last result stays valid.</summary>
     private async Task<string> ClientsAsync()
     {
         if (host.Server is { } server
@@ -102,7 +102,7 @@ internal sealed class ServerUpkeep(
         }
         catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException)
         {
-            return ""; // the server is just ending, and the next look says what is
+            return ""; // the server is exiting; the next check reports its state
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

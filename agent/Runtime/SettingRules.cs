@@ -17,7 +17,9 @@ internal static class SettingRules
             : SecretText.IsSetting(name) ? "this is a secret, and every node shows the settings of all nodes; set it in agent.yaml"
             : "this cannot be set for all nodes, because it describes one machine or could lock the agents out");
 
-    /// <summary>Values that a server would accept, but that would lock the agents out or overload the machine; null: it is none.</summary>
+    /// <summary>
+    /// Refuses values that a server would accept, but that would lock the agents out or overload the machine; null: allowed.
+    /// </summary>
     public static Reason? TooFar(string name, string value) =>
         Configuration.MysqldSettings.Beyond(name, value, MachineMemory.Read() is > 0 and var has ? has : long.MaxValue) is { } why
             ? NotTaken(name, why)

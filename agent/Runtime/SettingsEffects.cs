@@ -19,7 +19,8 @@ internal sealed class SettingsEffects(MysqldSetup setup)
             .Select(v => (v.Key, v.Value, Against: !SettingRules.IsForAll(v.Key)
                 ? SettingRules.NotTaken(v.Key, "only the agents set this")
                 : v.Value is null ? null : SettingRules.TooFar(v.Key, v.Value))).ToLookup(v => v.Against is null);
-        var outcome = await server.ApplySettingsAsync(values[true].ToDictionary(v => v.Key, v => v.Value), EffectResults.Within(SetTimeout, life));
+        var outcome = await server.ApplySettingsAsync(
+            values[true].ToDictionary(v => v.Key, v => v.Value), EffectResults.Within(SetTimeout, life));
         return ResultOf(outcome, values[false].Select(v => v.Against!));
     }
 

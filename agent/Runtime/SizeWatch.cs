@@ -14,7 +14,8 @@ internal static class SizeWatch
     /// <summary>Reports both, until cancelled.</summary>
     public static Task WatchAsync(string directory, Action<DataMeasured> tell, ILogger logger, CancellationToken cancellation) =>
         Task.Run(
-            () => Watching.UntilCancelledAsync($"the size of the data in {directory}", Every, () => tell(Measure(directory)), logger, cancellation),
+            () => Watching.UntilCancelledAsync(
+                $"the size of the data in {directory}", Every, () => tell(Measure(directory)), logger, cancellation),
             CancellationToken.None);
 
     /// <summary>A clone copies no logs and no temporary files, but it can use the space of all of them.</summary>
@@ -24,7 +25,7 @@ internal static class SizeWatch
         var whole = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         foreach (var file in Directory.Exists(directory) ? new DirectoryInfo(directory).EnumerateFiles("*", whole) : [])
         {
-            var bytes = file.Exists ? file.Length : 0; // it may have gone meanwhile
+            var bytes = file.Exists ? file.Length : 0; // the file may have been deleted meanwhile
             all += bytes;
             data += file.Extension is ".ibd" or ".ibu" || file.Name.StartsWith("ibdata", StringComparison.Ordinal)
                 || file.Name.StartsWith("undo_", StringComparison.Ordinal) ? bytes : 0;

@@ -20,7 +20,7 @@ internal static class StandaloneCheck
         {
             throw new StorageException(
                 $"topology standalone: this node is a member of a cluster ({others}), and a cluster does not shrink to one node. Start it"
-                + " with topology leader, or use an empty data directory for a node that is to be alone");
+                + " with topology leader, or use an empty data directory for a standalone node");
         }
     }
 

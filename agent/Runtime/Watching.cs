@@ -9,7 +9,7 @@ internal static class Watching
     /// Repeats a check until cancelled. A failure, such as a disk error, is logged once for each new reason. The check continues, and the
     /// last known result stays valid.
     /// </summary>
-    /// <param name="what">What is checked, for messages: "the room on the disk".</param>
+    /// <param name="what">What is checked, for messages: "the free space on the disk".</param>
     public static async Task UntilCancelledAsync(
         string what, TimeSpan every, Action look, ILogger logger, CancellationToken cancellation)
     {

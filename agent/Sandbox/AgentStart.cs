@@ -71,7 +71,7 @@ internal static class AgentStart
     /// <summary>Returns the command of this program: its own executable, or dotnet with its dll.</summary>
     private static IEnumerable<string> OwnProgram()
     {
-        var program = Environment.ProcessPath ?? throw new SandboxException(SandboxExit.Error, "this program does not know where it is");
+        var program = Environment.ProcessPath ?? throw new SandboxException(SandboxExit.Error, "the path of this program is unknown");
         return Path.GetFileNameWithoutExtension(program) == "dotnet" ? [program, Environment.GetCommandLineArgs()[0]] : [program];
     }
 }

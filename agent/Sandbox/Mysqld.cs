@@ -19,7 +19,7 @@ internal static class Mysqld
 
         return OnPath("mysqld") ?? throw new SandboxException(
             SandboxExit.Error,
-            "no mysqld is on the PATH: ./sandbox fetches one; else install MySQL 8.4 or 9.x, or name its server with --mysqld");
+            "no mysqld is on the PATH: ./sandbox downloads one; otherwise install MySQL 8.4 or 9.x, or name its server with --mysqld");
     }
 
     /// <summary>Returns the mysql client that came with the server, otherwise the one in PATH. Throws if there is none.</summary>

@@ -47,7 +47,7 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
         var account = File.Exists(node.ClientFile)
             ? node.ClientFile
             : throw new SandboxException(
-                SandboxExit.Error, $"{node.Name} has no application account yet ({node.ClientFile}): look at status");
+                SandboxExit.Error, $"{node.Name} has no application account yet ({node.ClientFile}): check './sandbox status'");
         var start = new ProcessStartInfo(Mysqld.Client(place.Settings!));
         // MySQL's clients read these variables, and before all else a stored login path. Both could lead to another server.
         var variables = start.Environment.Keys.Where(k => k.StartsWith("MYSQL_", StringComparison.Ordinal)).Except(OfTheClient);
@@ -175,7 +175,7 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
 
     private static MemberView MemberAt(ClusterView view, SandboxNode node) =>
         StatusDocument.MemberAt(view, node)
-        ?? throw new SandboxException(SandboxExit.Refused, $"the cluster has not heard of {node.Name} ({node.Ip}) yet");
+        ?? throw new SandboxException(SandboxExit.Refused, $"the cluster does not know {node.Name} ({node.Ip}) yet");
 
     private static string? ErrorLog(SandboxNode node) =>
         Directory.EnumerateFiles(

@@ -58,7 +58,7 @@ public static class SandboxCommand
         {
             if (result.Tokens is [var token] && (!int.TryParse(token.Value, out var count) || count is not (1 or 3 or 5 or 7)))
             {
-                result.AddError($"--nodes {token.Value}: 1, 3, 5 or 7 is allowed");
+                result.AddError($"--nodes {token.Value}: use 1, 3, 5 or 7");
             }
         });
         var timing = new Option<string?>("--timing") { Description = "How soon a lost leader is replaced (default: lan)" };
@@ -79,7 +79,7 @@ public static class SandboxCommand
         };
         const string Purpose = "Starts all nodes that are not running, and waits for a writable leader and healthy followers";
         var backup = Folder("--backup", "Folder to back the cluster up to: base copies, and each commit within a second");
-        var from = Folder("--restore-from", "Folder with backups: a new sandbox begins with what is in them");
+        var from = Folder("--restore-from", "Folder with backups: a new sandbox is restored from them");
         var to = new Option<string?>("--to")
         {
             Description = "With --restore-from: latest, a time (2026-12-31T23:59:00Z) or a GTID (UUID:NUMBER). Default: latest",
@@ -90,7 +90,7 @@ public static class SandboxCommand
         {
             if (result.GetValue(to) is not null && result.GetValue(from) is null)
             {
-                result.AddError("--to: says to which moment --restore-from restores, and is given without it");
+                result.AddError("--to: requires --restore-from");
             }
         });
         return Does(
@@ -174,7 +174,7 @@ public static class SandboxCommand
         var agent = new Option<bool>("--agent") { Description = "Only the agent" };
         var mysqld = new Option<bool>("--mysqld") { Description = "Only mysqld" };
         var guard = new Option<bool>("--guard") { Description = "Only the guard" };
-        var freeze = new Option<bool>("--freeze") { Description = "Freeze (SIGSTOP) instead; 'start' resumes it. The guard goes on" };
+        var freeze = new Option<bool>("--freeze") { Description = "Freeze (SIGSTOP) instead; 'start' resumes it. The guard keeps running" };
         var command = new Command("kill", "Kills a node with kill -9") { target, machine, agent, mysqld, guard, freeze };
         command.Validators.Add(result =>
         {
@@ -278,7 +278,7 @@ public static class SandboxCommand
             {
                 var settings = place.Required().Settings!;
                 var folder = settings.Backup ?? throw new SandboxException(
-                    SandboxExit.Refused, $"the sandbox at {place.BaseIp} has no backups: 'up --backup FOLDER' begins with them");
+                    SandboxExit.Refused, $"the sandbox at {place.BaseIp} has no backups: enable them with 'up --backup FOLDER'");
                 return await OwnCommand.RunAsync(
                     [
                         "restore-schema", parsed.GetRequiredValue(schema), "--from", folder, "--key", place.BackupKeyFile,
@@ -346,7 +346,7 @@ public static class SandboxCommand
             }
             catch (OperationCanceledException)
             {
-                await Console.Error.WriteLineAsync("sandbox: interrupted; the nodes run on");
+                await Console.Error.WriteLineAsync("sandbox: interrupted; the nodes keep running");
                 return (int)SandboxExit.Error;
             }
         });

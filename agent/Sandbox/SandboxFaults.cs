@@ -35,7 +35,7 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
         if (hit.Count == 0)
         {
             throw new SandboxException(
-                SandboxExit.Error, $"nothing of {node.Name} runs that could be {(what.Freeze ? "frozen" : "killed")}");
+                SandboxExit.Error, $"{node.Name} has no running process that could be {(what.Freeze ? "frozen" : "killed")}");
         }
 
         await output.WriteLineAsync($"{node.Name} ({node.Ip}) {what}: process {string.Join(", ", hit)}; "
@@ -54,7 +54,7 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
             started = await AgentStart.MissingAsync([node], cancellation);
         }
 
-        var what = started.Count > 0 ? "started" : frozen ? "thawed" : "runs already";
+        var what = started.Count > 0 ? "started" : frozen ? "thawed" : "is already running";
         await output.WriteLineAsync($"{node.Name} ({node.Ip}) {what}; {await FirstWordsAsync(node, cancellation)}");
         return SandboxExit.Fine;
     }
@@ -99,7 +99,7 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
     public async Task<SandboxExit> HealAsync(CancellationToken cancellation)
     {
         await new NetworkPartition(place).HealAsync(cancellation);
-        await output.WriteLineAsync("no cut is left");
+        await output.WriteLineAsync("all partitions are removed");
         return SandboxExit.Fine;
     }
 
@@ -174,7 +174,7 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
             if (DateTime.UtcNow > until)
             {
                 throw new SandboxException(
-                    SandboxExit.Error, $"process {string.Join(", ", left.Select(p => p.Pid))} does not die of SIGKILL");
+                    SandboxExit.Error, $"process {string.Join(", ", left.Select(p => p.Pid))} is still running after SIGKILL");
             }
 
             left.ForEach(p => Signal.Send(p, Signal.Kill));

@@ -49,7 +49,7 @@ public sealed class SandboxPlace
         catch (JsonException e)
         {
             throw new SandboxException(
-                SandboxExit.Error, $"{SettingsFile} is damaged ({e.Message}); remove the folder {directory} once nothing of it runs");
+                SandboxExit.Error, $"{SettingsFile} is damaged ({e.Message}); remove the folder {directory} after stopping its processes");
         }
 
         if (Settings is { Nodes: not (1 or 3 or 5 or 7) } or { Timing: null } or { Mysqld: null } or { Group: null })
@@ -57,7 +57,7 @@ public sealed class SandboxPlace
             throw new SandboxException(
                 SandboxExit.Error,
                 $"{SettingsFile} is damaged (Nodes is {Settings.Nodes}; 1, 3, 5 or 7 is allowed, with a Timing, a Mysqld and a Group); "
-                + $"remove the folder {directory} once nothing of it runs");
+                + $"remove the folder {directory} after stopping its processes");
         }
     }
 
@@ -122,13 +122,13 @@ public sealed class SandboxPlace
 
     /// <summary>Throws if the sandbox was not created yet.</summary>
     public SandboxPlace Required() =>
-        Settings is not null ? this : throw new SandboxException(SandboxExit.Error, $"there is no sandbox at {BaseIp}: up makes one");
+        Settings is not null ? this : throw new SandboxException(SandboxExit.Error, $"there is no sandbox at {BaseIp}: run 'up' first");
 
     /// <summary>Returns the node with this number, name, address or link. Throws if there is none.</summary>
     public SandboxNode Node(string text) => Find(text)
         ?? throw new SandboxException(
             SandboxExit.Usage,
-            $"'{PlainText.OneLine(text)}' is no node of this sandbox: 1 to {Nodes.Count} are,"
+            $"'{PlainText.OneLine(text)}' is not a node of this sandbox: use 1 to {Nodes.Count},"
                 + $" or {string.Join(", ", Nodes.Select(n => n.Name))}");
 
     /// <summary>Like <see cref="Node"/>, but returns null if there is none.</summary>
@@ -159,7 +159,8 @@ public sealed class SandboxPlace
             }
             catch (IOException)
             {
-                throw new SandboxException(SandboxExit.Error, $"another sandbox command works on {BaseIp} and does not finish");
+                throw new SandboxException(
+                    SandboxExit.Error, $"another sandbox command is still running on {BaseIp}: wait for it, or stop it");
             }
         }
     }

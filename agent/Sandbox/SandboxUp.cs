@@ -45,7 +45,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
         {
             throw new SandboxException(
                 SandboxExit.Refused,
-                "--nodes 1: a cluster does not shrink to one node; down first, or another --base-ip for one of its own");
+                "--nodes 1: a cluster cannot shrink to one node; run 'down' first, or use another --base-ip");
         }
 
         var wasAlone = place.Settings is { Nodes: 1 } && options.Nodes > 1 && NodeProcesses.Of(place.Nodes[0]).Agents.Count > 0;
@@ -82,7 +82,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
 
         await output.WriteLineAsync(
             started.Count == 0
-                ? $"all {place.Nodes.Count} nodes run already"
+                ? $"all {place.Nodes.Count} nodes are already running"
                 : $"starting {string.Join(", ", started.Select(n => $"{n.Name} ({n.Ip})"))}, timing {place.Settings!.Timing}");
         var view = await WaitAsync(cancellation);
         await SummaryAsync(view);
@@ -97,7 +97,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
         if (!isNew)
         {
             await output.WriteLineAsync(
-                "this sandbox has its data already, so nothing is restored: --restore-from counts for a new one (down first)");
+                "this sandbox already has data, so nothing is restored: --restore-from applies only to a new one; run 'down' first");
             return;
         }
 
@@ -131,14 +131,14 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
         {
             throw new SandboxException(
                 SandboxExit.Refused,
-                $"this sandbox is of group {made.Group}, in the ring of {made.RingOf ?? place.BaseIp}, and stays there: "
-                + "down first, then up");
+                $"this sandbox is in group {made.Group}, in the ring of {made.RingOf ?? place.BaseIp}, which cannot be changed: "
+                + "run 'down', then 'up'");
         }
 
         if (wanted is { Nodes: 1, RingOf: { } ring })
         {
             throw new SandboxException(
-                SandboxExit.Usage, $"--ring-of {ring} with --nodes 1: one node alone is in no ring: 3, 5 or 7 nodes are allowed");
+                SandboxExit.Usage, $"--ring-of {ring} with --nodes 1: a single node cannot join a ring: use 3, 5 or 7 nodes");
         }
 
         return made is null || wanted.Timing == made.Timing || NodeProcesses.Of(place.Nodes).Values.All(p => p.AgentPid == 0)
@@ -146,7 +146,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
             : throw new SandboxException(
                 SandboxExit.Refused,
                 $"nodes run with timing {made.Timing}, and all must have the same: "
-                + $"down --keep-data first, then up --timing {wanted.Timing}");
+                + $"run 'down --keep-data', then 'up --timing {wanted.Timing}'");
     }
 
     /// <summary>
@@ -204,8 +204,8 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
         var words = string.Join("\n  ", _said.OrderBy(s => s.Key.Number).Select(s => $"{s.Key.Name}: {s.Value}"));
         return new SandboxException(
             leader is null || view is not { LeaderWritable: true } ? SandboxExit.NoLeader : SandboxExit.Error,
-            $"not ready after {_clock.Elapsed.TotalSeconds:0} s ({(view is null ? "no node answers" : Missing(view))}); the nodes run on. "
-            + $"What they said last:\n  {words}");
+            $"not ready after {_clock.Elapsed.TotalSeconds:0} s ({(view is null ? "no node answers" : Missing(view))}); "
+            + $"the nodes keep running. Their last status:\n  {words}");
     }
 
     /// <summary>Returns what is still missing, as a sentence; empty: nothing.</summary>
@@ -224,7 +224,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
         return unfit.Count > 0 ? $"{string.Join(", ", unfit.Select(n => n.Name))} {(unfit.Count == 1 ? "is" : "are")} not healthy yet"
             : view.VotersExpected != voters || view.Ackers.Length != voters - 1 ? $"{view.VotersExpected} of {voters} vote"
             : File.Exists(LeaderNode(leader).ClientFile) ? ""
-            : "the application account is not made yet";
+            : "the application account does not exist yet";
     }
 
     /// <summary>Asks the cluster to let all nodes vote, if an earlier 'up' requested another number of voters.</summary>
@@ -308,14 +308,14 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
         await output.WriteLineAsync(
             $"""
             CA:         {place.AuthorityFile}
-                        (clients verify the servers by it: --ssl-mode=VERIFY_IDENTITY --ssl-ca=…)
+                        (clients verify the servers with it: --ssl-mode=VERIFY_IDENTITY --ssl-ca=…)
             """);
         if (place.Settings?.Backup is { } backups)
         {
             await output.WriteLineAsync(
                 $"""
                 backups:    {backups}
-                            (only the key {place.BackupKeyFile} opens them: keep a copy elsewhere)
+                            (only the key {place.BackupKeyFile} decrypts them: keep a copy elsewhere)
                 """);
         }
 
@@ -325,7 +325,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
                 $"""
                 to write:   {Client(follower, proxy.ReadWrite.Port)}
                 to read:    {Client(follower, proxy.ReadOnly.Port)}
-                            (the same on every node: whoever leads, one that follows; one alone, itself)
+                            (on every node, these ports lead to the leader and to a follower; a single node serves both)
                 """);
         }
     }

@@ -39,7 +39,7 @@ internal static partial class Signal
             return sent || Marshal.GetLastPInvokeError() != NotPermitted
                 ? sent
                 : throw new SandboxException(
-                    SandboxExit.Refused, $"process {process.Pid} belongs to another user: run this command as the one who did up");
+                    SandboxExit.Refused, $"process {process.Pid} belongs to another user: run this command as the user who ran 'up'");
         }
         finally
         {

@@ -89,7 +89,7 @@ public static class DurableFile
             || !uint.TryParse(crcText, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var crc)
             || !int.TryParse(lengthText, NumberStyles.None, CultureInfo.InvariantCulture, out var length))
         {
-            throw new StorageCorruptException(Path.GetFullPath(path), 0, "its first line is no checksum");
+            throw new StorageCorruptException(Path.GetFullPath(path), 0, "its first line is not a checksum");
         }
 
         var body = bytes[(end + 1)..];

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>CLOCK_BOOTTIME: monotonic, and it counts on while the machine is suspended, so a lease does not outlive a suspend.</summary>
+/// <summary>CLOCK_BOOTTIME: monotonic, and it advances while the machine is suspended, so a lease does not outlive a suspend.</summary>
 internal static partial class BootClock
 {
     private const int ClockBoottime = 7;
@@ -17,7 +17,7 @@ internal static partial class BootClock
         }
     }
 
-    /// <summary>Another one after each boot of the host (of the kernel, where containers share it).</summary>
+    /// <summary>Changes with each boot of the host (of the kernel, if containers share it).</summary>
     public static string BootId { get; } = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
 
     [StructLayout(LayoutKind.Sequential)]

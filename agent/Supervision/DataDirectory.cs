@@ -55,7 +55,8 @@ public static class DataDirectory
         WriteMark(directory, new Mark(Complete: true, cluster, node));
 
     /// <summary>The cluster and the node that the data belongs to; empty: the mark does not say.</summary>
-    public static (string Cluster, string Node) OwnerOf(string directory) => ReadMark(directory) is { } mark ? (mark.Cluster ?? "", mark.Node ?? "") : ("", "");
+    public static (string Cluster, string Node) OwnerOf(string directory) =>
+        ReadMark(directory) is { } mark ? (mark.Cluster ?? "", mark.Node ?? "") : ("", "");
 
     /// <summary>
     /// Called after a clone and before mysqld starts. CLONE leaves the relay log, and brings the donor's replication settings. The applier

@@ -3,7 +3,7 @@ namespace MySqlHa.Supervision;
 /// <summary>Whether any server is using a data directory now, however it was started.</summary>
 internal static class DataInUse
 {
-    /// <summary>"process 4711 (mysqld)", or that it is somebody whom this user may not see; null: nobody.</summary>
+    /// <summary>Describes the process that uses the data: "process 4711 (mysqld)", or another user's process; null: none.</summary>
     public static string? By(string directory)
     {
         var tablespace = Resolved(Path.Combine(directory, "ibdata1"));
@@ -24,7 +24,7 @@ internal static class DataInUse
         }
     }
 
-    /// <summary>InnoDB holds a lock (fcntl) on it as long as it runs.</summary>
+    /// <summary>InnoDB holds a lock (fcntl) on the file as long as it runs.</summary>
     private static bool IsLocked(string file)
     {
         using var stream = new FileStream(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);

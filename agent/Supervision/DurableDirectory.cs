@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// Makes names durable: a new, renamed or deleted file is only so after its directory is fsynced. .NET opens no directory.
+/// Fsyncs a directory, which makes the creation, renaming or deletion of its files durable. .NET cannot open a directory.
 /// </summary>
 internal static partial class DurableDirectory
 {

@@ -5,14 +5,14 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// A data directory that no agent made, as it lies there: what can be known of it with no server started and nothing opened for
-/// writing. What only a server can tell is looked at by the takeover itself.
+/// Inspects a data directory that no agent created, without starting a server or writing anything. Checks that need a server run during the
+/// adoption.
 /// </summary>
 public static partial class ForeignData
 {
     private const int MostNames = 10;
 
-    // Tables of these are mysqld's own (the general and slow logs are CSV).
+    // The tables in these schemas are mysqld's own (the general and slow logs are CSV).
     private static readonly string[] SystemSchemas = ["mysql", "performance_schema", "sys", "information_schema"];
 
     /// <summary>
@@ -24,7 +24,8 @@ public static partial class ForeignData
         if (problems.Count > 0)
         {
             throw new SupervisionException(
-                SupervisionError.ForeignData, $"adopt: '{directory}' cannot be taken over and is left as it is: {string.Join("; ", problems)}");
+                SupervisionError.ForeignData,
+                $"adopt: '{directory}' cannot be taken over and is left as it is: {string.Join("; ", problems)}");
         }
     }
 
@@ -34,14 +35,14 @@ public static partial class ForeignData
         {
             yield return File.Exists(Path.Combine(directory, "aria_log_control"))
                 ? "it is MariaDB's; load a dump through the leader instead"
-                : "it is no data directory of MySQL 8 or newer (ibdata1 and mysql.ibd are not both there)";
+                : "it is not a data directory of MySQL 8 or newer (ibdata1 or mysql.ibd is missing)";
             yield break;
         }
 
         if (DataInUse.By(directory) is { } user)
         {
             yield return $"{user} uses it; shut that mysqld down first";
-            yield break; // the rest is only known of a directory that rests
+            yield break; // the other checks need a directory that is not in use
         }
 
         if (WrongVersion(directory, server) is { } version)
@@ -52,18 +53,20 @@ public static partial class ForeignData
         var tables = OtherEngines(directory).ToList();
         if (tables.Count > 0)
         {
-            yield return $"tables that are not InnoDB cannot be replicated safely (ALTER TABLE … ENGINE = InnoDB, or drop them): {Some(tables)}";
+            yield return "tables that are not InnoDB cannot be replicated safely (ALTER TABLE … ENGINE = InnoDB, or drop them): "
+                + Some(tables);
         }
 
-        // With its binary log in its place, mysqld settles what was under way. Without, it would undo commits that clients were told of.
+        // With its binary log, mysqld recovers pending commits. Without it, mysqld would undo commits that were confirmed to clients.
         if (!RedoLog.EndedCleanly(directory) && !File.Exists(Path.Combine(directory, "binlog.index")))
         {
-            yield return "it was not shut down cleanly, and it lacks its binary log (binlog.000001 and so on), which is needed to recover it;"
+            yield return "it was not shut down cleanly, and it lacks its binary log (binlog.000001 and so on),"
+                + " which is needed to recover it;"
                 + " start it once more as before, and shut it down";
         }
     }
 
-    /// <summary>"mysqld wrote this version last": mysql_upgrade_history, since 8.4.</summary>
+    /// <summary>Checks the version that last wrote the data, which mysql_upgrade_history records since 8.4.</summary>
     internal static string? WrongVersion(string directory, Version server)
     {
         var file = Path.Combine(directory, "mysql_upgrade_history");
@@ -75,12 +78,13 @@ public static partial class ForeignData
         int Number(int group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
         var data = new Version(Number(1), Number(2), Number(3));
         return data < MysqldBinary.Oldest ? $"it is of MySQL {data}; upgrade it to 8.4 first"
-            : data > server ? $"it is of MySQL {data}, and mysqld here is {server}: a server cannot use the data of a newer one"
+            : data > server ? $"it is of MySQL {data}, and mysqld here is {server}: a server cannot use the data of a newer one;"
+                + " use a newer mysqld"
             : null;
     }
 
     /// <summary>
-    /// A table of an engine that keeps no description of itself has one beside it (*.sdi, JSON); InnoDB's tables have none there.
+    /// Lists non-InnoDB tables by their metadata files (*.sdi, JSON). InnoDB's tables have no such files.
     /// </summary>
     internal static IEnumerable<string> OtherEngines(string directory)
     {
@@ -98,7 +102,8 @@ public static partial class ForeignData
         {
             using var json = JsonDocument.Parse(File.ReadAllBytes(file));
             var table = json.RootElement.GetProperty("dd_object");
-            return $"{table.GetProperty("schema_ref").GetString()}.{table.GetProperty("name").GetString()} ({table.GetProperty("engine").GetString()})";
+            return $"{table.GetProperty("schema_ref").GetString()}.{table.GetProperty("name").GetString()}"
+                + $" ({table.GetProperty("engine").GetString()})";
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
         {

@@ -44,8 +44,8 @@ internal sealed class Initialisation(MysqldOptions options)
 
     private void Prepare()
     {
-        // Both can only be the rest of an attempt of ours that crashed: nobody else writes this name, and the mark says so.
-        // Its mysqld may have outlived it.
+        // Both directories can only be left from a crashed attempt: only the agent uses this name and writes the mark. That attempt's
+        // mysqld may still run.
         foreach (var pid in LinuxProcess.All().Where(p => LinuxProcess.CommandLine(p).Contains(BuildingArgument)))
         {
             var handle = LinuxProcess.Open(pid);
@@ -94,7 +94,7 @@ internal sealed class Initialisation(MysqldOptions options)
             File.Delete(sql);
         }
 
-        // A statement that fails is logged as an error while mysqld goes on: an account would be missing.
+        // A statement that fails is logged as an error while mysqld continues: an account would be missing.
         if (exit.ExitCode != 0 || log.LastErrors(1).Count > 0)
         {
             var failure = StartFailure.FromExit(exit, log, options);
@@ -113,7 +113,7 @@ internal sealed class Initialisation(MysqldOptions options)
         DataDirectory.MarkComplete(data, options.Cluster, options.Node);
         if (Directory.Exists(options.DataDirectory))
         {
-            Directory.Delete(options.DataDirectory); // it is empty: Inspect said so, and this refuses otherwise
+            Directory.Delete(options.DataDirectory); // Inspect found it empty, and this call fails otherwise
         }
 
         Directory.Move(data, options.DataDirectory);

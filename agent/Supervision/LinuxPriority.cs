@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>Processes and threads that give way to others.</summary>
+/// <summary>Lowers the priority of processes and threads.</summary>
 internal static partial class LinuxPriority
 {
     private const int ProcessGroup = 1;
@@ -12,14 +12,14 @@ internal static partial class LinuxPriority
     private const int Batch = 3;
 
     /// <summary>
-    /// For a child in a session of its own: the first that is ended when memory is short, and served when nobody else wants the processor.
-    /// What the system refuses is left as it is.
+    /// Gives a child in its own session the lowest CPU priority, and makes it the first to be killed if memory runs out. Failures are
+    /// ignored.
     /// </summary>
     public static void GiveWay(int pid)
     {
-        _ = setpriority(ProcessGroup, pid, Lowest); // of all its threads; by the process' own number it would be one thread's
+        _ = setpriority(ProcessGroup, pid, Lowest); // the group covers all threads; the process id would cover only one
         Write("oom_score_adj", 1000);
-        Write("autogroup", Lowest); // where sessions share the processor among them, this counts, and not the above
+        Write("autogroup", Lowest); // if the CPU is shared by session, this counts instead of the priority above
 
         void Write(string file, int value)
         {
@@ -29,7 +29,7 @@ internal static partial class LinuxPriority
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // It has ended, or this kernel has no such file.
+                // The process has ended, or this kernel has no such file.
             }
         }
     }

@@ -24,7 +24,7 @@ internal static partial class LinuxProcess
     private const short PollIn = 1;
 
     /// <summary>Starts a program that outlives us. Its output is appended to a file. Returns its process id.</summary>
-    /// <param name="ours">One of our own programs, which is told what the runtime was told.</param>
+    /// <param name="ours">One of our own programs, which inherits the runtime's environment variables.</param>
     public static unsafe int Spawn(string path, IReadOnlyList<string> arguments, string outputFile, bool ours = false)
     {
         // Larger than any C library's own types (glibc: 80 and 336 bytes; a signal set has 128).
@@ -56,10 +56,10 @@ internal static partial class LinuxProcess
         }
     }
 
-    /// <summary>A handle on a live process, or -1 where there is none of that number.</summary>
+    /// <summary>A handle on a live process, or -1 if no process has that id.</summary>
     public static int Open(int pid) => (int)syscall(PidfdOpen, pid, 0, 0, 0);
 
-    /// <summary>A handle on one thread, or -1 where it has ended or the kernel has no such handles.</summary>
+    /// <summary>A handle on one thread, or -1 if it has ended or the kernel has no such handles.</summary>
     public static int OpenThread(int thread) => (int)syscall(PidfdOpen, thread, PidfdThread, 0, 0);
 
     /// <summary>Blocks until the process of the handle has ended.</summary>
@@ -79,10 +79,10 @@ internal static partial class LinuxProcess
         return Array.FindIndex(waited, one => one.Returned != 0);
     }
 
-    /// <summary>SIGKILL. Harmless where the process has ended already.</summary>
+    /// <summary>SIGKILL. Harmless if the process has ended already.</summary>
     public static void Kill(int pidfd) => _ = syscall(PidfdSendSignal, pidfd, SigKill, 0, 0);
 
-    /// <summary>SIGTERM: mysqld shuts down in order. Never for one of the cluster's: it tells waiting clients OK.</summary>
+    /// <summary>SIGTERM: mysqld shuts down cleanly. Never use it on a cluster's mysqld, which would confirm waiting commits.</summary>
     public static void EndInOrder(int pidfd) => _ = syscall(PidfdSendSignal, pidfd, SigTerm, 0, 0);
 
     public static void Close(int descriptor) => _ = close(descriptor);
@@ -105,7 +105,7 @@ internal static partial class LinuxProcess
         (status & 0x7f) == 0 ? ((status >> 8) & 0xff, null) : (null, status & 0x7f);
 
     /// <summary>
-    /// When the kernel started the process, in its ticks since boot; null where there is no such process (or only a dead one).
+    /// When the kernel started the process, in its ticks since boot; null if there is no such process (or only a dead one).
     /// </summary>
     public static long? StartTime(int pid) =>
         Stat($"/proc/{pid}/stat") is [not ("Z" or "X"), ..] fields ? long.Parse(fields[19], CultureInfo.InvariantCulture) : null;
@@ -114,7 +114,7 @@ internal static partial class LinuxProcess
     public static string[]? Stat(string path) =>
         Text(path) is { Length: > 0 } stat ? stat[(stat.LastIndexOf(')') + 2)..].TrimEnd().Split(' ') : null; // a name may hold anything
 
-    /// <summary>For people; empty where there is no such process. A server that its loader was told to run goes by its own name.</summary>
+    /// <summary>The name for messages; empty if there is no such process. A server started through its loader keeps its own name.</summary>
     public static string Name(int pid) =>
         CommandLine(pid).Select(Path.GetFileName).FirstOrDefault(a => a is "mysqld" or "mysqld-debug" or "mariadbd")
         ?? Text($"/proc/{pid}/comm").Trim();
@@ -143,7 +143,7 @@ internal static partial class LinuxProcess
 
     private static List<string> ChildEnvironment(bool ours)
     {
-        // What speaks of us (systemd's sockets) or would change mysqld (its own variables) is not for the child.
+        // The child inherits no variables that refer to the agent (systemd's sockets) or would change mysqld's behaviour.
         string[] dropped = ours ? ["NOTIFY_SOCKET", "WATCHDOG_", "LISTEN_"] : ["NOTIFY_SOCKET", "WATCHDOG_", "LISTEN_", "MYSQL", "DOTNET_"];
         var variables = Environment.GetEnvironmentVariables().Cast<System.Collections.DictionaryEntry>()
             .Where(e => !dropped.Any(o => $"{e.Key}".StartsWith(o, StringComparison.Ordinal)))

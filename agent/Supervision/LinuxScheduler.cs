@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>Tells a process that waits for a processor from one that is stopped, blocked or in an endless loop.</summary>
+/// <summary>Distinguishes a process that waits for a processor from one that is stopped, blocked or in an endless loop.</summary>
 internal static class LinuxScheduler
 {
     /// <summary>The oldest threads of a server do background work, and may be runnable only for a moment.</summary>
@@ -27,7 +27,7 @@ internal static class LinuxScheduler
         return before.Any(first => WaitedMostly(first.Time, TimeIfRunnable(pid, first.Thread), elapsed));
     }
 
-    /// <summary>Compares the processor times of a thread at two looks; null: it was not runnable at that look.</summary>
+    /// <summary>Compares two samples of a thread's processor time; a sample is null if the thread was not runnable.</summary>
     internal static bool WaitedMostly(TimeSpan? first, TimeSpan? last, TimeSpan between) => last - first < between / 2;
 
     private static List<(int Thread, TimeSpan? Time)> Runnable(int pid)

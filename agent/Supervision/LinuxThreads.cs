@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// Tells that a process is dead before the kernel reports its end. The last thread of a dying process first frees all its memory, which
+/// Detects that a process is dead before the kernel reports its end. The last thread of a dying process first frees all its memory, which
 /// takes long for a large buffer pool. The other threads end at once, and a pidfd of a thread reports that (Linux 6.9 and later).
 /// </summary>
 internal static class LinuxThreads
@@ -23,7 +23,7 @@ internal static class LinuxThreads
     private const int StatusField = 49;
 
     /// <summary>
-    /// Blocks until no thread of the process can run any more, and returns its wait status. Null: only the end of the process tells that,
+    /// Blocks until no thread of the process can run any more, and returns its wait status. Null: only the end of the process shows that,
     /// because it came first, its status is 0 or hidden, or the kernel has no pidfds for threads.
     /// </summary>
     public static int? WaitForDeath(int pid, int pidfd)

@@ -2,11 +2,11 @@ using System.Globalization;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>How much memory this machine has, or the container or service that the agent runs in, where that has less.</summary>
+/// <summary>How much memory this machine has, or the container or service that the agent runs in, if that has less.</summary>
 public static class MachineMemory
 {
     /// <param name="root">Where /proc and /sys are: another one for tests.</param>
-    /// <returns>Bytes; 0: nothing says.</returns>
+    /// <returns>Bytes; 0: unknown.</returns>
     public static long Read(string root = "/")
     {
         try
@@ -20,7 +20,7 @@ public static class MachineMemory
         }
     }
 
-    /// <summary>How many bytes another process can have without swapping. The page cache counts as free; null: nothing says.</summary>
+    /// <summary>How many bytes another process can have without swapping. The page cache counts as free; null: unknown.</summary>
     /// <param name="root">Where /proc and /sys are: another one for tests.</param>
     public static long? Available(string root = "/")
     {
@@ -35,11 +35,11 @@ public static class MachineMemory
         }
     }
 
-    /// <summary>What the kernel cannot take back from a control group, by the names of version 2 and of version 1.</summary>
+    /// <summary>The memory that the kernel cannot reclaim from a control group, by the field names of versions 2 and 1.</summary>
     private static long Held(string group) => File.ReadLines(Path.Combine(group, "memory.stat")).Select(line => line.Split(' '))
         .Where(p => p is ["anon" or "total_rss", _]).Sum(p => ReadNumber(p[1]));
 
-    /// <summary>Of each control group that this process is in, from its own to the outermost that it sees.</summary>
+    /// <summary>The limits of this process's control groups, from its own to the outermost visible one.</summary>
     private static IEnumerable<(string Folder, long Limit)> Limits(string root)
     {
         var lines = File.ReadAllLines(Path.Combine(root, "proc/self/cgroup"));
@@ -69,7 +69,7 @@ public static class MachineMemory
         .Where(p => p[0] == name && p.Length == 2)
         .Select(p => ReadNumber(p[1].Replace("kB", "", StringComparison.Ordinal)) * 1024).FirstOrDefault();
 
-    /// <summary>0: it is no number, such as "max".</summary>
+    /// <summary>0: the text is not a number, such as "max".</summary>
     private static long ReadNumber(string text) =>
         long.TryParse(text.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 }

@@ -11,7 +11,7 @@ namespace MySqlHa.Supervision;
 /// </summary>
 public sealed partial record MysqldBinary(string Path, Version Version, string VersionText)
 {
-    /// <summary>The oldest server whose statements and variables this agent speaks.</summary>
+    /// <summary>The oldest server whose statements and variables this agent supports.</summary>
     public static readonly Version Oldest = new(8, 4);
 
     /// <summary>Runs the program once with --version. Throws <see cref="SupervisionException"/> with a sentence for a person.</summary>
@@ -30,7 +30,7 @@ public sealed partial record MysqldBinary(string Path, Version Version, string V
                 SupervisionError.WrongBinary, $"'{path} --version' failed with {exitCode}: {FirstLine(output)}");
     }
 
-    /// <summary>What a program that calls itself this is worth. Separate from running it, so that it can be tried on any text.</summary>
+    /// <summary>Parses and validates the output of --version. Separate from running the program, so that tests can pass any text.</summary>
     internal static MysqldBinary Judge(string path, string text)
     {
         if (text.Contains("MariaDB", StringComparison.OrdinalIgnoreCase))
@@ -44,7 +44,7 @@ public sealed partial record MysqldBinary(string Path, Version Version, string V
         var match = VersionPattern().Match(text);
         if (!match.Success)
         {
-            throw new SupervisionException(SupervisionError.WrongBinary, $"'{path}' does not say that it is mysqld: {FirstLine(text)}");
+            throw new SupervisionException(SupervisionError.WrongBinary, $"'{path}' does not identify itself as mysqld: {FirstLine(text)}");
         }
 
         var version = new Version(Number(match, 1), Number(match, 2), Number(match, 3));

@@ -10,15 +10,12 @@ internal sealed class MysqldErrorLog(string path, long from)
 
     public static MysqldErrorLog FromNow(string path) => new(path, File.Exists(path) ? new FileInfo(path).Length : 0);
 
-    /// <summary>
-    /// The last lines that mysqld itself calls errors, without their time stamps and without data of clients; oldest first. Empty where
-    /// there is no log.
-    /// </summary>
+    /// <summary>The last [ERROR] lines, without timestamps and client data; oldest first. Empty if there is no log.</summary>
     public IReadOnlyList<string> LastErrors(int count) =>
         [.. Lines().Where(l => l.Contains("[ERROR]", StringComparison.Ordinal)).Select(l => MysqlWords.OfLog(WithoutStamp(l)))
             .Where(l => !l.EndsWith("Aborting", StringComparison.Ordinal)).TakeLast(count)];
 
-    /// <summary>The last lines of any kind: what there is to say where mysqld never came to write an error.</summary>
+    /// <summary>The last lines of any kind, for a mysqld that exited before it logged an error.</summary>
     public IReadOnlyList<string> LastLines(int count) => [.. Lines().TakeLast(count).Select(MysqlWords.OfLog)];
 
     private static string WithoutStamp(string line) => line[line.IndexOf("[ERROR]", StringComparison.Ordinal)..];
@@ -28,7 +25,7 @@ internal sealed class MysqldErrorLog(string path, long from)
         try
         {
             using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            file.Position = Math.Max(from > file.Length ? 0 : from, file.Length - LongestRead); // shorter than it was: another one by now
+            file.Position = Math.Max(from > file.Length ? 0 : from, file.Length - LongestRead); // a file that shrank was replaced
             using var reader = new StreamReader(file, Encoding.UTF8);
             return [.. reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
         }

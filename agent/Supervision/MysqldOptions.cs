@@ -12,10 +12,10 @@ public sealed record MysqldOptions
 
     public required string DataDirectory { get; init; }
 
-    /// <summary>The cluster that a new data directory is made for; empty: not said.</summary>
+    /// <summary>The cluster that a new data directory is made for; empty: unspecified.</summary>
     public string Cluster { get; init; } = "";
 
-    /// <summary>The node that it is made on; empty: not said.</summary>
+    /// <summary>The node that a new data directory is made on; empty: unspecified.</summary>
     public string Node { get; init; } = "";
 
     /// <summary>
@@ -29,7 +29,7 @@ public sealed record MysqldOptions
     public int Port { get; init; } = 3306;
 
     /// <summary>
-    /// Different on each node, never 0, and derived from the node's id by the caller. It does not tell which server holds a transaction.
+    /// Different on each node, never 0, and derived from the node's id by the caller. It does not show which server holds a transaction.
     /// </summary>
     public required uint ServerId { get; init; }
 
@@ -51,7 +51,7 @@ public sealed record MysqldOptions
     public ImmutableSortedDictionary<string, string> Settings { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>
-    /// In place of the agent's small defaults, where <see cref="Settings"/> does not name them: see <see cref="ServerDefaults"/>.
+    /// Replaces the agent's small defaults, unless <see cref="Settings"/> overrides them: see <see cref="ServerDefaults"/>.
     /// </summary>
     public ImmutableSortedDictionary<string, string> Defaults { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
@@ -60,14 +60,15 @@ public sealed record MysqldOptions
     /// </summary>
     public ImmutableArray<string> StartStatements { get; init; } = [];
 
-    /// <summary>Null, and where the server has one of its owner's: mysqld finds its own.</summary>
+    /// <summary>If this is null, or the server has its owner's certificate, mysqld finds its certificate itself.</summary>
     public ShownCertificate? Certificate { get; init; }
 
-    /// <summary>For this process alone: another one may need another path to the same socket.</summary>
+    /// <summary>The socket's path for this process; another process may need another path to the same socket.</summary>
     public string Socket => SocketPath.ForUs(RunDirectory, SocketName);
 
-    /// <summary>For a mysqld of these options.</summary>
-    internal string SocketOfServer => SocketPath.ForServer(RunDirectory, SocketName, DataDirectory) ?? Path.Combine(RunDirectory, SocketName);
+    /// <summary>The socket's path for a mysqld with these options.</summary>
+    internal string SocketOfServer =>
+        SocketPath.ForServer(RunDirectory, SocketName, DataDirectory) ?? Path.Combine(RunDirectory, SocketName);
 
     /// <summary>For mysqld's temporary files, unless its settings name another.</summary>
     public string TemporaryDirectory => Path.Combine(RunDirectory, "tmp");
@@ -76,7 +77,7 @@ public sealed record MysqldOptions
 
     internal string RecordFile => Path.Combine(RunDirectory, "mysqld.json");
 
-    /// <summary>The same options with absolute paths. Throws <see cref="SupervisionException"/> naming the value that cannot be.</summary>
+    /// <summary>The same options with absolute paths. Throws <see cref="SupervisionException"/> naming the invalid value.</summary>
     public MysqldOptions Validated()
     {
         var absolute = this with
@@ -86,7 +87,7 @@ public sealed record MysqldOptions
             ErrorLog = Absolute(ErrorLog),
         };
         Require(ServerId != 0, "ServerId is 0: mysqld needs a number from 1 to 4294967295.");
-        Require(System.Net.IPAddress.TryParse(Host, out _), $"Host '{Host}' is no IP address: mysqld listens on one of this machine's.");
+        Require(System.Net.IPAddress.TryParse(Host, out _), $"Host '{Host}' is not an IP address: use an address of this machine.");
         Require(Port is > 0 and < 65536, $"Port {Port} is not a port: 1 to 65535.");
         Require(ReplicaNetTimeoutSeconds is >= 1 and <= 60, $"ReplicaNetTimeoutSeconds {ReplicaNetTimeoutSeconds} is not within 1 to 60.");
         Require(

@@ -20,7 +20,7 @@ public static class MysqldProcess
 
     /// <summary>
     /// Starts mysqld and returns when it answers on its socket. Cancelled, it leaves the process running, to be adopted
-    /// (crash recovery may take minutes). Throws <see cref="SupervisionException"/> where it cannot start or exits before it answers.
+    /// (crash recovery may take minutes). Throws <see cref="SupervisionException"/> if it cannot start or exits before it answers.
     /// </summary>
     public static async Task<RunningMysqld> StartAsync(MysqldOptions options, CancellationToken cancellation)
     {
@@ -34,7 +34,7 @@ public static class MysqldProcess
             _ = Directory.CreateDirectory(Path.GetDirectoryName(options.ErrorLog)!);
             var (configured, timeZone) = NamedTimeZones.MoveToInitFile(options);
             SecretFile.Write(options.ConfigFile, MysqldSettings.Render(configured) + OwnAccounts.Write(options, timeZone));
-            // A killed mysqld leaves these; their process number may be somebody else's by now.
+            // A killed mysqld leaves these; its process id may have been reused since.
             File.Delete(options.Socket);
             File.Delete(options.Socket + ".lock");
             BinlogPurge.Complete(options.DataDirectory);
@@ -52,8 +52,8 @@ public static class MysqldProcess
     }
 
     /// <summary>
-    /// The mysqld of these options that runs already, or null. It must be the recorded one (process number, start time and
-    /// boot) and be told our data directory; with the record lost, any process told our my.cnf and data directory is ours.
+    /// Returns the running mysqld of these options, or null. It must match the record (process id, start time and boot) and have our data
+    /// directory in its arguments. If the record is lost, any process started with our my.cnf and data directory is ours.
     /// </summary>
     public static RunningMysqld? TryAdopt(MysqldOptions options)
     {
@@ -80,7 +80,7 @@ public static class MysqldProcess
         return held;
     }
 
-    /// <summary>Waits until the server speaks on its socket; throws where the process ends first. For an adopted one as well.</summary>
+    /// <summary>Waits until the server, started or adopted, answers on its socket. Throws if the process exits first.</summary>
     public static Task WaitUntilReadyAsync(MysqldOptions options, RunningMysqld mysqld, CancellationToken cancellation) =>
         WaitUntilReadyAsync(options.Validated(), mysqld, new MysqldErrorLog(options.ErrorLog, 0), cancellation);
 
@@ -187,7 +187,7 @@ public static class MysqldProcess
         }
         catch (JsonException)
         {
-            return null; // as good as none: the search by arguments finds the process
+            return null; // treated as missing: the search by arguments finds the process
         }
     }
 

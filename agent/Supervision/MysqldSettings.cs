@@ -7,14 +7,14 @@ namespace MySqlHa.Supervision;
 
 /// <summary>
 /// Writes the my.cnf of the cluster's mysqld. The protocol relies on the protected settings, so nothing may override them, in any spelling
-/// that mysqld accepts. The modest ones are defaults that a configuration may change.
+/// that mysqld accepts. The other ones are defaults that a configuration may change.
 /// </summary>
 public static partial class MysqldSettings
 {
     /// <summary>Never falls back to asynchronous by itself: MySQL's largest value, 49 days.</summary>
     public const uint SemiSyncTimeoutMilliseconds = uint.MaxValue;
 
-    // Each run of mysqld, whatever for, wants the folder that was compiled in for it, which only packages with a service of their own make.
+    // By default every run of mysqld requires a compiled-in folder, which only packages with their own service create.
     private const string FilePriv = "secure_file_priv";
     private const string NoFilePriv = $"{FilePriv} = NULL";
 
@@ -26,10 +26,11 @@ public static partial class MysqldSettings
         ["enforce_gtid_consistency"] = "ON",
         ["log_bin"] = "binlog",
         ["log_replica_updates"] = "ON",
-        ["replicate_same_server_id"] = "ON", // a node has one server_id for ever, and its data may be made anew: GTIDs alone say what it holds
+        // A node keeps its server_id even if its data is recreated, so only GTIDs determine what it holds.
+        ["replicate_same_server_id"] = "ON",
         ["binlog_format"] = "ROW",
         ["sync_binlog"] = "1",
-        ["binlog_error_action"] = "ABORT_SERVER", // else a server that cannot log goes on without, and commits what nobody else gets
+        ["binlog_error_action"] = "ABORT_SERVER", // otherwise a server that cannot log keeps committing without replicating
         ["innodb_flush_log_at_trx_commit"] = "1",
         ["relay_log"] = "relay",
         ["relay_log_recovery"] = "OFF", // ON throws received, acknowledged transactions away at a start
@@ -39,7 +40,7 @@ public static partial class MysqldSettings
         ["read_only"] = "ON",
         ["offline_mode"] = "ON",
         ["replica_preserve_commit_order"] = "ON",
-        ["rpl_stop_replica_timeout"] = "2", // the least: STOP REPLICA says that it waits, and is not waited for
+        ["rpl_stop_replica_timeout"] = "2", // the minimum: STOP REPLICA reports a pending stop instead of blocking
         ["rpl_semi_sync_source_enabled"] = "OFF",
         ["rpl_semi_sync_source_timeout"] = SemiSyncTimeoutMilliseconds.ToString(CultureInfo.InvariantCulture),
         ["rpl_semi_sync_source_wait_point"] = "AFTER_SYNC",
@@ -55,7 +56,7 @@ public static partial class MysqldSettings
         ["disabled_storage_engines"] = "MyISAM,MRG_MYISAM,ARCHIVE,CSV,BLACKHOLE,FEDERATED,MEMORY,EXAMPLE",
     }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    // Derived from the options; as untouchable as the others.
+    // Derived from the options; protected like the others.
     private static readonly ImmutableArray<string> Owned =
     [
         "datadir", "bind_address", "port", "socket", "pid_file", "log_error", "server_id", "report_host", "report_port", "user",
@@ -82,12 +83,12 @@ public static partial class MysqldSettings
         ["performance_schema_error_size"] = "0",
         ["max_connections"] = "300",
         ["log_bin_trust_function_creators"] = "ON", // the binary log has rows, so functions are no danger, and nobody has SUPER
-        ["max_connect_errors"] = "4294967295", // a peer that came and went too often would be locked out
+        ["max_connect_errors"] = "4294967295", // a peer that dropped its connection too often would be locked out
         ["skip_name_resolve"] = "ON", // a name server that hangs must not hang a login
 
-        // While no worker is free, MySQL's coordinator asks for one again and again and yields in between, a whole core of it
-        // (sql/rpl_mta_submode.cc, Mts_submode_logical_clock::get_least_occupied_worker): with 4 workers and 8 writers it took
-        // the leader half of its commits where both were on one machine of two cores.
+        // While no worker is free, MySQL's coordinator spins and uses a whole core (sql/rpl_mta_submode.cc,
+        // Mts_submode_logical_clock::get_least_occupied_worker). With 4 workers and 8 writers, that halves the leader's commit rate if both
+        // servers share a machine with two cores.
         ["replica_parallel_workers"] = "16",
         ["max_relay_log_size"] = "2M", // an applier that restarts reads the oldest one again
         ["binlog_expire_logs_seconds"] = "259200", // three days: time for a broken node to come back without a clone
@@ -97,12 +98,11 @@ public static partial class MysqldSettings
         [FilePriv] = "NULL",
         ["log_error_verbosity"] = "2",
 
-        // MySQL's default but for NO_ENGINE_SUBSTITUTION: with that, a dump with a MyISAM table ends there, and without, the table is
-        // InnoDB's.
+        // MySQL's default without NO_ENGINE_SUBSTITUTION, so a MyISAM table in a dump becomes InnoDB instead of failing the load.
         ["sql_mode"] = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO",
     }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    // Of a server that works beside production, on a copy.
+    // Settings of a server that runs on a copy, beside production.
     private static readonly ImmutableSortedDictionary<string, string> Scratch = new Dictionary<string, string>
     {
         ["skip_networking"] = "ON",
@@ -151,28 +151,29 @@ public static partial class MysqldSettings
         }
     }
 
-    /// <summary>What only the agent sets.</summary>
+    /// <summary>The settings that only the agent sets.</summary>
     internal static IEnumerable<string> Kept => Protected.Keys.Concat(Owned);
 
-    /// <summary>Whether somebody else than the agent may set it.</summary>
+    /// <summary>Whether users may change this setting.</summary>
     public static bool MayBeSet(string key) => ClashOf(key) is null;
 
     private static string? ClashOf(string key)
     {
         var plain = Plain(key);
-        // mysqld takes any unambiguous beginning of a name for the name.
+        // mysqld accepts any unambiguous prefix of a name.
         return Modest.ContainsKey(plain) ? null
             : Kept.FirstOrDefault(p => Plain(p).StartsWith(plain, StringComparison.Ordinal));
     }
 
-    /// <summary>What our own my.cnf sets it to where nobody sets it; null: mysqld's own default.</summary>
+    /// <summary>The setting's default in the agent's my.cnf; null: mysqld's own default.</summary>
     public static string? DefaultOf(string name) => Modest.GetValueOrDefault(name);
 
     internal static string Render(MysqldOptions options)
     {
         var lines = Common(options);
         lines.AddRange(Protected.Select(s => $"{s.Key} = {s.Value}"));
-        lines.AddRange(Modest.SetItems(options.Defaults).Where(s => options.Settings.Keys.All(k => Plain(k) != Plain(s.Key))).Select(s => $"{s.Key} = {s.Value}"));
+        lines.AddRange(Modest.SetItems(options.Defaults).Where(s => options.Settings.Keys.All(k => Plain(k) != Plain(s.Key)))
+            .Select(s => $"{s.Key} = {s.Value}"));
         lines.AddRange(
         [
             $"bind_address = {options.Host}",
@@ -188,7 +189,7 @@ public static partial class MysqldSettings
         lines.AddRange(options.Settings.Select(Line));
         if (options.Certificate is { } shown && !ShownCertificate.IsOwners(options))
         {
-            // Behind the settings: an authority that they name is in this file too.
+            // These lines follow the settings and override them. A CA that the settings name is included in this CA file.
             lines.AddRange(
             [
                 $"ssl_cert = {Quoted(shown.CertificateFile)}",
@@ -200,14 +201,14 @@ public static partial class MysqldSettings
         return Text(lines);
     }
 
-    /// <summary>Whether the setting says which certificate mysqld shows; mysqld takes a beginning of a name, too.</summary>
+    /// <summary>Whether the setting selects mysqld's certificate. mysqld also accepts a prefix of a name.</summary>
     internal static bool NamesCertificate(string key) => Plain(key) is var plain
         && (plain == "ssl" || plain.StartsWith("ssl_ce", StringComparison.Ordinal) || plain.StartsWith("ssl_k", StringComparison.Ordinal));
 
-    /// <summary>Where clients' certificates are to be of another authority than mysqld's own; null: not said.</summary>
+    /// <summary>The CA file for client certificates, if the settings name one other than mysqld's own; otherwise null.</summary>
     internal static string? AuthorityIn(MysqldOptions options) => options.Settings.FirstOrDefault(s => Plain(s.Key) == "ssl_ca").Value;
 
-    /// <summary>For <see cref="PrivateMysqld"/>: the cluster's settings, but out of everyone's reach and open to changes.</summary>
+    /// <summary>For <see cref="PrivateMysqld"/>: the cluster's settings, but without networking, and writable.</summary>
     internal static string RenderPrivate(MysqldOptions options) =>
         Render(NamedTimeZones.Without(options))
         + "skip_networking = ON\nskip_grant_tables = ON\nread_only = OFF\nsuper_read_only = OFF\noffline_mode = OFF\n";
@@ -216,14 +217,15 @@ public static partial class MysqldSettings
     internal static string RenderScratch(MysqldOptions options, IReadOnlyDictionary<string, string> settings) => Text(
     [
         .. Common(options), "skip_log_bin",
-        .. Scratch.Where(s => settings.Keys.All(k => Plain(k) != Plain(s.Key))).Select(s => $"{s.Key} = {s.Value}"), .. settings.Select(Line),
+        .. Scratch.Where(s => settings.Keys.All(k => Plain(k) != Plain(s.Key))).Select(s => $"{s.Key} = {s.Value}"),
+        .. settings.Select(Line),
     ]);
 
     /// <summary>For the one run that makes the data directory: no plugin is loaded then, and no engine may be missing.</summary>
     internal static string RenderForInitialisation(MysqldOptions options)
     {
         var lines = Common(options);
-        // Where a container's filter refuses native AIO, InnoDB logs an error and does without; here an error ends the initialisation.
+        // If a container's filter refuses native AIO, InnoDB logs an error and does without; here an error ends the initialisation.
         lines.AddRange(["partial_revokes = ON", "innodb_redo_log_capacity = 128M", "innodb_buffer_pool_size = 64M",
             "innodb_use_native_aio = OFF", "log_error_verbosity = 2", "mysqlx = OFF", NoFilePriv]);
         var schema = new[] { "lower_case_table_names", "innodb_page_size", "innodb_data_file_path", "innodb_undo_tablespaces",
@@ -233,19 +235,20 @@ public static partial class MysqldSettings
     }
 
     /// <summary>
-    /// For the private server that replays an archived log. Nothing of it has to outlive a crash, for a restore begins anew then. Its
+    /// For the private server that replays an archived log. It needs no durability, because a restore starts over after a crash. Its
     /// accounts are in force, because the log has statements about accounts.
     /// </summary>
     internal static string RenderForReplay(MysqldOptions options, ReplaySettings replay) => Text(
     [
         .. Common(options),
         .. options.Settings.Select(Line),
-        "skip_networking = ON", "mysqlx = OFF", "skip_log_bin", "event_scheduler = OFF", "persisted_globals_load = OFF", "partial_revokes = ON",
-        "performance_schema = OFF", "gtid_mode = ON", "enforce_gtid_consistency = ON",
+        "skip_networking = ON", "mysqlx = OFF", "skip_log_bin", "event_scheduler = OFF", "persisted_globals_load = OFF",
+        "partial_revokes = ON", "performance_schema = OFF", "gtid_mode = ON", "enforce_gtid_consistency = ON",
         // What the cluster accepted has the same result here. The log says which SQL mode each statement had.
         $"disabled_storage_engines = {Protected["disabled_storage_engines"]}", "innodb_strict_mode = OFF",
         "loose_mysql_native_password = ON",
-        $"relay_log = {Quoted(replay.RelayLog)}", "relay_log_recovery = OFF", "relay_log_purge = ON", "sync_relay_log = 0", "skip_replica_start = ON",
+        $"relay_log = {Quoted(replay.RelayLog)}", "relay_log_recovery = OFF", "relay_log_purge = ON", "sync_relay_log = 0",
+        "skip_replica_start = ON",
         "replicate_same_server_id = ON", "replica_preserve_commit_order = ON", "rpl_stop_replica_timeout = 60",
         string.Create(CultureInfo.InvariantCulture, $"replica_parallel_workers = {replay.Workers}"),
         string.Create(CultureInfo.InvariantCulture, $"innodb_buffer_pool_size = {replay.BufferPool}"),
@@ -253,7 +256,7 @@ public static partial class MysqldSettings
         "max_connections = 20", NoFilePriv, "log_error_verbosity = 2",
     ]);
 
-    /// <summary>These, and no more than the server program needs to judge them.</summary>
+    /// <summary>Renders these settings, plus the minimum that mysqld needs to validate them.</summary>
     internal static string RenderAlone(MysqldOptions options, IEnumerable<KeyValuePair<string, string>> settings) =>
         Text([Temporary(options), NoFilePriv, .. settings.Select(Line), "log_error_verbosity = 2"]);
 
@@ -271,7 +274,7 @@ public static partial class MysqldSettings
         ];
         if (Environment.UserName == "root")
         {
-            lines.Add("user = root"); // mysqld wants to be told so twice
+            lines.Add("user = root"); // mysqld runs as root only if that is explicit
         }
 
         return lines;
@@ -297,7 +300,7 @@ public static partial class MysqldSettings
     private static string Quoted(string value) =>
         $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>One spelling for the many that mysqld takes: dashes, prefixes, and the older words for source and replica.</summary>
+    /// <summary>Normalises the spellings that mysqld accepts: dashes, prefixes, and the older words for source and replica.</summary>
     internal static string Plain(string key)
     {
         var plain = key.ToLowerInvariant().Replace('-', '_').Replace("slave", "replica", StringComparison.Ordinal)

@@ -4,17 +4,17 @@ using System.Runtime.InteropServices;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// How many files this process and those it starts may open. A login has 1,024 and may ask for more; .NET's runtime asks by itself, a
+/// The open-file limit of this process and its children. A login starts with 1,024 and may raise that; .NET's runtime does so by itself, a
 /// native build of the agent does not.
 /// </summary>
 public static partial class OpenFiles
 {
-    /// <summary>As many as an agent asks for: systemd's own idea of "no limit", and more than 100,000 clients need.</summary>
+    /// <summary>The limit that an agent requests: systemd's value for "no limit", and more than 100,000 clients need.</summary>
     private const ulong Enough = 1 << 20;
     private const int NumberOfFiles = 7; // RLIMIT_NOFILE, the same on x86-64 and arm64
 
-    // What mysqld keeps for itself before it counts clients (adjust_max_connections in sql/mysqld.cc): ten files, and two for each of the
-    // 400 tables that it has open at least.
+    // Files that mysqld reserves before it counts clients (adjust_max_connections in sql/mysqld.cc): ten, plus two for each of at least 400
+    // open tables.
     private const int OfMysqldItself = 810;
 
     /// <summary>Raises this process' limit as far as it may. Children inherit it. Returns the limit.</summary>
@@ -34,7 +34,7 @@ public static partial class OpenFiles
         return (int)Math.Min(limits.Now, int.MaxValue);
     }
 
-    /// <summary>Where a mysqld with these settings would take fewer clients than its max_connections; null: it takes them all.</summary>
+    /// <summary>Returns the shortfall if mysqld would accept fewer clients than max_connections; otherwise null.</summary>
     public static FewFiles? TooFewFor(IReadOnlyDictionary<string, string> settings, int files)
     {
         var asked = settings.FirstOrDefault(s => s.Key.Replace('-', '_') == "max_connections").Value
@@ -44,7 +44,7 @@ public static partial class OpenFiles
             : null;
     }
 
-    /// <summary>What setrlimit takes: the limit that holds, and how far the process itself may raise it.</summary>
+    /// <summary>The argument of setrlimit: the soft limit and the hard limit.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private readonly record struct Limits(ulong Now, ulong Most);
 
@@ -56,7 +56,7 @@ public static partial class OpenFiles
 }
 
 /// <summary>A mysqld that may open fewer files than its clients need.</summary>
-/// <param name="Clients">That it takes.</param>
+/// <param name="Clients">How many clients it accepts.</param>
 /// <param name="Wanted">Its max_connections.</param>
-/// <param name="Needed">Files for as many.</param>
+/// <param name="Needed">The number of files that max_connections needs.</param>
 public sealed record FewFiles(int Clients, int Wanted, int Files, int Needed);

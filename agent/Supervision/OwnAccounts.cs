@@ -1,7 +1,7 @@
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// Statements about the cluster's own accounts for each start of mysqld. Rules for people (password expiry, a limit of connections per
+/// Statements about the cluster's own accounts for each start of mysqld. Rules for users (password expiry, a limit of connections per
 /// user) must not lock an agent or a follower out, and a new version of the agent may need more rights in an older cluster. mysqld reads
 /// them as its init_file, before it accepts connections.
 /// </summary>
@@ -16,7 +16,7 @@ internal static class OwnAccounts
 
         """;
 
-    /// <summary>Lays the file down; returns its line for my.cnf.</summary>
+    /// <summary>Writes the file; returns its line for my.cnf.</summary>
     public static string Write(MysqldOptions options, string timeZone = "")
     {
         var path = Path.Combine(options.RunDirectory, "start.sql");

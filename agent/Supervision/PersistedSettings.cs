@@ -3,13 +3,13 @@ using System.Text.Json;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// What somebody set by SET PERSIST on a server, in mysqld-auto.cnf below its data. The cluster's servers do not read it.
+/// Settings stored by SET PERSIST, in mysqld-auto.cnf in the data directory. The cluster's servers do not read them.
 /// </summary>
 public static class PersistedSettings
 {
     public const string File = "mysqld-auto.cnf";
 
-    /// <summary>The names of the settings, sorted; none where the file is missing or is none of MySQL's.</summary>
+    /// <summary>The names of the settings, sorted; empty if the file is missing or invalid.</summary>
     public static IReadOnlyList<string> NamesIn(string directory)
     {
         try
@@ -23,7 +23,7 @@ public static class PersistedSettings
     }
 
     /// <summary>
-    /// Throws <see cref="JsonException"/> where it is no JSON, and <see cref="InvalidOperationException"/> where a name is no text.
+    /// Throws <see cref="JsonException"/> for invalid JSON, and <see cref="InvalidOperationException"/> if a name is not valid text.
     /// </summary>
     internal static IReadOnlyList<string> NamesOf(ReadOnlySpan<byte> file)
     {

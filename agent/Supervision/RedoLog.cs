@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// Whether InnoDB was shut down cleanly, told from its files alone: mysqld writes the log's last position into the system tablespace
-/// only when it ends in order, and after that no record follows the log's checkpoint. Formats: MySQL 8.0.30 and later
+/// Whether InnoDB was shut down cleanly, judged from its files alone: mysqld writes the log's last position into the system tablespace
+/// only at a clean shutdown, and after that no record follows the log's checkpoint. Formats: MySQL 8.0.30 and later
 /// (storage/innobase/include/log0constants.h, fil0types.h).
 /// </summary>
 internal static class RedoLog
@@ -17,7 +17,7 @@ internal static class RedoLog
     private const int CheckpointLsn = 8; // in each of the two checkpoint blocks
     private const int DataLength = 4; // in the head of a log block
 
-    /// <summary>False where it was not, or where that cannot be told.</summary>
+    /// <summary>False if the shutdown was not clean, or if that cannot be determined.</summary>
     public static bool EndedCleanly(string dataDirectory)
     {
         var tablespace = ReadAt(Path.Combine(dataDirectory, "ibdata1"), FlushLsn, sizeof(long));
@@ -49,7 +49,7 @@ internal static class RedoLog
 
     private static long Number(byte[] bytes, int at) => BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(at));
 
-    /// <summary>Null where the file is missing or ends before, or there is no such place.</summary>
+    /// <summary>Null if the file is missing or too short, or the offset is negative.</summary>
     private static byte[]? ReadAt(string path, long offset, int length)
     {
         if (!File.Exists(path) || offset < 0)

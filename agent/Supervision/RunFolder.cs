@@ -2,7 +2,7 @@ namespace MySqlHa.Supervision;
 
 /// <summary>
 /// The directory of <see cref="MysqldOptions.RunDirectory"/>, with room for mysqld's temporary files. They are beside the data: a large
-/// ALTER or transaction has the whole volume then, and not what the system has for /tmp, which may be memory.
+/// ALTER or transaction can then use the whole volume instead of /tmp, which may be in memory.
 /// </summary>
 internal static class RunFolder
 {
@@ -12,7 +12,7 @@ internal static class RunFolder
         SecretFile.CreateDirectory(options.TemporaryDirectory);
     }
 
-    /// <summary>The same, without what a killed server left there. None may run with these options.</summary>
+    /// <summary>Also removes the temporary files of a killed server. No server may be running with these options.</summary>
     public static void MakeClean(MysqldOptions options)
     {
         if (Directory.Exists(options.TemporaryDirectory))

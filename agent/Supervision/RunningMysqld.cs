@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>How a mysqld ended. Code and signal are unknown where it was not our child.</summary>
+/// <summary>How a mysqld ended. Code and signal are unknown if it was not our child.</summary>
 /// <param name="LastErrors">The last [ERROR] lines of its log, oldest first.</param>
 public sealed record ExitReport(int Pid, int? ExitCode, int? Signal, IReadOnlyList<string> LastErrors)
 {
@@ -37,7 +37,7 @@ public sealed class RunningMysqld
     public int Pid { get; }
 
     /// <summary>
-    /// The kernel's start time of the process, in its ticks since boot. With the number it names the process for this boot.
+    /// The kernel's start time of the process, in its ticks since boot. With the pid it identifies the process for this boot.
     /// </summary>
     public long StartTime { get; }
 
@@ -50,7 +50,7 @@ public sealed class RunningMysqld
     /// </summary>
     public Task<ExitReport> Died => _died.Task;
 
-    /// <summary>Done as soon as the process has ended and, where it was our child, is reaped.</summary>
+    /// <summary>Done as soon as the process has ended and, if it was our child, is reaped.</summary>
     public Task<ExitReport> Exited => _exited.Task;
 
     /// <summary>
@@ -90,7 +90,7 @@ public sealed class RunningMysqld
             return new RunningMysqld(pid, started, pidfd, child, log);
         }
 
-        // A child that is dead already (an unreaped one keeps its number, so it is no other): it is told as an exit.
+        // A child that has already died is reported as an exit. Its pid cannot be reused until it is reaped.
         if (child && pidfd >= 0)
         {
             return new RunningMysqld(pid, startTime ?? 0, pidfd, child, log);

@@ -11,14 +11,15 @@ namespace MySqlHa.Supervision;
 /// </summary>
 public static partial class SchemaFolders
 {
-    /// <summary>Removes empty ones that no schema owns. Only while nobody can make or drop a schema.</summary>
-    /// <param name="schemas">All that the server has.</param>
-    /// <param name="settings">What mysqld is started with: a folder that one of them names is not touched.</param>
+    /// <summary>Removes empty folders that no schema owns. Call this only while no session can create or drop a schema.</summary>
+    /// <param name="schemas">All schemas of the server.</param>
+    /// <param name="settings">The values of mysqld's settings: a folder that one of them names is not touched.</param>
     public static ImmutableArray<string> RemoveUnowned(
         string dataDirectory, IReadOnlyCollection<string> schemas, IEnumerable<string> settings)
     {
         var plain = schemas.ToHashSet(StringComparer.Ordinal);
-        var named = settings.Select(v => Path.TrimEndingDirectorySeparator(Path.GetFullPath(v, dataDirectory))).ToHashSet(StringComparer.Ordinal);
+        var named = settings.Select(v => Path.TrimEndingDirectorySeparator(Path.GetFullPath(v, dataDirectory)))
+            .ToHashSet(StringComparer.Ordinal);
         var empty = Directory.EnumerateDirectories(dataDirectory)
             .Where(d => Encoded().IsMatch(Path.GetFileName(d)) && !plain.Contains(Path.GetFileName(d)) && !named.Contains(d))
             .Where(d => !Directory.EnumerateFileSystemEntries(d).Any()).ToList();
@@ -31,15 +32,15 @@ public static partial class SchemaFolders
         var left = empty.Where(d => !owned.Exists(p => p.IsMatch(Path.GetFileName(d)))).ToImmutableArray();
         foreach (var folder in left)
         {
-            Directory.Delete(folder); // fails where it is not empty any more
+            Directory.Delete(folder); // fails if it is not empty any more
         }
 
         return [.. left.Select(d => Path.GetFileName(d))];
     }
 
     /// <summary>
-    /// MySQL writes a letter that is no ASCII letter, digit or underscore as @ and its number, and some alphabets as @ and two characters
-    /// by a table of its own: there whatever could be meant is taken to be.
+    /// MySQL encodes characters other than ASCII letters, digits and underscores as @ and their code, and some alphabets as @ and two
+    /// characters from its own table. For non-ASCII characters the pattern matches every possible encoding.
     /// </summary>
     private static Regex PatternOf(string schema)
     {
@@ -54,7 +55,7 @@ public static partial class SchemaFolders
         return new Regex(pattern.Append("\\z").ToString(), RegexOptions.CultureInvariant);
     }
 
-    /// <summary>What a schema's folder may be called.</summary>
+    /// <summary>Matches valid names of schema folders.</summary>
     [GeneratedRegex("\\A[0-9A-Za-z_@][0-\\x7f]*\\z")]
     private static partial Regex Encoded();
 }

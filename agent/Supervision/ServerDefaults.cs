@@ -4,7 +4,7 @@ using System.Globalization;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// What mysqld is started with where nobody says otherwise, by the memory that it may use. The small defaults of
+/// The default settings of mysqld, scaled to the memory that it may use. The small defaults of
 /// <see cref="MysqldSettings"/> let three nodes run on a laptop; a server reads and writes several times as fast with these.
 /// </summary>
 public static class ServerDefaults
@@ -12,17 +12,17 @@ public static class ServerDefaults
     private const long MiB = 1 << 20;
     private const long GiB = 1 << 30;
 
-    /// <summary>With less, the small defaults are right.</summary>
+    /// <summary>With less memory, the small defaults apply.</summary>
     public const long Least = 640 * MiB;
 
     /// <summary>
-    /// Of a machine that mysqld has to itself: the rest is for the agent, the page cache, and a second server that copies or proves
+    /// mysqld's share of a dedicated machine's memory. The rest is for the agent, the page cache, and a second server that copies or proves
     /// backups.
     /// </summary>
     public static long ShareOf(long machine) => (machine * 7 / 10) - (256 * MiB);
 
-    /// <param name="memory">That mysqld may use, in bytes.</param>
-    /// <param name="disk">Size of the disk that its data is on: the redo log takes its whole length there at once.</param>
+    /// <param name="memory">The memory that mysqld may use, in bytes.</param>
+    /// <param name="disk">Size of the disk that its data is on: the redo log allocates its full size there at once.</param>
     public static ImmutableSortedDictionary<string, string> For(long memory, long disk)
     {
         if (memory < Least)

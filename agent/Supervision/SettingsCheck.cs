@@ -10,15 +10,15 @@ public static partial class SettingsCheck
 {
     private const string UnknownVariable = "MY-000067";
 
-    // That it ends now.
+    // Messages that only announce that mysqld exits.
     private static readonly string[] Endings = ["MY-010119", "MY-010746"];
 
-    // That it took another value than it was given.
+    // Messages that report an adjusted value.
     private static readonly string[] Adjustments = ["MY-000076", "MY-000079", "MY-000080", "MY-000081"];
 
     /// <summary>
-    /// What mysqld finds wrong, a sentence each; empty: nothing. A value that it would only adjust, or take for another, is wrong too.
-    /// Throws <see cref="SupervisionException"/> where the program cannot be run.
+    /// Returns one sentence for each problem that mysqld finds. A value that mysqld would adjust or reinterpret counts as a problem.
+    /// Throws <see cref="SupervisionException"/> if the program cannot be run.
     /// </summary>
     public static async Task<ImmutableArray<string>> RunAsync(
         MysqldOptions options, IReadOnlyDictionary<string, string> settings, CancellationToken cancellation)
@@ -46,7 +46,8 @@ public static partial class SettingsCheck
         }
         catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException)
         {
-            throw new SupervisionException(SupervisionError.WrongBinary, $"'{options.Command} --validate-config' cannot be run: {e.Message}", e);
+            throw new SupervisionException(
+                SupervisionError.WrongBinary, $"'{options.Command} --validate-config' cannot be run: {e.Message}", e);
         }
         finally
         {
@@ -62,18 +63,18 @@ public static partial class SettingsCheck
         }
         catch (InvalidOperationException)
         {
-            // It ended by itself.
+            // The process has already exited.
         }
     }
 
-    /// <summary>Separate from running it, so that it can be tried on any text.</summary>
+    /// <summary>Parses mysqld's output. Separate from running it, so that tests can pass any text.</summary>
     internal static ImmutableArray<string> Judge(int exitCode, string output, IEnumerable<string> names)
     {
         var found = (from line in Line().Matches(output)
                      let code = line.Groups["code"].Value
                      where line.Groups["level"].Value == "ERROR" ? !Endings.Contains(code) : Adjustments.Contains(code)
                      select (code, Text: Program().Replace(line.Groups["text"].Value.Trim(), "").TrimEnd('.'))).Distinct().ToList();
-        // Behind a bad value it says, too, that it knows no such variable.
+        // After a bad value, mysqld also reports the variable as unknown.
         var causes = found.Any(f => f.code != UnknownVariable) ? found.Where(f => f.code != UnknownVariable) : found;
         return exitCode != 0 && found.Count == 0
             ? [$"mysqld --validate-config ended with {exitCode}: {LastLine(output)}"]
@@ -81,10 +82,11 @@ public static partial class SettingsCheck
     }
 
     private static bool Names(string text, string name) =>
-        text.Contains(name, StringComparison.OrdinalIgnoreCase) || text.Contains(name.Replace('_', '-'), StringComparison.OrdinalIgnoreCase);
+        text.Contains(name, StringComparison.OrdinalIgnoreCase)
+        || text.Contains(name.Replace('_', '-'), StringComparison.OrdinalIgnoreCase);
 
     private static string LastLine(string output) =>
-        output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault() ?? "it said nothing";
+        output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault() ?? "no output";
 
     [GeneratedRegex(@"\[(?<level>ERROR|Warning)\] \[(?<code>MY-[0-9]+)\] \[[^\]]*\] (?<text>[^\n]*)")]
     private static partial Regex Line();

@@ -5,16 +5,16 @@ namespace MySqlHa.Supervision;
 
 /// <summary>The certificate files that the agent writes and mysqld shows to clients.</summary>
 /// <param name="CertificateFile">Absolute; certificate and private key, in one file, so that the two never differ.</param>
-/// <param name="AuthorityFile">Absolute; whom mysqld holds its own certificate against, and clients' certificates.</param>
+/// <param name="AuthorityFile">Absolute; the CAs against which mysqld verifies its own and clients' certificates.</param>
 public sealed record ShownCertificate(string CertificateFile, string AuthorityFile)
 {
     private const string Authority = "ca.pem";
     private const string Key = "server-key.pem";
 
-    // What mysqld, and mysql_ssl_rsa_setup before it, call the authority of the certificate that they make for want of another.
+    // Part of the CA name in certificates that mysqld or the older mysql_ssl_rsa_setup generate if there is no other.
     private const string MadeByMysql = "_Auto_Generated_CA_Certificate";
 
-    /// <summary>In the data directory, where mysqld finds it by itself unless it is told of another.</summary>
+    /// <summary>The file in the data directory that mysqld uses unless another one is configured.</summary>
     public const string Usual = "server-cert.pem";
 
     /// <summary>
@@ -36,13 +36,14 @@ public sealed record ShownCertificate(string CertificateFile, string AuthorityFi
     }
 
     /// <summary>
-    /// By whom accounts with <c>REQUIRE X509</c> know their clients: the authority that the settings name, else the one that is in the data
+    /// Returns the CA that verifies clients of accounts with <c>REQUIRE X509</c>: the one in the settings, otherwise the one in the data
     /// directory. As PEM; empty: none.
     /// </summary>
     public static string AuthorityOfClients(MysqldOptions options) => string.Concat(
-        Read(Path.Combine(options.DataDirectory, MysqldSettings.AuthorityIn(options) ?? Authority)).Select(c => c.ExportCertificatePem() + "\n"));
+        Read(Path.Combine(options.DataDirectory, MysqldSettings.AuthorityIn(options) ?? Authority))
+            .Select(c => c.ExportCertificatePem() + "\n"));
 
-    /// <summary>Nothing where there is none, or what is there is damaged: it is mysqld's to say what is wrong with it.</summary>
+    /// <summary>Empty if the file is missing or damaged; mysqld reports such problems itself.</summary>
     private static X509Certificate2Collection Read(string path)
     {
         var found = new X509Certificate2Collection();

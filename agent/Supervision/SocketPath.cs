@@ -6,8 +6,8 @@ using System.Text;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// A Unix socket below a folder of any length. The kernel takes little more than a hundred bytes for its path: where that is longer, this
-/// process goes by a handle on the folder, and the server, which works in its data directory, by a relative path.
+/// Paths to a Unix socket in a folder of any length. The kernel limits the path to about a hundred bytes. If it is longer, this process
+/// uses a handle on the folder, and the server a path relative to its data directory.
 /// </summary>
 internal static partial class SocketPath
 {
@@ -16,7 +16,7 @@ internal static partial class SocketPath
     private const int CloseOnExec = 0x80000;
     private static readonly ConcurrentDictionary<string, int> Handles = new();
 
-    /// <summary>The path by which this process reaches it.</summary>
+    /// <summary>The path by which this process reaches the socket.</summary>
     public static string ForUs(string folder, string name)
     {
         var path = Path.Combine(folder, name);
@@ -38,7 +38,7 @@ internal static partial class SocketPath
             return path;
         }
 
-        // ".." of a link is somewhere else.
+        // ".." resolves elsewhere if the data directory is a symbolic link.
         var relative = Path.Combine(Path.GetRelativePath(data, folder), name);
         var below = folder.StartsWith(Path.GetDirectoryName(data) + "/", StringComparison.Ordinal);
         return below && new DirectoryInfo(data).LinkTarget is null && Fits(relative) ? relative : null;
@@ -50,7 +50,7 @@ internal static partial class SocketPath
 
     private static string OfHandle(int handle) => string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{handle}");
 
-    /// <summary>The folder was removed, and perhaps made anew.</summary>
+    /// <summary>The folder was removed, and perhaps recreated.</summary>
     private static bool IsGone(int handle)
     {
         var gone = handle < 0 || new FileInfo(OfHandle(handle)).LinkTarget is not { } target

@@ -24,9 +24,10 @@ internal static class StartFailure
     public static SupervisionException FromPort(SocketException e, MysqldOptions options) => e.SocketErrorCode switch
     {
         SocketError.AddressAlreadyInUse => new SupervisionException(
-            SupervisionError.PortTaken, $"{options.Host}:{options.Port} is taken: another program listens there, and mysqld cannot.", e),
+            SupervisionError.PortTaken,
+            $"{options.Host}:{options.Port} is taken: another program listens there. Stop it, or choose another port.", e),
         SocketError.AddressNotAvailable => new SupervisionException(
-            SupervisionError.PortTaken, $"{options.Host} is no address of this machine: mysqld cannot listen there.", e),
+            SupervisionError.PortTaken, $"{options.Host} is not an address of this machine: choose one that mysqld can listen on.", e),
         SocketError.AccessDenied => new SupervisionException(
             SupervisionError.Permissions, $"This user may not listen on {options.Host}:{options.Port}.", e),
         _ => new SupervisionException(SupervisionError.PortTaken, $"Nothing can listen on {options.Host}:{options.Port}: {e.Message}.", e),
@@ -52,16 +53,16 @@ internal static class StartFailure
         {
             _ when Says("MY-010262", "MY-010257", "Do you already have another mysqld server running on port", "Bind on TCP/IP port") =>
                 new(SupervisionError.PortTaken,
-                    $"{options.Host}:{options.Port} is taken: mysqld could not listen there. It said: {quoted}"),
+                    $"{options.Host}:{options.Port} is taken: mysqld could not listen there. Its log says: {quoted}"),
             _ when Says("Unable to lock ./", "is using unix socket file", "another mysqld process is already using the same InnoDB") =>
                 new(SupervisionError.DataInUse,
-                    $"The data directory '{options.DataDirectory}' is in use by another mysqld. It said: {quoted}"),
+                    $"The data directory '{options.DataDirectory}' is in use by another mysqld. The log says: {quoted}"),
             _ when Says("No space left", "errno: 28", "OS errno 28", "error number 28", "disk is full") =>
-                new(SupervisionError.DiskFull, $"mysqld could not start because the disk is full. It said: {quoted}"),
+                new(SupervisionError.DiskFull, $"mysqld could not start because the disk is full. Its log says: {quoted}"),
             _ when Says("Permission denied", "errno: 13", "error number 13") =>
-                new(SupervisionError.Permissions, $"mysqld may not use its files under '{options.DataDirectory}'. It said: {quoted}"),
+                new(SupervisionError.Permissions, $"mysqld may not use its files under '{options.DataDirectory}'. Its log says: {quoted}"),
             _ => new(SupervisionError.ExitedDuringStart,
-                $"mysqld ended with {end} before it answered. It said: {quoted}"),
+                $"mysqld ended with {end} before it answered. Its log says: {quoted}"),
         };
     }
 

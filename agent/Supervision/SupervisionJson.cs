@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>What lies beside a mysqld and its archives, as JSON. What lacks a part, or has nothing for it, is not taken.</summary>
+/// <summary>The JSON files beside a mysqld and its archives. A file with a missing or null required field is rejected.</summary>
 [JsonSourceGenerationOptions(WriteIndented = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(ArchiveManifest))]
 [JsonSerializable(typeof(DataDirectory.Mark))]

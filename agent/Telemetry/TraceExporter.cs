@@ -151,7 +151,7 @@ internal sealed class TraceExporter : IDisposable
 
             if (!int.TryParse(StatusIn(answer.Headers) ?? StatusIn(answer.TrailingHeaders), CultureInfo.InvariantCulture, out var number))
             {
-                return new Try("it answers without a status of gRPC");
+                return new Try("it answers without a gRPC status");
             }
 
             var status = (GrpcStatus)number;

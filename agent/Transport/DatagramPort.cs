@@ -135,12 +135,12 @@ internal sealed class DatagramPort : IDisposable
 
     private string SentenceOf(RingRefusal refusal) => refusal switch
     {
-        RingRefusal.DatagramVersion => "its datagram is of another version of the ring's protocol",
+        RingRefusal.DatagramVersion => "its datagram uses another version of the ring's protocol",
         RingRefusal.DatagramOtherKey =>
-                $"its datagram is sealed with the key of another ring; {RingLog.IfRotated(Volatile.Read(ref _keys))}",
+                $"its datagram is encrypted with the key of another ring; {RingLog.IfRotated(Volatile.Read(ref _keys))}",
         RingRefusal.DatagramForged => "its datagram claims this ring's key but is forged or damaged",
         RingRefusal.DatagramReplayed => "its datagram was received before, or arrived much too late",
         RingRefusal.DatagramOwnId => $"its datagram carries this node's own id {_options.Self}: was a data directory copied?",
-        _ => "it sent something that is no datagram of the ring",
+        _ => "it sent something that is not a ring datagram",
     };
 }

@@ -181,7 +181,7 @@ internal sealed class PeerLink : IAsyncDisposable
             case HandshakeOutcome.Ended ended:
                 return (null, ended.Reason);
             default:
-                return (null, "stopped");
+                return (null, "the attempt was cancelled");
         }
     }
 
@@ -215,8 +215,8 @@ internal sealed class PeerLink : IAsyncDisposable
             }
 
             return stalled && !lost.IsCancellationRequested
-                ? $"it accepted no data for {LinkLimits.Stall.TotalSeconds} s"
-                : cancellation.IsCancellationRequested ? "stopped, or it moved" : "it hung up";
+                ? $"the peer accepted no data for {LinkLimits.Stall.TotalSeconds} s"
+                : cancellation.IsCancellationRequested ? "this node stopped, or the peer's address changed" : "the peer hung up";
         }
         catch (Exception e)
         {
@@ -245,7 +245,7 @@ internal sealed class PeerLink : IAsyncDisposable
             // The connection was lost, or is too slow. Frames under way may be lost.
         }
 
-        return "it is opened again with other keys";
+        return "the link is reopened with other keys";
     }
 
     /// <summary>

@@ -195,7 +195,7 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
 
                 if (frame.Payload is null)
                 {
-                    return "it hung up";
+                    return "the peer hung up";
                 }
 
                 Deliver(peer, frame.Payload, from);
@@ -203,7 +203,7 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
         }
         catch (OperationCanceledException)
         {
-            return "stopped, it reconnected, or its key is no longer accepted";
+            return "this node stopped, the peer reconnected, or its key is no longer accepted";
         }
         catch (Exception e)
         {

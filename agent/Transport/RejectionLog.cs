@@ -5,7 +5,7 @@ namespace MySqlHa.Transport;
 
 /// <summary>
 /// Counts every refusal and logs each (remote address, reason) once in ten minutes. At most 256 pairs are remembered; beyond them it
-/// only counts, so that forged source addresses can fill neither the memory nor the log. Any thread may call.
+/// only counts, so that forged source addresses can fill neither the memory nor the log. Thread-safe.
 /// </summary>
 internal sealed class RejectionLog(RingCounters counters, ILogger logger, TimeProvider time)
 {

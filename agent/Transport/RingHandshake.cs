@@ -61,7 +61,7 @@ internal sealed class RingHandshake(RingIdentity identity)
 
             if (!seen.ServerName.StartsWith(seen.Identity.Self.Hex, StringComparison.Ordinal))
             {
-                return Refusal(RingRefusal.OtherNode, $"node {seen.Peer} expects another node here than this one, {seen.Identity.Self}");
+                return Refusal(RingRefusal.OtherNode, $"node {seen.Peer} expects a different node here; this is {seen.Identity.Self}");
             }
 
             await stream.WriteAsync(new[] { Welcome }, deadline);
@@ -86,7 +86,7 @@ internal sealed class RingHandshake(RingIdentity identity)
             var read = await stream.ReadAsync(welcome, deadline);
             return read == 1 && welcome[0] == Welcome
                 ? new HandshakeOutcome.Proven(seen.Peer, stream, seen.Keys)
-                : new HandshakeOutcome.Ended($"it hung up instead of accepting this node; {RingLog.IfOtherKey}");
+                : new HandshakeOutcome.Ended($"the peer hung up instead of accepting this node; {RingLog.IfOtherKey}");
         });
     }
 
@@ -182,7 +182,7 @@ internal sealed class RingHandshake(RingIdentity identity)
         return (seen.Refusal, error) switch
         {
             (RingRefusal.NoCertificate, _) => Refusal(RingRefusal.NoCertificate, "it speaks TLS but shows no certificate"),
-            (RingRefusal.NotANode, _) => Refusal(RingRefusal.NotANode, "its certificate is of this ring but names no node"),
+            (RingRefusal.NotANode, _) => Refusal(RingRefusal.NotANode, "its certificate belongs to this ring but names no node"),
             (RingRefusal.OtherNode, _) => Refusal(RingRefusal.OtherNode, $"node {seen.Peer} answers there, not the expected one"),
             (RingRefusal.OwnId, _) =>
                 Refusal(RingRefusal.OwnId, $"it has this node's own id {seen.Identity.Self}: was a data directory copied?"),

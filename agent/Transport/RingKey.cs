@@ -51,7 +51,7 @@ public sealed partial class RingKey
     {
         if (!NamePattern().IsMatch(name))
         {
-            throw new ArgumentException($"'{name}' cannot name a ring: 1 to 48 letters, digits, '-' or '_' can", nameof(name));
+            throw new ArgumentException($"'{name}' is not a valid ring name: use 1 to 48 letters, digits, '-' or '_'", nameof(name));
         }
 
         var now = DateTimeOffset.UtcNow;
@@ -79,7 +79,7 @@ public sealed partial class RingKey
         var lines = text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (lines.Length == 0 || !lines[0].StartsWith(Format, StringComparison.Ordinal))
         {
-            throw new FormatException($"not a ring key: the first line of one is '{Format}{Version}'");
+            throw new FormatException($"not a ring key: the first line must be '{Format}{Version}'");
         }
 
         var version = lines[0][Format.Length..];
@@ -95,7 +95,7 @@ public sealed partial class RingKey
 
         if (!RevisionPattern().IsMatch(lines[1]))
         {
-            throw new FormatException("not a ring key: its second line is no name and revision like 'production-20260101120000'");
+            throw new FormatException("not a ring key: its second line is not a name and revision like 'production-20260101120000'");
         }
 
         if (lines[5] != Check(lines[..5]))
@@ -120,7 +120,7 @@ public sealed partial class RingKey
     {
         if (Path.Exists(path))
         {
-            throw new RingKeyException($"{path} exists; a ring key is never written over another file");
+            throw new RingKeyException($"{path} exists; a ring key never overwrites a file: choose another path");
         }
 
         var created = false;

@@ -38,7 +38,7 @@ public sealed class RingKeys
         }
 
         return all.GroupBy(k => k.Fingerprint[..IdDigits]).FirstOrDefault(g => g.Count() > 1) is { } same
-            ? throw new FormatException($"ring key {same.First()} is there twice; allowed: each once")
+            ? throw new FormatException($"ring key {same.First()} appears twice; allowed: each once")
             : new RingKeys(all);
     }
 

@@ -14,10 +14,10 @@ internal static partial class RingLog
     public const string IfOtherKey = "if that node should be in this ring, one of the two missed a step of a key rotation:"
         + " compare 'mysqlha ring show' on both";
 
-    [LoggerMessage(2000, LogLevel.Information, "Ring listened on {Address} (udp and tcp) with key {Key}")]
+    [LoggerMessage(2000, LogLevel.Information, "Ring listens on {Address} (udp and tcp) with key {Key}")]
     public static partial void Listened(ILogger logger, IPEndPoint address, string key);
 
-    [LoggerMessage(2001, LogLevel.Information, "Link to {Peer} at {Address} was made")]
+    [LoggerMessage(2001, LogLevel.Information, "Link to {Peer} at {Address} was established")]
     public static partial void LinkMade(ILogger logger, NodeId peer, IPEndPoint address);
 
     [LoggerMessage(2002, LogLevel.Information, "Link to {Peer} at {Address} was lost: {Reason}")]
@@ -38,7 +38,7 @@ internal static partial class RingLog
     [LoggerMessage(2011, LogLevel.Warning, "Ring refused so many addresses that it only counts further ones for {Minutes} minutes")]
     public static partial void RefusalsOnlyCounted(ILogger logger, int minutes);
 
-    [LoggerMessage(2020, LogLevel.Warning, "Nothing can be sent to address {Host}:{Port} of {Peer}: {Reason}")]
+    [LoggerMessage(2020, LogLevel.Warning, "Ring cannot send to address {Host}:{Port} of {Peer}: {Reason}")]
     public static partial void AddressUnusable(ILogger logger, string peer, string host, int port, string reason);
 
     [LoggerMessage(2021, LogLevel.Error, "Receiver failed on a message from {Remote}")]

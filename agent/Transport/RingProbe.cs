@@ -44,9 +44,9 @@ internal static class RingProbe
             case HandshakeOutcome.Refused { Reason: RingRefusal.OtherKey } refused:
                 return new Reason("other-key", $"{address}: another ring key: {refused.Sentence}");
             case HandshakeOutcome.Refused refused:
-                return new Reason("no-answer", $"{address} is no agent of this ring: {refused.Sentence}");
+                return new Reason("no-answer", $"{address} is not an agent of this ring: {refused.Sentence}");
             case HandshakeOutcome.Ended ended:
-                return new Reason("no-answer", $"{address} is no agent of this ring, or of one with another key: {ended.Reason}");
+                return new Reason("no-answer", $"{address} is not an agent of this ring, or has another key: {ended.Reason}");
             default:
                 return new Reason("no-answer", $"{address} did not answer");
         }

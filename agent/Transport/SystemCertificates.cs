@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 namespace MySqlHa.Transport;
 
 /// <summary>
-/// The certificate authorities of the system. .NET reads all of them in a TLS handshake, whoever is trusted there: in the first one, and
-/// again after five minutes. That takes a tenth of a second, and nodes never verify each other by them.
+/// The system's certificate authorities. .NET loads all of them in the first TLS handshake and again after five minutes, whichever CA that
+/// handshake trusts. This takes 0.1 s, and nodes never use them to verify each other.
 /// </summary>
 public static partial class SystemCertificates
 {
     private static readonly string[] Variables = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
 
-    /// <summary>It affects the whole process, so only the program sets it. A command that needs them resets it.</summary>
+    /// <summary>Affects the whole process, so only the entry point sets it. A command that needs the system's CAs resets it.</summary>
     public static bool MayBeIgnored { get; set; }
 
     /// <summary>

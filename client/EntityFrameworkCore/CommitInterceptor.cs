@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace MySqlHa.Client.EntityFrameworkCore;
 
-/// <summary>Tells a commit that may have taken place from everything else that fails.</summary>
+/// <summary>Distinguishes commits with an unknown outcome from other failures.</summary>
 internal sealed class CommitInterceptor : IDbTransactionInterceptor, IDbCommandInterceptor, ISaveChangesInterceptor
 {
     public static readonly CommitInterceptor Instance = new();
@@ -45,7 +45,7 @@ internal sealed class CommitInterceptor : IDbTransactionInterceptor, IDbCommandI
         return Task.CompletedTask;
     }
 
-    /// <summary>EF Core saves a single row without a transaction by default, and reads the answer where no interceptor is asked.</summary>
+    /// <summary>By default EF Core saves a single row without a transaction, and reads the result without calling an interceptor.</summary>
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
         if (eventData.Context?.Database is { AutoTransactionBehavior: AutoTransactionBehavior.WhenNeeded } database)

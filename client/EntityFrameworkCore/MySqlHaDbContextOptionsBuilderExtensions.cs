@@ -8,19 +8,19 @@ namespace Microsoft.EntityFrameworkCore;
 public static class MySqlHaDbContextOptionsBuilderExtensions
 {
     /// <summary>
-    /// Lets the context repeat queries and <c>SaveChanges</c> that a new leader interrupted. A commit that was not answered is never
-    /// repeated: it ends with a <see cref="CommitUnknownException"/>.
+    /// Retries queries and <c>SaveChanges</c> that a leader change interrupted. An unanswered commit is never retried: it throws a
+    /// <see cref="CommitUnknownException"/>.
     /// </summary>
     /// <remarks>
     /// <para>Call it after <c>UseMySql</c> of a provider that uses MySqlConnector, in place of <c>EnableRetryOnFailure</c>.</para>
     /// <para>
     /// As with every strategy that retries, transactions of your own run inside
     /// <c>Database.CreateExecutionStrategy().ExecuteInTransactionAsync</c>. Its parameter <c>verifySucceeded</c> looks for the rows of a
-    /// commit without an answer; it has to read them by the same context.
+    /// commit without an answer; it has to read them through the same context.
     /// </para>
     /// </remarks>
     /// <param name="options">The context's options.</param>
-    /// <param name="retryTimeout">How long an operation is repeated. Default: 30 seconds.</param>
+    /// <param name="retryTimeout">How long an operation is retried. Default: 30 seconds.</param>
     public static TBuilder EnableMySqlHaRetries<TBuilder>(this TBuilder options, TimeSpan? retryTimeout = null)
         where TBuilder : DbContextOptionsBuilder
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MySqlHa.Client.EntityFrameworkCore;
 
-/// <summary>Repeats what was certainly not committed, with the rules of <see cref="MySqlHaDataSource"/>.</summary>
+/// <summary>Retries operations that were certainly not committed, with the rules of <see cref="MySqlHaDataSource"/>.</summary>
 internal sealed class MySqlHaExecutionStrategy(ExecutionStrategyDependencies dependencies, TimeSpan retryTimeout)
     : ExecutionStrategy(dependencies, maxRetryCount: int.MaxValue, maxRetryDelay: TimeSpan.FromSeconds(1))
 {

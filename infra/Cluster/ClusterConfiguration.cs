@@ -8,7 +8,7 @@ using Pulumi.Utilities;
 
 namespace MySqlHa.Infra;
 
-/// <summary>What a cluster is to be like, read and checked before any resource is made.</summary>
+/// <summary>A cluster's configuration, read and validated before any resource is created.</summary>
 /// <param name="SshPrivateKey">Null: a key pair is made.</param>
 /// <param name="JumpHostPrivateKey">Null: there is no jump host.</param>
 public sealed record ClusterConfiguration(Settings Settings, Output<string>? SshPrivateKey, Output<string>? JumpHostPrivateKey)
@@ -16,14 +16,14 @@ public sealed record ClusterConfiguration(Settings Settings, Output<string>? Ssh
     /// <summary>The project's name in this repository.</summary>
     private const string Repository = "mysql-ha-stack";
 
-    /// <summary>Asks who leads, by the way that the machines are reached.</summary>
+    /// <summary>Creates a census client, which uses the jump host if there is one.</summary>
     public ICensus Census() => Settings.JumpHost is { } host
         ? new HttpCensus(() => new JumpHostHandler(host, Blocking.Await(() => OutputUtilities.GetValueAsync(JumpHostPrivateKey!))))
         : new HttpCensus();
 
     /// <summary>
-    /// Of the stack. Throws <see cref="RunException"/> with everything that is wrong. A project that `pulumi new` made of this repository
-    /// has a name of its own, and the repository's example beside it: what that says holds unless the project's own keys say otherwise.
+    /// Reads the stack's configuration. Throws <see cref="RunException"/> with all problems. A project created by `pulumi new` has its own
+    /// name and a copy of the example configuration. The project's own keys override the example's.
     /// </summary>
     public static ClusterConfiguration OfStack()
     {
@@ -40,9 +40,9 @@ public sealed record ClusterConfiguration(Settings Settings, Output<string>? Ssh
             First(bag => bag.GetSecret("jumpHostPrivateKey")));
     }
 
-    /// <summary>Of a component in somebody's program. Throws <see cref="RunException"/> with everything that is wrong.</summary>
-    /// <param name="name">The component's.</param>
-    /// <param name="values">By the keys that a stack's configuration has.</param>
+    /// <summary>Reads a component's arguments. Throws <see cref="RunException"/> with all problems.</summary>
+    /// <param name="name">The component's name.</param>
+    /// <param name="values">The arguments, under the same keys as in a stack's configuration.</param>
     public static ClusterConfiguration OfArguments(
         string name, string region, IReadOnlyDictionary<string, string> values, IEnumerable<string> secret,
         Output<string>? sshPrivateKey, Output<string>? jumpHostPrivateKey) =>
@@ -72,14 +72,14 @@ public sealed record ClusterConfiguration(Settings Settings, Output<string>? Ssh
         }
     }
 
-    /// <summary>Keys that were set and may be misspelt: a bag cannot be listed, but it comes by this variable.</summary>
+    /// <summary>All configured keys, to detect misspellings. Config cannot list them, so they are read from the environment.</summary>
     private static IEnumerable<string> OtherKeys(string project)
     {
         var all = JsonSerializer.Deserialize<Dictionary<string, string>>(Environment.GetEnvironmentVariable("PULUMI_CONFIG") ?? "{}") ?? [];
         return WithoutBag(all.Keys, project);
     }
 
-    /// <summary>What was set with <c>--secret</c>, whole or a part of it. Read as text it has lost that mark.</summary>
+    /// <summary>Keys that were set wholly or partly with <c>--secret</c>. Reading a value as text loses that flag.</summary>
     private static IEnumerable<string> SecretKeys(string project) => WithoutBag(
         JsonSerializer.Deserialize<string[]>(Environment.GetEnvironmentVariable("PULUMI_CONFIG_SECRET_KEYS") ?? "[]") ?? [], project);
 

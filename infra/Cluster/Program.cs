@@ -1,9 +1,9 @@
 using MySqlHa.Infra.Build;
 
-// A program of its own, so that a stack can run it for its key pairs wherever Pulumi runs.
+// A separate program, so that a stack can generate key pairs on any system that runs Pulumi.
 if (args is not [NewSshKey.Word, var comment])
 {
-    Console.Error.WriteLine($"allowed: {NewSshKey.Word} COMMENT");
+    Console.Error.WriteLine($"usage: {NewSshKey.Word} COMMENT");
     return 2;
 }
 

@@ -9,7 +9,7 @@ internal static partial class Changelog
 {
     private const int Width = 80;
 
-    /// <param name="version">Of this package: what is not released yet belongs to it.</param>
+    /// <param name="version">This package's version, used for the unreleased entries.</param>
     /// <param name="maintainer">As the package's control file names them.</param>
     public static string Of(string markdown, string version, string maintainer)
     {
@@ -26,7 +26,7 @@ internal static partial class Changelog
                     : Wrapped("  * ", part));
             }
 
-            // The format wants a time, and later ones for later versions. None is read from a clock: the same sources give the same bytes.
+            // The format needs timestamps that increase with the version. They are synthetic, to keep the build reproducible.
             var made = new DateTime(2020, 1, 1).AddDays(releases.Count - index);
             _ = text.Append(CultureInfo.InvariantCulture, $"\n -- {maintainer}  {made:ddd, dd MMM yyyy HH:mm:ss} +0000\n\n");
         }
@@ -34,7 +34,7 @@ internal static partial class Changelog
         return text.ToString();
     }
 
-    /// <summary>Paragraphs, headings and points, each in one line.</summary>
+    /// <summary>Paragraphs, headings and list items, each in one line.</summary>
     private static IEnumerable<string> Parts(string text) =>
         Begin().Split(text.Trim()).Select(part => string.Join(' ', part.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)))
             .Where(part => part.Length > 0);

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MySqlHa.Packaging;
 
-/// <summary>The files below Debian/, with line ends of Linux wherever they were checked out.</summary>
+/// <summary>The files in Debian/, with LF line endings on every system.</summary>
 internal static class DebianFiles
 {
     public static byte[] Read(string name) => Encoding.UTF8.GetBytes(Text(name));

@@ -21,15 +21,15 @@ public static partial class DebianPackage
     private static string Maintainer => MaintainerField().Match(DebianFiles.Text("control")).Groups[1].Value;
 
     /// <summary>Returns the path of the package, <c>mysqlha_VERSION_ARCHITECTURE.deb</c> in <paramref name="output"/>.</summary>
-    /// <param name="agent">What <c>dotnet publish</c> made of agent/agent.csproj for Linux: native code, or .NET beside it.</param>
-    /// <param name="version">As of a .NET package: 0.2.0, 0.2.0-rc.1.</param>
-    /// <param name="architecture">Debian's name for it: amd64 or arm64.</param>
+    /// <param name="agent">The output of <c>dotnet publish</c> of agent/agent.csproj for Linux: native or self-contained.</param>
+    /// <param name="version">A .NET package version: 0.2.0, 0.2.0-rc.1.</param>
+    /// <param name="architecture">Debian's architecture name: amd64 or arm64.</param>
     public static string Write(string agent, string version, string architecture, string output)
     {
         var program = Path.Combine(agent, "mysqlha");
         if (!File.Exists(program))
         {
-            throw new PackagingException($"'{agent}' has no program mysqlha: it is to be the folder that 'dotnet publish' made for Linux");
+            throw new PackagingException($"'{agent}' has no program mysqlha: use the output folder of 'dotnet publish' for Linux");
         }
 
         var debianVersion = VersionOf(version);
@@ -76,14 +76,14 @@ public static partial class DebianPackage
     /// <summary>A version as Debian writes and orders it: 0.2.0-rc.1 is 0.2.0~rc.1, which is older than 0.2.0.</summary>
     internal static string VersionOf(string version) => Allowed().IsMatch(version)
         ? version.Replace('-', '~')
-        : throw new PackagingException($"version '{version}': allowed are versions like 0.2.0, 0.2.0-rc.1 and 0.2.0+5");
+        : throw new PackagingException($"version '{version}': use a version like 0.2.0, 0.2.0-rc.1 or 0.2.0+5");
 
     private static IEnumerable<PackageFile> AgentFiles(string agent) =>
         Directory.EnumerateFiles(agent, "*", SearchOption.AllDirectories)
             .Select(path => (Path: path, Name: Path.GetRelativePath(agent, path).Replace('\\', '/')))
             .Where(file => !IsForDebugging(file.Name))
             .OrderBy(file => file.Name, StringComparer.Ordinal)
-            // A disk of Windows does not know what can be run on Linux: the files without an ending.
+            // Windows has no execute bit, so files without an extension count as executable.
             .Select(file => Path.HasExtension(file.Name)
                 ? PackageFile.Text(Home + file.Name, File.ReadAllBytes(file.Path))
                 : PackageFile.Program(Home + file.Name, File.ReadAllBytes(file.Path)));
@@ -94,11 +94,11 @@ public static partial class DebianPackage
 
     private static long KibibytesOf(IEnumerable<PackageFile> files) => files.Sum(f => (f.Content.Length + 1023L) / 1024);
 
-    /// <summary>By which <c>dpkg --verify</c> finds files that were changed since.</summary>
+    /// <summary>The checksums that <c>dpkg --verify</c> uses to find modified files.</summary>
     private static string SumsOf(IEnumerable<PackageFile> files) => string.Concat(
         files.Where(f => f.Type == System.Formats.Tar.TarEntryType.RegularFile)
             .OrderBy(f => f.Path, StringComparer.Ordinal)
-#pragma warning disable CA5351 // the format's own; nothing is trusted for it
+#pragma warning disable CA5351 // required by the format; not used for security
             .Select(f => $"{Convert.ToHexStringLower(MD5.HashData(f.Content))}  {f.Path}\n"));
 #pragma warning restore CA5351
 

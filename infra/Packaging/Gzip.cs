@@ -2,7 +2,7 @@ using System.IO.Compression;
 
 namespace MySqlHa.Packaging;
 
-/// <summary>Compressed bytes that name neither a time nor the system that they were made on.</summary>
+/// <summary>Reproducible gzip, without a timestamp or operating system id.</summary>
 internal static class Gzip
 {
     public static byte[] Of(ReadOnlySpan<byte> content)

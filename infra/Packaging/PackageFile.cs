@@ -4,7 +4,7 @@ namespace MySqlHa.Packaging;
 
 /// <summary>A file, folder or link of a package. All belong to root.</summary>
 /// <param name="Path">From the root of the machine, without a slash in front; folders end with one.</param>
-/// <param name="Target">Of a link; else null.</param>
+/// <param name="Target">A link's target; otherwise null.</param>
 internal sealed record PackageFile(string Path, byte[] Content, UnixFileMode Mode, string? Target = null)
 {
     private const UnixFileMode Ordinary = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;

@@ -1,4 +1,4 @@
 namespace MySqlHa.Packaging;
 
-/// <summary>What was given cannot become a package; the message says why in one sentence.</summary>
+/// <summary>The input cannot be packaged; the message says why in one sentence.</summary>
 public sealed class PackagingException(string message) : Exception(message);

@@ -3,7 +3,7 @@ using MySqlHa.Packaging;
 
 var agent = new Option<DirectoryInfo>("--agent")
 {
-    Description = "Folder that 'dotnet publish' made of agent/agent.csproj for Linux", HelpName = "FOLDER", Required = true,
+    Description = "Output folder of 'dotnet publish agent/agent.csproj' for Linux", HelpName = "FOLDER", Required = true,
 };
 var version = new Option<string>("--package-version")
 {

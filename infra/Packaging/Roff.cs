@@ -6,12 +6,12 @@ using Markdig.Syntax.Inlines;
 
 namespace MySqlHa.Packaging;
 
-/// <summary>The language of manual pages, man(7), made of parts of a Markdown document.</summary>
+/// <summary>Converts parts of a Markdown document to man(7) markup.</summary>
 internal sealed partial class Roff
 {
     private readonly StringBuilder _text = new();
 
-    /// <param name="section">Of the manual: 1 is for commands, 5 for files.</param>
+    /// <param name="section">The manual section: 1 is for commands, 5 for files.</param>
     public Roff(string name, int section, string source) =>
         Line($".TH \"{name.ToUpperInvariant()}\" {section} \"\" \"{Escaped(source)}\" \"MySqlHaStack\"");
 
@@ -21,13 +21,13 @@ internal sealed partial class Roff
 
     public Roff Subheading(string title) => Line($".SS \"{Escaped(title)}\"");
 
-    /// <summary>A paragraph of text that has no marks in it.</summary>
+    /// <summary>A paragraph of plain text.</summary>
     public Roff Paragraph(string plain) => Line(".PP").Line(Protected(Escaped(plain)));
 
-    /// <summary>A term, and below it what it means.</summary>
+    /// <summary>A term and its definition.</summary>
     public Roff Term(string term, string meaning) => Line(".TP").Line(Protected(term)).Line(Protected(meaning));
 
-    /// <summary>What is added until <see cref="End"/> belongs to the term before it.</summary>
+    /// <summary>Content added until <see cref="End"/> belongs to the term before it.</summary>
     public Roff Begin() => Line(".RS");
 
     public Roff End() => Line(".RE");
@@ -49,10 +49,10 @@ internal sealed partial class Roff
         return this;
     }
 
-    /// <summary>Without any marks.</summary>
+    /// <summary>The text without markup.</summary>
     public static string Plain(ContainerInline? inlines) => string.Concat((inlines ?? []).Select(Plain));
 
-    /// <summary>Code is bold; of a link only its words are left.</summary>
+    /// <summary>Code becomes bold; links keep only their text.</summary>
     public static string Marked(ContainerInline? inlines) => string.Concat((inlines ?? []).Select(Marked));
 
     public static string Marked(TableCell cell) => Marked(cell.OfType<ParagraphBlock>().FirstOrDefault()?.Inline);
@@ -82,7 +82,7 @@ internal sealed partial class Roff
         text.Replace("\\", @"\e", StringComparison.Ordinal).Replace("-", @"\-", StringComparison.Ordinal)
             .Replace("\"", @"\(dq", StringComparison.Ordinal).Replace("'", @"\(aq", StringComparison.Ordinal);
 
-    /// <summary>A line that begins with a point would be a command.</summary>
+    /// <summary>A line that begins with a dot would be a command.</summary>
     private static string Protected(string line) => CommandLike().Replace(line, @"\&$0");
 
     private static IEnumerable<string> LinesOf(CodeBlock code) =>

@@ -4,12 +4,12 @@ using Markdig.Syntax;
 
 namespace MySqlHa.Packaging;
 
-/// <summary>A heading of a Markdown document with what is below it, up to the next heading of any rank.</summary>
+/// <summary>A Markdown heading and its content, up to the next heading of any level.</summary>
 internal sealed record Section(string Title, IReadOnlyList<Block> Blocks)
 {
     private static readonly MarkdownPipeline Pipeline = new MarkdownPipelineBuilder().UsePipeTables().Build();
 
-    /// <summary>Rows of its tables without their heads.</summary>
+    /// <summary>The rows of the section's tables, without headers.</summary>
     public IEnumerable<IReadOnlyList<TableCell>> Rows =>
         from table in Blocks.OfType<Table>()
         from row in table.OfType<TableRow>()

@@ -2,13 +2,13 @@ using System.Formats.Tar;
 
 namespace MySqlHa.Packaging;
 
-/// <summary>Archives that have the same bytes whenever and wherever they are made of the same files.</summary>
+/// <summary>Reproducible archives: the same files always give the same bytes.</summary>
 internal static class TarGz
 {
-    /// <summary>Time of every file: no clock of a machine is behind it.</summary>
+    /// <summary>The timestamp of every file. It is in the past on every machine.</summary>
     private static readonly DateTimeOffset Made = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>With the folders above each file, which dpkg wants before it.</summary>
+    /// <summary>Adds each file's parent folders before it, as dpkg requires.</summary>
     public static byte[] Of(IEnumerable<PackageFile> files)
     {
         using var plain = new MemoryStream();

@@ -7,9 +7,7 @@ using Pulumi.Utilities;
 
 namespace MySqlHa.Provisioning;
 
-/// <summary>
-/// Arguments as texts by key, as a stack's configuration has them: one reader checks both, and both are refused in the same words.
-/// </summary>
+/// <summary>Converts arguments to strings by key, like a stack's configuration, so that both get the same validation and errors.</summary>
 /// <param name="Values">Lists and mappings are JSON.</param>
 /// <param name="Secret">Keys whose values are secret.</param>
 /// <param name="Unknown">Keys whose values come from resources that a preview does not create.</param>
@@ -46,7 +44,7 @@ internal sealed record ArgumentReader(
         return new ArgumentReader(values, secret, unknown);
     }
 
-    /// <summary>Null where a program has none after all.</summary>
+    /// <summary>Null if the input resolves to no value.</summary>
     private static Output<string?> TextOf(string name, object given) => given switch
     {
         Input<string> text => text.Apply(value => (string?)value),
@@ -55,14 +53,14 @@ internal sealed record ArgumentReader(
         InputList<string> list => list.Apply(values => values.IsDefault ? null : JsonSerializer.Serialize(values.AsEnumerable())),
         InputMap<string> map => map.Apply(values => Json(values, text => name == "agent" ? Parsed(text) : text)),
         InputMap<NodeTagsArgs> map => map.Apply(values => Json(values, TagsOf)),
-        _ => throw new InvalidOperationException($"{name} is of a type that is not read: {given.GetType()}"),
+        _ => throw new InvalidOperationException($"{name} has an unsupported type: {given.GetType()}"),
     };
 
     private static string? Json<T>(ImmutableDictionary<string, T>? values, Func<T, JsonNode?> node) => values is null
         ? null
         : new JsonObject(values.Select(pair => KeyValuePair.Create(pair.Key, node(pair.Value)))).ToJsonString();
 
-    /// <summary>Pulumi's hosts for other languages pass on maps of texts only, so what is nested comes as JSON.</summary>
+    /// <summary>Pulumi's hosts for other languages pass only string maps, so nested values arrive as JSON.</summary>
     private static JsonNode? Parsed(string text)
     {
         try

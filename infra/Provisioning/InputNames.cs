@@ -4,7 +4,7 @@ using Pulumi;
 namespace MySqlHa.Provisioning;
 
 /// <summary>
-/// The names that programs in other languages use. Pulumi's attribute keeps its name to itself, so it is read from the metadata.
+/// The names that programs in other languages use. Pulumi's attribute does not expose the name, so it is read from the metadata.
 /// </summary>
 internal static class InputNames
 {
@@ -15,7 +15,7 @@ internal static class InputNames
         where attribute.AttributeType == typeof(InputAttribute)
         select ((string)attribute.ConstructorArguments[0].Value!, property);
 
-    /// <summary>Null: not given. A list that can be added to is there as soon as it is looked at, so its field is asked.</summary>
+    /// <summary>Null if unset. Reads the backing field, because a collection's getter creates it on first access.</summary>
     public static object? Given(object args, PropertyInfo property)
     {
         var name = $"_{char.ToLowerInvariant(property.Name[0])}{property.Name[1..]}";

@@ -8,21 +8,18 @@ using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Provisioning;
 
-/// <summary>
-/// A MySQL cluster on AWS that replaces a lost leader by itself. Its machines, volumes and their network are resources of their own below
-/// this one.
-/// </summary>
+/// <summary>A MySQL cluster on AWS with automatic failover. Its machines, volumes and network are child resources.</summary>
 public sealed class MySqlCluster : ComponentResource
 {
     private const string Token = "mysqlha:index:MySqlCluster";
 
-    /// <param name="name">Begins the names of all its resources, so that a program can have several clusters.</param>
+    /// <param name="name">Prefixes the names of all its resources, so that a program can have several clusters.</param>
     public MySqlCluster(string name, MySqlClusterArgs args, ComponentResourceOptions? options = null)
         : this(name, args, census: null, options)
     {
     }
 
-    /// <param name="census">Whom to ask who leads; null: the nodes.</param>
+    /// <param name="census">Finds the leader; null: query the nodes.</param>
     internal MySqlCluster(string name, MySqlClusterArgs args, ICensus? census, ComponentResourceOptions? options = null)
         : base(Token, name, options)
     {
@@ -30,14 +27,14 @@ public sealed class MySqlCluster : ComponentResource
         if (given.Unknown.Count > 0)
         {
             Log.Info(
-                $"{string.Join(", ", given.Unknown)}: not known before `pulumi up` creates what they come from, so this preview does not "
+                $"{string.Join(", ", given.Unknown)}: not known before `pulumi up` creates their sources, so this preview does not "
                 + "show the cluster's resources",
                 this);
             Fill(null);
             return;
         }
 
-        // Of the provider that the component has, which need not be the program's own.
+        // The region of the component's provider, which may differ from the program's default.
         var region = Blocking.Await(() => Aws.GetRegion.InvokeAsync(null, new InvokeOptions { Parent = this })).Region;
         var configuration = ClusterConfiguration.OfArguments(
             name, region, given.Values, given.Secret, Secret(args.SshPrivateKey), Secret(args.JumpHostPrivateKey));
@@ -46,7 +43,7 @@ public sealed class MySqlCluster : ComponentResource
         Fill(new Cluster(configuration, survey, census, this));
     }
 
-    // Its resources are the stack's own, as they were before there was a component: what a stack has keeps its URN.
+    // The resources are direct children of the stack, so that existing stacks keep their URNs.
     private MySqlCluster(ClusterConfiguration configuration, AwsSurvey survey, ICensus census)
         : base(Token, "cluster") => Fill(new Cluster(configuration, survey, census, parent: null));
 
@@ -68,23 +65,23 @@ public sealed class MySqlCluster : ComponentResource
     [Output("sshCommands")]
     public Output<string[]> SshCommands { get; private set; } = null!;
 
-    /// <summary>host:port that leads to whoever leads; empty without a load balancer.</summary>
+    /// <summary>host:port of the current leader; empty without a load balancer.</summary>
     [Output("writerEndpoint")]
     public Output<string> WriterEndpoint { get; private set; } = null!;
 
-    /// <summary>host:port that leads to the followers; empty without a load balancer.</summary>
+    /// <summary>host:port of the followers; empty without a load balancer.</summary>
     [Output("readerEndpoint")]
     public Output<string> ReaderEndpoint { get; private set; } = null!;
 
-    /// <summary>A session on the leader.</summary>
+    /// <summary>A command that opens a session on the leader.</summary>
     [Output("mysqlCommand")]
     public Output<string> MysqlCommand { get; private set; } = null!;
 
-    /// <summary>Which newer MySQL there is, and how to take it; empty: none.</summary>
+    /// <summary>An available MySQL update and how to apply it; empty: none.</summary>
     [Output("mysqlUpdate")]
     public Output<string> MysqlUpdate { get; private set; } = null!;
 
-    /// <summary>Whose password <see cref="AdminPassword"/> is.</summary>
+    /// <summary>The account that <see cref="AdminPassword"/> belongs to.</summary>
     [Output("clientUser")]
     public Output<string> ClientUser { get; private set; } = null!;
 
@@ -92,7 +89,7 @@ public sealed class MySqlCluster : ComponentResource
     [Output("adminPassword")]
     public Output<string> AdminPassword { get; private set; } = null!;
 
-    /// <summary>PEM: by it clients know the servers, and <c>curl --cacert</c> the agents' API.</summary>
+    /// <summary>The CA certificate (PEM) that verifies the servers and, with <c>curl --cacert</c>, the agents' API.</summary>
     [Output("caCertificate")]
     public Output<string> CaCertificate { get; private set; } = null!;
 
@@ -106,19 +103,19 @@ public sealed class MySqlCluster : ComponentResource
     [Output("backupBucket")]
     public Output<string> BackupBucket { get; private set; } = null!;
 
-    /// <summary>Secret: what <see cref="SshCommands"/> need as a file of mode 0600.</summary>
+    /// <summary>Secret: the key that <see cref="SshCommands"/> need as a file of mode 0600.</summary>
     [Output("sshPrivateKey")]
     public Output<string> SshPrivateKey { get; private set; } = null!;
 
-    /// <summary>What it costs, with what that is reckoned by and what is not in it.</summary>
+    /// <summary>The estimated cost, with its basis and exclusions.</summary>
     [Output("monthlyCost")]
     public Output<string> MonthlyCost { get; private set; } = null!;
 
     /// <summary>
-    /// The one cluster of this repository's stack, by the stack's configuration. What can be refused is refused before anything is
-    /// registered: it is told once then, and nothing has begun.
+    /// Creates the cluster of this repository's stack from its configuration. Validation runs before any resource is registered, so each
+    /// error is reported once and nothing has changed.
     /// </summary>
-    /// <param name="census">Whom to ask who leads; null: the nodes.</param>
+    /// <param name="census">Finds the leader; null: query the nodes.</param>
     internal static MySqlCluster OfStack(ICensus? census)
     {
         var configuration = ClusterConfiguration.OfStack();
@@ -128,7 +125,7 @@ public sealed class MySqlCluster : ComponentResource
 
     private static Output<string>? Secret(Input<string>? given) => given is null ? null : Output.CreateSecret(given.ToOutput());
 
-    /// <param name="cluster">Null: it is not known yet what it will be like.</param>
+    /// <param name="cluster">Null if the arguments are not known yet.</param>
     private void Fill(Cluster? cluster)
     {
         Output<T> Known<T>(Func<Cluster, Output<T>> output, T nothing) =>

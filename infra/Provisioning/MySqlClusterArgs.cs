@@ -4,8 +4,7 @@ using Pulumi;
 namespace MySqlHa.Provisioning;
 
 /// <summary>
-/// What a <see cref="MySqlCluster"/> is to be like. Each argument has a good default, and the meaning and limits of the configuration key
-/// of the same name.
+/// The arguments of a <see cref="MySqlCluster"/>. Each has a default, and the meaning and limits of the configuration key of the same name.
 /// </summary>
 public sealed class MySqlClusterArgs : ResourceArgs
 {
@@ -27,7 +26,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("group")]
     public Input<string>? Group { get; set; }
 
-    /// <summary>Machines: 3 to 9, or 1 for development. The largest of 3, 5 and 7 of them vote.</summary>
+    /// <summary>Machines: 3 to 9, or 1 for development. The number of voters is the largest of 3, 5 and 7 that fits.</summary>
     [Input("nodes")]
     public Input<int>? Nodes { get; set; }
 
@@ -43,11 +42,11 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("network")]
     public Input<string>? Network { get; set; }
 
-    /// <summary>A network that exists, in place of a new one.</summary>
+    /// <summary>An existing VPC to use instead of a new one.</summary>
     [Input("vpcId")]
     public Input<string>? VpcId { get; set; }
 
-    /// <summary>Subnets that exist, one in each of at least three zones.</summary>
+    /// <summary>Existing subnets, one in each of at least three zones.</summary>
     [Input("subnetIds")]
     public InputList<string> SubnetIds
     {
@@ -87,7 +86,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("dataGb")]
     public Input<int>? DataGb { get; set; }
 
-    /// <summary>Of the data volumes. By default 3000, which gp3 includes.</summary>
+    /// <summary>IOPS of the data volumes. By default 3000, which gp3 includes.</summary>
     [Input("iops")]
     public Input<int>? Iops { get; set; }
 
@@ -99,7 +98,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("kmsKeyId")]
     public Input<string>? KmsKeyId { get; set; }
 
-    /// <summary>Who reaches ssh: IPv4 ranges and security groups.</summary>
+    /// <summary>Sources with access to ssh: IPv4 ranges and security groups.</summary>
     [Input("sshFrom")]
     public InputList<string> SshFrom
     {
@@ -107,7 +106,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
         set => _sshFrom = value;
     }
 
-    /// <summary>Who reaches the agents' API and page: IPv4 ranges and security groups.</summary>
+    /// <summary>Sources with access to the agents' API and page: IPv4 ranges and security groups.</summary>
     [Input("censusFrom")]
     public InputList<string> CensusFrom
     {
@@ -115,7 +114,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
         set => _censusFrom = value;
     }
 
-    /// <summary>Who reaches the port on which the agents talk to each other, besides the agents.</summary>
+    /// <summary>Sources with access to the port on which the agents talk to each other, besides the agents.</summary>
     [Input("ringFrom")]
     public InputList<string> RingFrom
     {
@@ -123,7 +122,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
         set => _ringFrom = value;
     }
 
-    /// <summary>Who reaches MySQL: IPv4 ranges and security groups.</summary>
+    /// <summary>Sources with access to MySQL: IPv4 ranges and security groups.</summary>
     [Input("clientsFrom")]
     public InputList<string> ClientsFrom
     {
@@ -159,7 +158,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
         set => _resourceTags = value;
     }
 
-    /// <summary>Begins the tag <c>Name</c> of all resources in AWS.</summary>
+    /// <summary>Prefix of the tag <c>Name</c> of all resources in AWS.</summary>
     [Input("namePrefix")]
     public Input<string>? NamePrefix { get; set; }
 
@@ -195,7 +194,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
         set => _mysqlSettings = value;
     }
 
-    /// <summary>More keys of agent.yaml. What is not a word or a number is JSON: <c>{"max-connections": 500}</c>.</summary>
+    /// <summary>More keys of agent.yaml. Nested values are JSON: <c>{"max-connections": 500}</c>.</summary>
     [Input("agent")]
     public InputMap<string> Agent
     {
@@ -223,7 +222,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("restoreKey")]
     public Input<string>? RestoreKey { get; set; }
 
-    /// <summary>What is wished of single nodes, by their names: node1, node2, …</summary>
+    /// <summary>Tags of individual nodes, by node name: node1, node2, …</summary>
     [Input("tags")]
     public InputMap<NodeTagsArgs> Tags
     {
@@ -251,7 +250,7 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("loginUser")]
     public Input<string>? LoginUser { get; set; }
 
-    /// <summary>Whether data volumes and keys refuse to be deleted. By default in stacks for production.</summary>
+    /// <summary>Whether data volumes and keys are protected from deletion. By default in stacks for production.</summary>
     [Input("protectData")]
     public Input<bool>? ProtectData { get; set; }
 

@@ -2,22 +2,22 @@ using Pulumi;
 
 namespace MySqlHa.Provisioning;
 
-/// <summary>What is wished of one node.</summary>
+/// <summary>The tags of one node.</summary>
 public sealed class NodeTagsArgs : ResourceArgs
 {
-    /// <summary>It never becomes the leader.</summary>
+    /// <summary>The node never becomes the leader.</summary>
     [Input("nofailover")]
     public bool? NoFailover { get; set; }
 
-    /// <summary>Commits do not wait for it.</summary>
+    /// <summary>Commits do not wait for this node.</summary>
     [Input("nosync")]
     public bool? NoSync { get; set; }
 
-    /// <summary>New nodes copy its data if possible.</summary>
+    /// <summary>New nodes copy this node's data if possible.</summary>
     [Input("clonefrom")]
     public bool? CloneFrom { get; set; }
 
-    /// <summary>Readers are not sent to it.</summary>
+    /// <summary>Readers are not sent to this node.</summary>
     [Input("noload")]
     public bool? NoLoad { get; set; }
 

@@ -28,7 +28,7 @@ public sealed class AloneTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"{promotions} promotions");
-        Assert.True(promotions > 300, "the runs were idle: nothing was tried");
+        Assert.True(promotions > 300, "the runs had too few promotions to test anything");
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class AloneTests(ITestOutputHelper output)
     public void A_mutant_is_caught_by_its_checker(string mutant, string checker) =>
         MutantHunt.Catch(mutant, checker, seed => Run(seed, Mutants[mutant]), output);
 
-    /// <summary>Nobody else is there: what cuts nodes off from others, and what needs them, is left out.</summary>
+    /// <summary>Runs a single node, without partitions and without faults that need other nodes.</summary>
     private static World Run(int seed, Mutation? mutation = null, bool verbose = false) => Simulation.Run(
         seed,
         mutation,

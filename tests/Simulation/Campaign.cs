@@ -4,11 +4,11 @@ using System.Globalization;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>One seed after another on every core, from the first one on, until all are done or the time is over.</summary>
+/// <summary>Runs seeds in order on all cores, until all are done or the time limit is reached.</summary>
 /// <param name="first">The first seed.</param>
-/// <param name="seeds">How many are wanted.</param>
-/// <param name="limit">No seed is begun later than this.</param>
-/// <param name="say">Told of progress, and of each failing seed at once; from any thread.</param>
+/// <param name="seeds">The number of seeds to run.</param>
+/// <param name="limit">No seed starts after this time.</param>
+/// <param name="say">Receives progress lines and, at once, each failing seed. Called from any thread.</param>
 internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<string> say)
 {
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(5);
@@ -26,10 +26,10 @@ internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<stri
 
     public Tally Tally { get; } = new();
 
-    /// <summary>Each failing seed, and how to play it again.</summary>
+    /// <summary>Each failing seed, with the command to replay it.</summary>
     public IReadOnlyList<string> Failures => [.. _failures.OrderBy(f => f.Key).Select(f => f.Value)];
 
-    /// <summary>Blocks until it is over.</summary>
+    /// <summary>Blocks until the campaign has finished.</summary>
     public void Run()
     {
         var workers = Enumerable.Range(0, Environment.ProcessorCount)
@@ -37,7 +37,7 @@ internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<stri
         Task.WaitAll([.. workers]);
     }
 
-    /// <summary>How much ran, and what happened in it.</summary>
+    /// <summary>The number of seeds run, their event counts and their failures.</summary>
     public string Summary()
     {
         var (ran, took) = (Ran, _watch.Elapsed.TotalSeconds);

@@ -2,7 +2,7 @@ namespace MySqlHa.Tests.Simulation;
 
 internal sealed partial class Checkers
 {
-    /// <summary>A backup has all that was acknowledged, and nothing that was undone.</summary>
+    /// <summary>A backup contains every acknowledged commit and no undone one.</summary>
     private void ArchivedAsCommitted()
     {
         if (world.Nodes.FirstOrDefault(n => Believes(n) && !n.Mysqld.Offline) is { } leader

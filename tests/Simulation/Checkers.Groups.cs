@@ -3,12 +3,12 @@ using MySqlHa.Core;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>What one group of a ring has to do with another: nothing.</summary>
+/// <summary>Checks that the groups of a ring are independent.</summary>
 internal sealed partial class Checkers
 {
     private readonly HashSet<object> _ofOneGroup = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>After each kept step of a node.</summary>
+    /// <summary>Called after each persisted step of a node.</summary>
     public void Kept(SimNode node, NodeCore core)
     {
         OwnGroupOnly(node, core);
@@ -18,7 +18,7 @@ internal sealed partial class Checkers
         }
     }
 
-    /// <summary>Null: each node of this group sees the other group as it is. For the end of a run.</summary>
+    /// <summary>Returns null if every node of this group has a correct view of the other group. Called at the end of a run.</summary>
     public string? WhyNeighbourIsNotSeen(World neighbour)
     {
         var leader = neighbour.Nodes.FirstOrDefault(Believes);
@@ -30,7 +30,7 @@ internal sealed partial class Checkers
                 || seen.Members.Count(m => m.Liveness == MemberLiveness.Alive) != neighbour.Nodes.Count)
             {
                 return $"n{node.Number} of {world.Place.Group} sees {seen?.Leader?.Short ?? "nobody"} lead epoch {seen?.Epoch} of "
-                    + $"{neighbour.Place.Group} with {seen?.Members.Length} members, where n{leader?.Number} leads";
+                    + $"{neighbour.Place.Group} with {seen?.Members.Length} members, but n{leader?.Number} leads";
             }
 
             if (view.Members.Any(m => world.Nodes.All(n => n.Id != m.Id)))
@@ -44,7 +44,7 @@ internal sealed partial class Checkers
 
     private static long EpochOf(World world, SimNode node) => world.Checkers.EpochOf(node);
 
-    /// <summary>Neither member nor voter is of another group, from the founding on.</summary>
+    /// <summary>No member or voter ever belongs to another group.</summary>
     private void OwnGroupOnly(SimNode node, NodeCore core)
     {
         if (!_ofOneGroup.Add(core.State.Members) & !_ofOneGroup.Add(core.Voters))
@@ -55,7 +55,7 @@ internal sealed partial class Checkers
         var strangers = core.State.Members.Keys.Concat(core.Voters).Where(id => world.Nodes.All(n => n.Id != id)).ToList();
         if (strangers.Count > 0)
         {
-            Fail("OwnGroupOnly", $"n{node.Number} of {world.Place.Group} counts {strangers[0].Short}, which is of another group");
+            Fail("OwnGroupOnly", $"n{node.Number} of {world.Place.Group} counts {strangers[0].Short}, which belongs to another group");
         }
     }
 }

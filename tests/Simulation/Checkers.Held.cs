@@ -2,17 +2,19 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>What a server holds, received or executed, is on it until somebody decided otherwise.</summary>
+/// <summary>A server keeps every received or executed transaction until it is deliberately discarded.</summary>
 internal sealed partial class Checkers
 {
     private readonly Dictionary<SimNode, (GtidSet Executed, GtidSet Received)> _held = [];
 
-    /// <summary>It is about to lose some: its data is made anew, its relay log dropped on purpose, or its host lost its power.</summary>
+    /// <summary>
+    /// The node may now lose transactions: its data is recreated, its relay log is dropped on purpose, or its host lost power.
+    /// </summary>
     public void GivesUp(SimNode node) => _held.Remove(node);
 
     /// <summary>
-    /// What is cut from a binary log is archived (I5), and undone by the engine: so the engine must not have committed it, as far as the
-    /// agent could know (somebody who switches semi-sync off asks nobody; that is found after the start).
+    /// A cut tail must be archived (I5). The engine has to undo it, so it must not be committed there, as far as the agent could know. (If
+    /// somebody disables semi-sync manually, the agent finds out only after the start.)
     /// </summary>
     public void Cutting(SimNode node, IReadOnlyList<Transaction> tail)
     {
@@ -29,7 +31,7 @@ internal sealed partial class Checkers
         }
     }
 
-    /// <summary>Looked at whenever one of the two sets is another.</summary>
+    /// <summary>Checked whenever the executed or the received set changes.</summary>
     public void KeepsWhatItHolds(SimNode node)
     {
         var (executed, received) = (node.Mysqld.Executed, node.Mysqld.Received);
@@ -42,7 +44,7 @@ internal sealed partial class Checkers
 
             if (before.Executed.Union(before.Received).Minus(executed.Union(received)) is { IsEmpty: false } lost)
             {
-                Fail("KeepsWhatItHolds", $"n{node.Number} does not hold {lost} any more, and nobody decided that");
+                Fail("KeepsWhatItHolds", $"n{node.Number} unexpectedly lost {lost}");
             }
         }
 

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Simulation;
 /// <summary>Where the proxies send clients.</summary>
 internal sealed partial class Checkers
 {
-    /// <summary>A proxy sends writers to the leader of the epoch that is open as far as its node knows, or has them wait.</summary>
+    /// <summary>A proxy routes writers to the leader of the epoch that its node considers open, or makes them wait.</summary>
     private void RoutesToTheOpen(SimNode node, NodeCore core)
     {
         var routes = core.Routes;
@@ -18,9 +18,10 @@ internal sealed partial class Checkers
         }
 
         if (routes.Successor is { } next
-            && !(core.State is { Current: { Closed: false } now, Switchover: { } wanted } && wanted.Epoch == now.Number && wanted.Target == next.Node))
+            && !(core.State is { Current: { Closed: false } now, Switchover: { } wanted }
+                && wanted.Epoch == now.Number && wanted.Target == next.Node))
         {
-            Fail("RoutesToTheOpen", $"n{node.Number} has clients log in with {next.Name}, which is not about to lead");
+            Fail("RoutesToTheOpen", $"n{node.Number} logs clients in to {next.Name}, which is not about to lead");
         }
     }
 
@@ -35,7 +36,7 @@ internal sealed partial class Checkers
                 || !routes.Serving.SequenceEqual(state.Members.Keys.Order()))
             {
                 return $"n{node.Number} sends writers to {routes.Writer?.Name ?? "nobody"} and readers to "
-                    + $"[{string.Join(", ", routes.Readers.Select(r => r.Name))}], of {routes.Serving.Length} that serve";
+                    + $"[{string.Join(", ", routes.Readers.Select(r => r.Name))}]; {routes.Serving.Length} nodes are serving";
             }
         }
 

@@ -4,15 +4,15 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>R13: what operators want, where it is safe.</summary>
+/// <summary>R13: operator preferences are honoured if that is safe.</summary>
 internal sealed partial class Checkers
 {
-    // By node: the state that it knew last, and how much of the log that was.
+    // Per node: its last applied log index and the state at that index.
     private readonly Dictionary<SimNode, (long Index, ClusterState State)> _pausedBy = [];
 
     /// <summary>
-    /// R13: in a pause the cluster gives no leader up by itself. What an operator asked for is brought to its end; and a leader that had
-    /// let go for a switchover that was dropped cannot take that back. Looked at where a node applied one entry in a step, and no more.
+    /// R13: a paused cluster never replaces its leader automatically. Operator requests still complete, and a leader that released its
+    /// epoch for a dropped switchover cannot undo that. Checked only if a node applied exactly one entry in a step.
     /// </summary>
     private void NothingWhilePaused(SimNode node, NodeCore core)
     {
@@ -23,20 +23,20 @@ internal sealed partial class Checkers
             && core.State.Epochs.FirstOrDefault(e => e.Number == open.Number) is { Closed: true } closed
             && !closed.CloseReason.StartsWith("an operator", StringComparison.Ordinal))
         {
-            Fail("NothingWhilePaused", $"epoch {open.Number} was ended in a pause: {closed.CloseReason}");
+            Fail("NothingWhilePaused", $"epoch {open.Number} was closed during a pause: {closed.CloseReason}");
         }
     }
 
     private string? WhyWishesAreNotKept(ClusterState state, EpochRecord open)
     {
         NodeTags TagsOf(NodeId node) => world.Node(node).Tags;
-        return !state.Maintenance.IsEmpty ? "a maintenance is not over"
+        return !state.Maintenance.IsEmpty ? "a node is still in maintenance"
             : state.Paused ? "the cluster is still paused"
             : state.Members.Values.FirstOrDefault(m => m.Tags != TagsOf(m.Id)) is { } other ? $"the tags of {other.Name} are not known"
             : TagsOf(open.Leader).NoFailover && open.Ackers.Any(a => !TagsOf(a).NoFailover)
                 ? $"n{world.Node(open.Leader).Number} is tagged nofailover and leads"
             : open.Ackers.Any(a => TagsOf(a).NoSync) && open.Ackers.Any(a => !TagsOf(a).NoSync)
-                ? "who is tagged nosync acknowledges"
+                ? "a node tagged nosync acknowledges"
             : null;
     }
 }

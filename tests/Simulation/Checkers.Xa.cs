@@ -4,10 +4,10 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>What clients were told of XA transactions, by whichever node.</summary>
+/// <summary>Checks the XA outcomes that any node confirmed to clients.</summary>
 internal sealed partial class Checkers
 {
-    /// <summary>So soon the leader has heard of an end on a follower, where nothing is in the way.</summary>
+    /// <summary>Without faults, the leader learns of an XA commit or rollback on a follower within this time.</summary>
     private static readonly TimeSpan Heard = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<string, (long Row, bool? Commit, bool Asked, SimNode By, Instant At)> _branches = [];
@@ -15,7 +15,7 @@ internal sealed partial class Checkers
 
     public void Prepared(SimNode by, string branch, long row) => _branches[branch] = (row, null, false, by, world.Now);
 
-    /// <summary>Somebody asks for its end: what became of that is known once it was told.</summary>
+    /// <summary>A client requests a commit or rollback. The outcome is unknown until the client gets an answer.</summary>
     public void AskedToEnd(string branch)
     {
         if (_branches.TryGetValue(branch, out var known))
@@ -34,19 +34,20 @@ internal sealed partial class Checkers
     }
 
     /// <summary>
-    /// Errant transactions of a node whose data is made anew: those that changed nothing, and those of the last moment, of which no agent
-    /// could know. An XA transaction that was ended on a follower is on that machine alone for so long.
+    /// The errant transactions that a node may lose when its data is recreated: those that changed nothing, and those too recent for any
+    /// agent to have seen. Until then, the outcome of an XA transaction that ended on a follower exists only on that machine.
     /// </summary>
     private GtidSet NoLoss(SimNode node)
     {
-        var errant = node.Mysqld.Binlog.Where(t => t.Content == 0 && (t.Xa is null || !node.Mysqld.Seen.Contains(t.Source, t.Number))).ToList();
+        var errant = node.Mysqld.Binlog
+            .Where(t => t.Content == 0 && (t.Xa is null || !node.Mysqld.Seen.Contains(t.Source, t.Number))).ToList();
         errant.Where(t => t.Xa is not null).ToList().ForEach(t => _branches.Remove(t.Xa!.Branch));
         return errant.Aggregate(GtidSet.Empty, (set, t) => set.Union(t.Gtid));
     }
 
     /// <summary>
-    /// An end that only a removed member knows is lost with it where that member could not tell the others of it: its agent was away, or
-    /// the end had just come. Else the removal waits until the leader has taken it in.
+    /// An XA outcome known only to a removed member may be lost if the member could not report it: its agent was unavailable, or the
+    /// outcome was too recent. Otherwise the removal waits until the leader has absorbed it.
     /// </summary>
     private void Removed(ClusterState state)
     {
@@ -65,11 +66,11 @@ internal sealed partial class Checkers
         }
     }
 
-    /// <summary>A clone of that member has the identifier too, but no binary log that says what it did.</summary>
+    /// <summary>A clone of that member has the GTID too, but no binary log with the transaction's content.</summary>
     private static bool Tells(SimNode node, Transaction end) =>
         node.Mysqld.HasLogged(end.Source, end.Number) && !node.Mysqld.Purged.Contains(end.Source, end.Number);
 
-    /// <summary>At the end: what was told to be prepared, committed or rolled back is so on every member.</summary>
+    /// <summary>At the end of a run, each XA transaction is on every member in the state that was confirmed to the client.</summary>
     private void EndsHold()
     {
         foreach (var node in MembersNow())

@@ -7,8 +7,8 @@ using MySqlHa.Failover;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// Holds the invariants from outside: it sees what clients were told, what servers hold and who may write, and knows nothing of
-/// how the agents decide.
+/// Checks the invariants from outside, using the answers to clients, the servers' data and which servers are writable. It knows nothing
+/// about how the agents decide.
 /// </summary>
 internal sealed partial class Checkers(World world)
 {
@@ -28,7 +28,7 @@ internal sealed partial class Checkers(World world)
     private long _lastClosed;
     private HashSet<long> _leaderFirst = [];
 
-    /// <summary>Every one that can speak; a test shows that each does.</summary>
+    /// <summary>The names of all checkers. A test shows that each can fail.</summary>
     public static readonly IReadOnlySet<string> Names = new HashSet<string>
     {
         "NothingLost", "NothingAddedLate", "NothingReadIsUndone", "NothingSilent", "SameContent", "SameHistory",
@@ -36,14 +36,14 @@ internal sealed partial class Checkers(World world)
         "VoterIsReady", "KeepsWhatItHolds", "EndsHold", "RoutesToTheOpen", "NothingWhilePaused", "OwnGroupOnly", "TheHealthyLive",
         "ArchivedAsCommitted", "NothingLeftBehind",
 
-        // Demands of scenarios.
+        // Assertions of scenarios.
         "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Applicable", "Rewound", "Copied",
         "WishesKept",
     };
 
     public string? Violation { get; private set; }
 
-    /// <summary>Which checker spoke: tests of mutants ask for the right one.</summary>
+    /// <summary>The checker that failed. Mutant tests expect a specific one.</summary>
     public string? Checker { get; private set; }
     public int Promotions { get; private set; }
 
@@ -53,7 +53,7 @@ internal sealed partial class Checkers(World world)
     {
         if (!Names.Contains(checker))
         {
-            throw new ArgumentException($"no checker is named {checker}", nameof(checker));
+            throw new ArgumentException($"no checker is named {checker}; add it to Checkers.Names", nameof(checker));
         }
 
         if (Violation is null)
@@ -63,12 +63,12 @@ internal sealed partial class Checkers(World world)
         }
     }
 
-    /// <summary>A mysqld that is slow, or whose agent stood still, is not killed for being silent.</summary>
+    /// <summary>A mysqld is not killed as hung merely because it is slow or its agent was frozen.</summary>
     public void Killing(SimNode node, Reason why)
     {
         if (why.Code == "mysqld-hangs" && node.Mysqld.Running && !node.FrozenSince(SimProcess.Mysqld, world.Now - (node.Timing.Hung * 2)))
         {
-            Fail("TheHealthyLive", $"n{node.Number} kills a mysqld that takes connections: {why.Text}");
+            Fail("TheHealthyLive", $"n{node.Number} kills a mysqld that accepts connections: {why.Text}");
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed partial class Checkers(World world)
         }
     }
 
-    /// <summary>Clients that go by the lease can read these rows on this node: nothing that was read may be undone.</summary>
+    /// <summary>Records rows that clients who respect the lease can read on this node. Such rows must never be undone.</summary>
     public void Readable(SimNode node, IEnumerable<long> rows)
     {
         if (Believes(node))
@@ -125,7 +125,8 @@ internal sealed partial class Checkers(World world)
         var lost = _acknowledged.FirstOrDefault(a => !node.Mysqld.Rows.Contains(a.Key));
         if (lost.Value.Node is not null)
         {
-            Fail("NothingLost", $"n{node.Number} leads epoch {epoch} without row {lost.Key}, which n{lost.Value.Node.Number} acknowledged at {lost.Value.At.Micros / 1e6:0.000000} s");
+            Fail("NothingLost", $"n{node.Number} leads epoch {epoch} without row {lost.Key}, "
+                + $"which n{lost.Value.Node.Number} acknowledged at {lost.Value.At.Micros / 1e6:0.000000} s");
         }
 
         var unread = _readable.FirstOrDefault(r => !node.Mysqld.Rows.Contains(r.Key));
@@ -157,11 +158,12 @@ internal sealed partial class Checkers(World world)
     }
 
     /// <summary>
-    /// Ackers are voters, always: who is gone can neither acknowledge nor promise. Asked of controllers, who know both at once.
+    /// Ackers are always voters, because a removed node can neither acknowledge nor promise. Checked on controllers, which know both sets.
     /// </summary>
     private void CountsOnVoters(NodeCore core)
     {
-        if (core is not { IsController: true, State.Current: { Closed: false } open } || (_counted.Ackers == open.Ackers && _counted.Voters == core.Voters))
+        if (core is not { IsController: true, State.Current: { Closed: false } open }
+            || (_counted.Ackers == open.Ackers && _counted.Voters == core.Voters))
         {
             return;
         }
@@ -169,14 +171,13 @@ internal sealed partial class Checkers(World world)
         _counted = (open.Ackers, core.Voters);
         if (!open.Ackers.IsSubsetOf(core.Voters))
         {
-            Fail("CountsOnVoters", $"epoch {open.Number} counts on {string.Join(", ", open.Ackers.Except(core.Voters).Select(n => "n" + world.Node(n).Number))}, "
-                + "which votes no more");
+            Fail("CountsOnVoters", $"epoch {open.Number} counts on "
+                + $"{string.Join(", ", open.Ackers.Except(core.Voters).Select(n => "n" + world.Node(n).Number))}, "
+                + "which no longer votes");
         }
     }
 
-    /// <summary>
-    /// A member that comes to vote has followed before: a vote, and an ack to wait for, from who holds nothing only weakens.
-    /// </summary>
+    /// <summary>A new voter must have followed a leader first: a voter and acker without data only weakens the cluster.</summary>
     private void VoterIsReady(NodeCore core)
     {
         if (core.Voters.Count == 0 || !_votersSeen.Add(core.Voters))
@@ -184,7 +185,8 @@ internal sealed partial class Checkers(World world)
             return;
         }
 
-        var unready = _everVoted.IsEmpty ? null : core.Voters.Except(_everVoted).Select(world.Node).FirstOrDefault(n => !n.Mysqld.EverFollowed);
+        var unready = _everVoted.IsEmpty ? null
+            : core.Voters.Except(_everVoted).Select(world.Node).FirstOrDefault(n => !n.Mysqld.EverFollowed);
         if (unready is not null)
         {
             Fail("VoterIsReady", $"n{unready.Number} votes and has never followed a leader");
@@ -193,7 +195,7 @@ internal sealed partial class Checkers(World world)
         _everVoted = _everVoted.Union(core.Voters);
     }
 
-    /// <summary>At most one server that is writable believes in itself.</summary>
+    /// <summary>At most one writable server holds a lease.</summary>
     private void OneWriter(SimNode node)
     {
         if (!Believes(node))
@@ -209,8 +211,8 @@ internal sealed partial class Checkers(World world)
     }
 
     /// <summary>
-    /// I3, for clients that ask nobody: no server is made writable while another one still is, whatever its agent believes or does. Reads
-    /// there would be old from now on. Nodes whose agent and guard both stand still are nobody's to fence.
+    /// I3, for clients that connect directly: no server becomes writable while another still is, regardless of its agent's state, because
+    /// reads there would be stale. Nodes whose agent and guard are both frozen are exempt: nothing can fence them.
     /// </summary>
     private void OneServing(SimNode node)
     {
@@ -218,13 +220,15 @@ internal sealed partial class Checkers(World world)
             o => o != node && o.Mysqld is { Running: true, ReadOnly: false } && !o.Frozen(SimProcess.Guard));
         if (other is not null)
         {
-            Fail("OneServing", $"n{node.Number} is made writable while n{other.Number} still is: who reads there reads old data");
+            Fail("OneServing", $"n{node.Number} is made writable while n{other.Number} still is: reads there are stale");
         }
     }
 
     private static bool Believes(SimNode node) => node.Mysqld is { Running: true, ReadOnly: false } && node.LocalNow < node.LeaseUntil;
 
-    /// <summary>I4, second half: who reaches nobody for longer than a lease may not write. (Who reaches only the controller may.)</summary>
+    /// <summary>
+    /// I4, second half: a node isolated for longer than a lease may not write. (A node that reaches only the controller may.)
+    /// </summary>
     private void NotInMinority(SimNode node)
     {
         if (!world.Network.IsAlone(node, world.Nodes))
@@ -239,11 +243,11 @@ internal sealed partial class Checkers(World world)
         }
         else if (world.Now - since > Weights.Timing.Lease * 1.25 && world.Now > node.RestEnds)
         {
-            Fail("NotInMinority", $"n{node.Number} holds a lease though it reaches nobody since {since.Micros / 1e6:0.000000} s");
+            Fail("NotInMinority", $"n{node.Number} holds a lease but has been isolated since {since.Micros / 1e6:0.000000} s");
         }
     }
 
-    /// <summary>The network was healed: being cut off starts anew.</summary>
+    /// <summary>Resets the isolation timers after the network has healed.</summary>
     public void Healed() => _cutOff.Clear();
 
     /// <summary>Replicated state machines: the same state at the same index, everywhere.</summary>
@@ -265,7 +269,7 @@ internal sealed partial class Checkers(World world)
         }
         else if (!_states[core.AppliedIndex].AsSpan().SequenceEqual(text))
         {
-            Fail("SameHistory", $"n{node.Number} has another state at index {core.AppliedIndex}");
+            Fail("SameHistory", $"n{node.Number} has a different state at index {core.AppliedIndex}");
         }
     }
 
@@ -279,8 +283,8 @@ internal sealed partial class Checkers(World world)
     }
 
     /// <summary>
-    /// A follower says that it has this transaction, so it is not sent: what it has must be the same. MySQL skips the second one of
-    /// an identifier silently, and the data differs for ever.
+    /// If a follower already has a transaction's GTID, its content must be the same. MySQL silently skips a second transaction with that
+    /// GTID, so the data would differ for ever.
     /// </summary>
     public void SameContent(SimNode follower, Transaction transaction, SimNode source)
     {
@@ -291,13 +295,14 @@ internal sealed partial class Checkers(World world)
         }
     }
 
-    /// <summary>I5: what a clone throws away and nobody else has was named, so it is archived first.</summary>
+    /// <summary>I5: transactions that a clone discards and that no other node has must be archived first.</summary>
     public void Reseeding(SimNode node, SimNode donor, GtidSet archived)
     {
         // An archive anywhere will do: two nodes may have held the same surplus.
         _archived = _archived.Union(archived);
         var thrown = node.Mysqld.Executed.Union(node.Mysqld.Received).Minus(_archived).Minus(NoLoss(node));
-        var unsaved = world.Nodes.Where(n => n != node && !n.Retired).Aggregate(thrown, (rest, n) => rest.Minus(n.Mysqld.Executed).Minus(n.Mysqld.Received).Minus(n.Mysqld.Logged));
+        var unsaved = world.Nodes.Where(n => n != node && !n.Retired)
+            .Aggregate(thrown, (rest, n) => rest.Minus(n.Mysqld.Executed).Minus(n.Mysqld.Received).Minus(n.Mysqld.Logged));
         if (!unsaved.IsEmpty && node.Mysqld.Executed.Contains(unsaved) && donor.Mysqld.Running)
         {
             Fail("NothingSilent", $"n{node.Number} throws {unsaved} away without an archive");
@@ -306,15 +311,17 @@ internal sealed partial class Checkers(World world)
 
     public void Archived(GtidSet set) => _archived = _archived.Union(set);
 
-    /// <summary>What must be true when nothing fails any more. Null: it is.</summary>
+    /// <summary>Checks what must hold after all faults have ended. Returns null if it does.</summary>
     public string? WhyNotConverged()
     {
         var leader = world.Nodes.FirstOrDefault(n => Believes(n) && !n.Mysqld.Offline);
         if (leader?.Core is not { } core)
         {
             return "no node is writable and open: " + string.Join(", ", world.Nodes.Select(n =>
-                $"n{n.Number}{(n.Mysqld.Running ? "" : " down")}{(n.Mysqld.ReadOnly ? " read-only" : "")}{(n.Mysqld.Offline ? " offline" : "")}"
-                + $" {n.Mysqld.WaitingSessions} waiting, {n.Mysqld.Dumps.Count(d => d.SemiSync)} acknowledging, {n.Core?.View(n.LocalNow).Reasons.FirstOrDefault()?.Text}"));
+                $"n{n.Number}{(n.Mysqld.Running ? "" : " down")}{(n.Mysqld.ReadOnly ? " read-only" : "")}"
+                + $"{(n.Mysqld.Offline ? " offline" : "")}"
+                + $" {n.Mysqld.WaitingSessions} waiting, {n.Mysqld.Dumps.Count(d => d.SemiSync)} acknowledging, "
+                + $"{n.Core?.View(n.LocalNow).Reasons.FirstOrDefault()?.Text}"));
         }
 
         if (core.State.Current is not { Closed: false, Established: true } current || current.Leader != leader.Id)
@@ -327,8 +334,8 @@ internal sealed partial class Checkers(World world)
             if (node.Mysqld.Receiver is not { Attached: true } || node.Mysqld.Offline || !node.Mysqld.ReadOnly)
             {
                 var receiver = node.Mysqld.Receiver;
-                return $"n{node.Number} does not follow: receiver {receiver?.Attached}, error {receiver?.Error}, offline {node.Mysqld.Offline}, "
-                    + $"read-only {node.Mysqld.ReadOnly}, running {node.Mysqld.Running}";
+                return $"n{node.Number} does not follow: receiver {receiver?.Attached}, error {receiver?.Error}, "
+                    + $"offline {node.Mysqld.Offline}, read-only {node.Mysqld.ReadOnly}, running {node.Mysqld.Running}";
             }
 
             if (node.Mysqld.RunsEvents)
@@ -354,7 +361,8 @@ internal sealed partial class Checkers(World world)
             }
         }
 
-        return (WhyRoutesLeadElsewhere(core.State, leader, current) ?? WhyWishesAreNotKept(core.State, current) ?? WhySettingsAreNotFollowed(core.State)) is { } unkept ? unkept
+        return (WhyRoutesLeadElsewhere(core.State, leader, current) ?? WhyWishesAreNotKept(core.State, current)
+                ?? WhySettingsAreNotFollowed(core.State)) is { } unkept ? unkept
             : leader.Mysqld.WaitingSessions > 0 ? "a commit still waits"
             : !leader.Mysqld.RunsEvents ? $"n{leader.Number} leads and runs no events"
             : leader.Mysqld.Source is { } source ? $"n{leader.Number} leads and still has n{source.Number} for a source"

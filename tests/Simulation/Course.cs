@@ -3,8 +3,7 @@ using MySqlHa.Core;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// What happened in a run, as one number: when, on which node, which events and effects, with which GTID sets. Words for people and names
-/// of types are not in it, so they may change.
+/// A hash of a run: the time, node and GTID sets of all events and effects. It excludes message texts and type names, so they may change.
 /// </summary>
 internal sealed class Course
 {

@@ -3,7 +3,7 @@ using MySqlHa.Core;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Draws faults by the run's weights, each with its end.</summary>
+/// <summary>Injects random faults according to the run's weights, and schedules their end.</summary>
 internal sealed class FaultPlan(World world)
 {
     private readonly (double Weight, Action Do)[] _kinds = Kinds(world);
@@ -56,7 +56,7 @@ internal sealed class FaultPlan(World world)
         ];
     }
 
-    /// <summary>Half of the time the leader: that is where it hurts.</summary>
+    /// <summary>Picks the leader half of the time, because faults matter most there.</summary>
     private static SimNode Victim(World world)
     {
         var leader = world.Nodes.FirstOrDefault(n => n.Mysqld is { Running: true, ReadOnly: false });
@@ -70,7 +70,7 @@ internal sealed class FaultPlan(World world)
         world.After(world.Random.Next(100_000, 3_000_000), node.StartAgent);
     }
 
-    /// <summary>As on SIGTERM: three seconds at most to settle what others would wait for.</summary>
+    /// <summary>As on SIGTERM, the agent gets at most three seconds to finish work that other nodes would wait for.</summary>
     private static void RestartAgent(World world, SimNode node)
     {
         world.Fault(node, "agents restarted", "agent told to stop");
@@ -79,30 +79,31 @@ internal sealed class FaultPlan(World world)
         End(world, node, life, world.Now);
     }
 
-    private static void End(World world, SimNode node, long life, Instant began) => world.After(5_000, () => node.WhenAwake(SimProcess.Agent, () =>
-    {
-        if (life != node.AgentLife || !node.AgentUp)
+    private static void End(World world, SimNode node, long life, Instant began) =>
+        world.After(5_000, () => node.WhenAwake(SimProcess.Agent, () =>
         {
-            return;
-        }
+            if (life != node.AgentLife || !node.AgentUp)
+            {
+                return;
+            }
 
-        if (!node.Core!.MayStop && world.Now < began + TimeSpan.FromSeconds(3))
-        {
-            End(world, node, life, began);
-            return;
-        }
+            if (!node.Core!.MayStop && world.Now < began + TimeSpan.FromSeconds(3))
+            {
+                End(world, node, life, began);
+                return;
+            }
 
-        world.Log(node, "agent ends");
-        node.StopAgent();
-        node.RestEnds = began + (Weights.Timing.Rest * 1.02);
-        if (world.Random.NextDouble() < world.Weights.OtherLease)
-        {
-            node.Timing = Weights.Timing with { Lease = Weights.Timing.Lease * (world.Random.Next(2) == 0 ? 0.5 : 1) };
-            world.Tally.Count("agents with another lease");
-        }
+            world.Log(node, "agent ends");
+            node.StopAgent();
+            node.RestEnds = began + (Weights.Timing.Rest * 1.02);
+            if (world.Random.NextDouble() < world.Weights.OtherLease)
+            {
+                node.Timing = Weights.Timing with { Lease = Weights.Timing.Lease * (world.Random.Next(2) == 0 ? 0.5 : 1) };
+                world.Tally.Count("agents with another lease");
+            }
 
-        world.After(world.Random.Next(200_000, 6_000_000), node.StartAgent);
-    }));
+            world.After(world.Random.Next(200_000, 6_000_000), node.StartAgent);
+        }));
 
     private static void KillMysqld(World world, SimNode node)
     {
@@ -119,7 +120,8 @@ internal sealed class FaultPlan(World world)
 
     private static void Isolate(World world, SimNode node, bool control, bool data)
     {
-        world.Fault(node, control && data ? "nodes cut off" : control ? "control planes cut" : "data planes cut", $"cut off{(control ? " control" : "")}{(data ? " data" : "")}");
+        world.Fault(node, control && data ? "nodes cut off" : control ? "control planes cut" : "data planes cut",
+            $"cut off{(control ? " control" : "")}{(data ? " data" : "")}");
         foreach (var other in world.Nodes.Where(o => o != node))
         {
             world.Network.Cut(node, other, control, data);
@@ -175,7 +177,7 @@ internal sealed class FaultPlan(World world)
         });
     }
 
-    /// <summary>No end of it is planned.</summary>
+    /// <summary>The reader never releases its locks by itself.</summary>
     private static void HoldByReader(World world, SimNode node)
     {
         if (node.Mysqld.HoldByReader(rows: world.Random.Next(2) == 0))
@@ -184,7 +186,7 @@ internal sealed class FaultPlan(World world)
         }
     }
 
-    /// <summary>A client of the leader writes for long.</summary>
+    /// <summary>A client runs a long write statement on the leader.</summary>
     private static void RunStatement(World world)
     {
         if (world.Nodes.FirstOrDefault(n => n.Mysqld is { Running: true, ReadOnly: false, Offline: false }) is { } leader)
@@ -199,7 +201,7 @@ internal sealed class FaultPlan(World world)
     {
         if (node.Mysqld is { Running: true, ReadOnly: true })
         {
-            world.Fault(node, "rows in the way", "a row is in the way of a later one");
+            world.Fault(node, "rows in the way", "a row will conflict with a later one");
             node.Mysqld.PutInTheWayOf(world.ContentToCome + world.Random.Next(3));
         }
     }

@@ -2,14 +2,14 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Where the nodes of a simulated group are. The ids of the groups of one ring lie between each other.</summary>
-/// <param name="Number">Of the group in its ring, from 0.</param>
-/// <param name="Groups">How many there are.</param>
+/// <summary>The addresses and ids of a simulated group's nodes. The ids of different groups in a ring are interleaved.</summary>
+/// <param name="Number">The index of the group in its ring, from 0.</param>
+/// <param name="Groups">The number of groups in the ring.</param>
 internal sealed record GroupPlace(string Group, int Number, int Groups)
 {
     public static readonly GroupPlace Alone = new("production", 0, 1);
 
-    /// <summary>Known to each node from the start, in place of its own group's; empty: its own group's are.</summary>
+    /// <summary>The seed hosts of each node. If empty, the hosts of its own group are used.</summary>
     public IReadOnlyList<string> OnlySeeds { get; init; } = [];
 
     public NodeId IdOf(int node) => NodeId.Parse($"{(node * Groups) + Number + 1:x32}");

@@ -5,7 +5,7 @@ namespace MySqlHa.Tests.Simulation;
 
 public sealed class IdleTrafficTests
 {
-    /// <summary>A lease is renewed five times in its length. With heartbeats beside those rounds, there would be fourteen or more.</summary>
+    /// <summary>A lease is renewed five times per lease period. Separate heartbeats would raise the count to fourteen or more.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

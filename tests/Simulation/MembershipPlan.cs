@@ -5,7 +5,7 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Nodes come, leave and are replaced, and operators change the number of voters, while faults go on.</summary>
+/// <summary>During faults, nodes join, leave and are replaced, and operators change the number of voters.</summary>
 internal sealed class MembershipPlan(World world, MembershipWeights weights)
 {
     private readonly HashSet<SimNode> _removed = [];
@@ -32,7 +32,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         Next();
     }
 
-    /// <summary>Why the cluster is not yet as it was wished to be, once all is healed. Null: it is.</summary>
+    /// <summary>Returns why the healed cluster does not yet have the requested membership, or null if it does.</summary>
     public string? WhyNotSettled()
     {
         if (world.Checkers.WhyNotConverged() is { } why)
@@ -54,21 +54,21 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         var living = world.Nodes.Where(n => !n.Retired && !state.Removed.ContainsKey(n.Id)).ToList();
         if (living.FirstOrDefault(n => !state.Members.ContainsKey(n.Id)) is { } stranger)
         {
-            return $"n{stranger.Number} is no member";
+            return $"n{stranger.Number} is not a member";
         }
 
-        // The leader, by whose state it was judged, may not know of the newest member yet.
+        // The convergence check uses the leader's state, which may not include the newest member yet.
         if (living.FirstOrDefault(n => n.Mysqld is { ReadOnly: true, Receiver: not { Attached: true } }) is { } apart)
         {
             return $"n{apart.Number} does not follow";
         }
 
-        // A member that is dead for good and has no heir stays until an operator removes it.
+        // A permanently dead member without a replacement stays until an operator removes it.
         var able = living.Count(n => voters.Contains(n.Id) || state.Members[n.Id].Votes != false);
         var wanted = Math.Min(state.VotersTarget, able);
         if (voters.Count(v => !world.Node(v).Retired) < wanted || voters.Count > Math.Max(state.VotersTarget, wanted))
         {
-            return $"{voters.Count} vote, and {state.VotersTarget} of {able} should";
+            return $"{voters.Count} nodes vote, but {state.VotersTarget} of {able} should";
         }
 
         if (WhyNotAsWished(core, living) is { } otherwise)
@@ -90,7 +90,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
     }
 
     /// <summary>
-    /// Who is wished not to vote does not where somebody else could; who is wished to does where somebody votes without a wish.
+    /// A node set not to vote must not vote if another could. A node set to vote must take precedence over voters without that setting.
     /// </summary>
     private static string? WhyNotAsWished(NodeCore core, List<SimNode> living)
     {
@@ -99,12 +99,13 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         var free = living.Select(n => n.Id).Where(n => !voters.Contains(n)).ToList();
         var unwilling = voters.Where(v => Wish(v) == false).Select(v => (NodeId?)v).FirstOrDefault();
         var wishing = free.Where(n => Wish(n) == true).Select(n => (NodeId?)n).FirstOrDefault();
-        return unwilling is { } one && free.Any(n => Wish(n) != false) ? $"{one} votes, was wished not to, and another could"
-            : wishing is { } other && voters.Any(v => Wish(v) != true && v != state.Current!.Leader) ? $"{other} was wished to vote and does not"
+        return unwilling is { } one && free.Any(n => Wish(n) != false) ? $"{one} votes against its setting, though another could"
+            : wishing is { } other && voters.Any(v => Wish(v) != true && v != state.Current!.Leader)
+                ? $"{other} is set to vote but does not"
             : null;
     }
 
-    /// <summary>What an operator does about a dead member that nothing came in the place of: take it out.</summary>
+    /// <summary>Removes dead members that have no replacement, as an operator would.</summary>
     public void TidyUp() => world.After(3_000_000, () =>
     {
         var orphan = Controller() is not { } core ? null
@@ -165,19 +166,22 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         }
     }
 
-    /// <summary>Until it is a member, as a person does.</summary>
+    /// <summary>Repeats the request until the node is a member, as an operator would.</summary>
     private void Add(SimNode node) => world.After(500_000, () =>
     {
-        if (Controller() is { } core && !core.State.Members.ContainsKey(node.Id) && !core.State.Removed.ContainsKey(node.Id) && !node.Retired)
+        if (Controller() is { } core && !core.State.Members.ContainsKey(node.Id)
+            && !core.State.Removed.ContainsKey(node.Id) && !node.Retired)
         {
-            _ = Ask(new AddRequest(0, node.Address.Host, node.Address.RingPort, world.Random.Next(3) switch { 0 => true, 1 => false, _ => null }));
+            _ = Ask(new AddRequest(
+                0, node.Address.Host, node.Address.RingPort, world.Random.Next(3) switch { 0 => true, 1 => false, _ => null }));
         }
 
         world.After(3_000_000, () => Add(node));
     });
 
     /// <summary>
-    /// Only while more nodes are there than the fewest that vote: a wish that may be refused, and a cluster that goes on.
+    /// Requests a removal only while there are more members than the minimum number of voters, so the cluster stays available. The request
+    /// may be refused.
     /// </summary>
     private void Remove()
     {
@@ -200,7 +204,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         }
     }
 
-    /// <summary>The leaving node's agent sleeps while its receiver runs on; another follower is cut off; then the leader dies.</summary>
+    /// <summary>The leaving node's agent freezes while its receiver runs; another follower is cut off; then the leader dies.</summary>
     private void Ambush(SimNode victim)
     {
         world.Log(victim, "FAULT its agent freezes while it leaves");
@@ -233,7 +237,9 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         });
     }
 
-    /// <summary>Whatever only one follower has acknowledged is gone with it and the leader, until one of them is back.</summary>
+    /// <summary>
+    /// Lets only one follower acknowledge, then kills it and the leader. Those commits are unavailable until one of the two returns.
+    /// </summary>
     private void LeaveOneAcker()
     {
         var leader = world.Nodes.FirstOrDefault(n => n.Mysqld is { Running: true, ReadOnly: false });
@@ -265,8 +271,9 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
 
     private void Replace()
     {
-        // One lost disk at a time, and none while receipts are in doubt: what is promised is to survive one.
-        if (WhyNotSettled() is not null || world.Nodes.Any(n => n.Disk.Local.Attachment is { AckHistory: not AckHistory.Complete } && Members().Contains(n)))
+        // The cluster only guarantees to survive one lost disk: destroy one at a time, and none while acknowledgements are in doubt.
+        if (WhyNotSettled() is not null
+            || world.Nodes.Any(n => n.Disk.Local.Attachment is { AckHistory: not AckHistory.Complete } && Members().Contains(n)))
         {
             return;
         }
@@ -308,5 +315,6 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
 
     private NodeCore? Controller() => world.Nodes.Select(n => n.Core).FirstOrDefault(c => c is { IsController: true });
 
-    private List<SimNode> Members() => Controller() is { } core ? [.. world.Nodes.Where(n => !n.Retired && core.State.Members.ContainsKey(n.Id))] : [];
+    private List<SimNode> Members() =>
+        Controller() is { } core ? [.. world.Nodes.Where(n => !n.Retired && core.State.Members.ContainsKey(n.Id))] : [];
 }

@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>One seed's run of a cluster whose members change: faults, then healing, then all must be as it was wished.</summary>
+/// <summary>Runs one seed with membership changes: injects faults, heals them, then checks the requested membership.</summary>
 internal static class MembershipSimulation
 {
     /// <summary>Longer than elsewhere: several changes may be due, each with its clone and its epochs.</summary>

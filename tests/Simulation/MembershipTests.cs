@@ -50,9 +50,10 @@ public sealed class MembershipTests(ITestOutputHelper output)
                 failures.Add($"seed {seed}: {violation}   (replay: JOIN_SEED={seed} ./test A_changing_cluster_can_be_replayed)");
             }
         });
-        output.WriteLine($"{seeds} seeds: {admissions} admissions, {replacements} replacements, {epochs} promotions, {failures.Count} violations");
+        output.WriteLine(
+            $"{seeds} seeds: {admissions} admissions, {replacements} replacements, {epochs} promotions, {failures.Count} violations");
         Assert.True(failures.IsEmpty, string.Join('\n', failures.Take(20)) + $"\n{failures.Count} of {seeds} seeds");
-        Assert.True(admissions > seeds && epochs > seeds * 3L && replacements >= seeds / 50, "the runs were idle: nothing was tried");
+        Assert.True(admissions > seeds && epochs > seeds * 3L && replacements >= seeds / 50, "the runs had too few changes");
     }
 
     [Fact]

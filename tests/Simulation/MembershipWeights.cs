@@ -1,29 +1,29 @@
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>How a seed's cluster changes while faults go on.</summary>
+/// <summary>How often each membership change occurs during a seed's faults.</summary>
 internal sealed record MembershipWeights
 {
-    /// <summary>Nodes that come to the cluster after it was founded.</summary>
+    /// <summary>Nodes that join the cluster after it was founded.</summary>
     public required int Newcomers { get; init; }
 
-    /// <summary>Mean seconds between two operators' wishes.</summary>
+    /// <summary>Mean seconds between operator requests.</summary>
     public required double WishEvery { get; init; }
     public required double Voters { get; init; }
     public required double Remove { get; init; }
 
-    /// <summary>Machines are destroyed and replaced. Never together with power losses: two disks lost are more than is promised.</summary>
+    /// <summary>Machines are destroyed and replaced. Never combined with power losses: two lost disks exceed the guarantee.</summary>
     public required double Replace { get; init; }
 
-    /// <summary>How likely the leaving node's agent freezes, its receiver runs on, and the leader dies then.</summary>
+    /// <summary>The probability that a leaving node's agent freezes while its receiver keeps running, and the leader then dies.</summary>
     public required double Ambush { get; init; }
 
     /// <summary>Only one follower receives for a while; then it and the leader die together.</summary>
     public required double LoneAcker { get; init; }
 
-    /// <summary>Operators wish who shall vote; and they add newcomers that know nobody.</summary>
+    /// <summary>Operators choose which nodes vote, and add new nodes that have no peers.</summary>
     public double Votes { get; init; }
 
-    /// <summary>Few faults but those that strike a changing cluster: what a mutant of these rules dies of soonest.</summary>
+    /// <summary>Draws mostly faults that hit membership changes, because they expose mutants of these rules soonest.</summary>
     public static (Weights, MembershipWeights) DrawEager(int seed)
     {
         var (weights, membership) = Draw(seed);

@@ -3,12 +3,12 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Random runs of a program with a rule switched off, until the checker that guards the rule sees it.</summary>
+/// <summary>Runs random seeds with one rule switched off, until that rule's checker fails.</summary>
 internal static class MutantHunt
 {
     private const int Most = 1500;
 
-    /// <param name="run">A seed's run of the mutant.</param>
+    /// <param name="run">Runs the mutant with one seed.</param>
     /// <param name="step">Only the multiples of this number are played.</param>
     public static void Catch(string mutant, string checker, Func<int, World> run, ITestOutputHelper output, int step = 1)
     {
@@ -27,6 +27,6 @@ internal static class MutantHunt
             }
         }
 
-        Assert.Fail($"{mutant}: {checker} saw nothing in {Most} seeds; others: {string.Join(", ", caughtBy)}");
+        Assert.Fail($"{mutant}: {checker} found no violation in {Most} seeds; others: {string.Join(", ", caughtBy)}");
     }
 }

@@ -6,9 +6,9 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// Rules switched off, one at a time, under random faults (those that need a certain course of events are in <c>Scenarios/RuleTable</c>):
-/// the checker that guards it must notice within a number of seeds. A mutant that survives means a checker that cannot fail, or a rule
-/// that nothing needs.
+/// Switches off one rule at a time under random faults; the rule's checker must fail within a limited number of seeds. A surviving mutant
+/// means that the checker cannot fail or that the rule is unnecessary. Mutants that need a specific sequence of events are in
+/// <c>Scenarios/RuleTable</c>.
 /// </summary>
 public sealed class MutantTests(ITestOutputHelper output)
 {

@@ -5,18 +5,19 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>A network that loses packets between all nodes, each way, and nothing else is the matter.</summary>
+/// <summary>Packet loss between all nodes in both directions, with no other fault.</summary>
 public sealed class PacketLossTests(ITestOutputHelper output)
 {
-    /// <summary>One packet in ten: the leader stays.</summary>
+    /// <summary>With 10 % packet loss the leader does not change.</summary>
     [Fact]
     public void One_packet_in_ten_changes_no_leader() => Lose(0.1, seeds: 2, TimeSpan.FromMinutes(3), changes: 0, written: 0.95);
 
     [Fact]
     [Trait("Length", "long")]
-    public void One_packet_in_ten_changes_no_leader_for_half_an_hour() => Lose(0.1, seeds: 50, TimeSpan.FromMinutes(30), changes: 0, written: 0.95);
+    public void One_packet_in_ten_changes_no_leader_for_half_an_hour() =>
+        Lose(0.1, seeds: 50, TimeSpan.FromMinutes(30), changes: 0, written: 0.95);
 
-    /// <summary>One in four: clients write on most of the time.</summary>
+    /// <summary>With 25 % packet loss clients can still write most of the time.</summary>
     [Fact]
     public void One_packet_in_four_leaves_most_writes() => Lose(0.25, seeds: 2, TimeSpan.FromMinutes(3), changes: 6, written: 0.7);
 
@@ -63,6 +64,7 @@ public sealed class PacketLossTests(ITestOutputHelper output)
     private sealed record Course(int Seed, int Changes, double Written, string? Violation)
     {
         public override string ToString() =>
-            string.Create(CultureInfo.InvariantCulture, $"seed {Seed}: {Changes} changes of leader, writes in {Written:P0} of the seconds {Violation}");
+            string.Create(CultureInfo.InvariantCulture,
+                $"seed {Seed}: {Changes} changes of leader, writes in {Written:P0} of the seconds {Violation}");
     }
 }

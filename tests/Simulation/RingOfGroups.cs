@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// Two clusters of two groups in one ring, each under faults of its own, and now and then cut apart. They share gossip and nothing else.
+/// Two clusters in different groups of one ring, with independent faults and occasional partitions between them. They share only gossip.
 /// </summary>
 internal sealed class RingOfGroups
 {
@@ -15,7 +15,7 @@ internal sealed class RingOfGroups
     {
         _random = new Random(seed);
 
-        // Half of the rings are such that nobody knows any of its own group at first.
+        // In half of the rings, no node initially knows a peer of its own group.
         var apart = seed % 2 == 0;
         First = new World(seed * 2, weights ?? Weights.Draw(seed * 2), mutation, verbose, PlaceOf("production", 0, apart));
         Second = new World((seed * 2) + 1, weights ?? Weights.Draw((seed * 2) + 1), mutation, verbose, PlaceOf("staging", 1, apart));
@@ -28,7 +28,7 @@ internal sealed class RingOfGroups
 
     public IReadOnlyList<World> Both => [First, Second];
 
-    /// <summary>The world in which a checker spoke; else the first.</summary>
+    /// <summary>The world in which a checker failed, otherwise the first.</summary>
     public World Found => Second.Checkers.Violation is null ? First : Second;
 
     public static RingOfGroups Run(int seed, Mutation? mutation = null, bool verbose = false)
@@ -46,7 +46,7 @@ internal sealed class RingOfGroups
         return ring;
     }
 
-    /// <summary>Both start, the second group so much later.</summary>
+    /// <summary>Starts both groups, the second after the given delay.</summary>
     public void Start(TimeSpan later)
     {
         foreach (var world in Both)
@@ -66,7 +66,7 @@ internal sealed class RingOfGroups
 
     public void For(TimeSpan time) => _ = Until(() => false, time);
 
-    /// <summary>Both clocks go in step. False where it never held, or a checker spoke.</summary>
+    /// <summary>Advances both clocks in step. Returns false if the condition never held or a checker failed.</summary>
     public bool Until(Func<bool> holds, TimeSpan within)
     {
         for (var end = _now + within; _now < end && Both.All(w => w.Checkers.Violation is null);)
@@ -83,7 +83,7 @@ internal sealed class RingOfGroups
         return false;
     }
 
-    /// <summary>Heals everything; both must come together, with nothing lost, and see each other.</summary>
+    /// <summary>Heals everything; both groups must converge, with nothing lost, and see each other.</summary>
     public void Settle()
     {
         Cut(false);
@@ -126,6 +126,7 @@ internal sealed class RingOfGroups
     private static GroupPlace PlaceOf(string group, int number, bool apart) =>
         new(group, number, 2)
         {
-            OnlySeeds = apart ? [$"10.0.{1 - number}.1"] : [$"10.0.{1 - number}.1", .. Enumerable.Range(1, 7).Select(n => $"10.0.{number}.{n}")],
+            OnlySeeds = apart ? [$"10.0.{1 - number}.1"]
+                : [$"10.0.{1 - number}.1", .. Enumerable.Range(1, 7).Select(n => $"10.0.{number}.{n}")],
         };
 }

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// Two groups in one ring: nothing of one counts the other's members. Replay a seed: <c>GROUPS_SEED=12</c> in the environment.
+/// Two groups in one ring: neither counts the other's members. Replay a seed: <c>GROUPS_SEED=12</c> in the environment.
 /// </summary>
 public sealed class RingOfGroupsTests(ITestOutputHelper output)
 {
@@ -84,7 +84,7 @@ public sealed class RingOfGroupsTests(ITestOutputHelper output)
         Led(ring);
         var (stranger, controller) = (ring.Second.Nodes[0].Id, ring.First.Nodes.Single(n => n.Core!.IsController));
 
-        // Any answer would be a frame to another group, and OwnGroupOnly speaks.
+        // Any answer would be a frame to another group, which fails OwnGroupOnly.
         controller.Step(new FrameReceived(stranger, new ReadIndexRequest(7)));
         controller.Step(new FrameReceived(stranger, new LeaseRequest(controller.Core!.State.Current!.Number, 7)));
         controller.Step(new FrameReceived(stranger, new ForwardedRequest(7, new PauseRequest(0, Paused: true), World.Operator)));

@@ -30,7 +30,7 @@ internal sealed class RoutinePlan(World world)
         });
     }
 
-    /// <summary>There are few names, so that an undone statement comes again.</summary>
+    /// <summary>Uses few schema names, so that undone statements are repeated.</summary>
     private void Define() => Send("DDL statements", (mysqld, content, told) =>
     {
         var name = $"s{_random.Next(2)}";

@@ -5,8 +5,8 @@ using Xunit;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// Simulated clusters do exactly what they did before: a change that is only about words or structure changes no course. A change of
-/// behaviour that is wanted approves the new courses in a commit of its own: <c>SIM_APPROVE=yes ./test SeedCourseTests</c>.
+/// Each seed must produce its approved run hash; changes of wording or structure do not affect it. After an intended change of
+/// behaviour, approve the new hashes in a separate commit: <c>SIM_APPROVE=yes ./test SeedCourseTests</c>.
 /// </summary>
 public sealed class SeedCourseTests
 {
@@ -35,7 +35,7 @@ public sealed class SeedCourseTests
         Assert.Equal(All, approved.Length);
         Repository.None(Run(seeds).Zip(approved)
             .Where(pair => pair.First != pair.Second)
-            .Select(pair => $"seed {pair.First.Split(' ')[0]} takes another course than approved"));
+            .Select(pair => $"seed {pair.First.Split(' ')[0]} has a new hash; if intended, run SIM_APPROVE=yes ./test SeedCourseTests"));
     }
 
     private static IEnumerable<string> Run(int seeds)

@@ -10,13 +10,13 @@ internal sealed class SettingsPlan(World world, int seed)
 {
     private static readonly string[] Names = ["live_a", "live_b", "live_c", SimMysqld.AtStart + "a", SimMysqld.AtStart + "b"];
 
-    // Of its own: the same faults befall a run with and without these operators' wishes.
+    // A separate generator, so that a run has the same faults with and without these requests.
     private readonly Random _random = new(seed);
     private long _calls = 5_000_000;
 
     public void Start() => Next();
 
-    /// <summary>Some names are some nodes' own.</summary>
+    /// <summary>Gives some nodes a local override of one setting.</summary>
     public void DrawOwn()
     {
         foreach (var node in world.Nodes.Where(_ => _random.Next(4) == 0))
@@ -47,7 +47,8 @@ internal sealed class SettingsPlan(World world, int seed)
         var known = world.Nodes.Select(n => n.Core).OfType<NodeCore>().MaxBy(c => c.AppliedIndex)?.State.Settings.Values;
         return _random.Next(8) switch
         {
-            0 when known is { IsEmpty: false } => new ConfigRequest(0, null, [known.Keys.ElementAt(_random.Next(known.Count))], null, false),
+            0 when known is { IsEmpty: false } =>
+                new ConfigRequest(0, null, [known.Keys.ElementAt(_random.Next(known.Count))], null, false),
             1 => new RestartRequest(0, world.Nodes[_random.Next(world.Nodes.Count)].Id),
             2 => new ConfigRequest(0, Some(1).SetItem("live_bad", "bad"), null, null, false),
             3 => _random.Next(5) == 0 ? new StopRollingRequest(0) : new RollingRequest(0, All: _random.Next(2) == 0, DryRun: false),

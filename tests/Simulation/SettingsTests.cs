@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// The cluster's configuration, changed all through random faults: in the end every server has it, or says what waits for a restart.
+/// Changes the configuration during random faults. In the end every server has each setting or reports it as pending a restart.
 /// Replay a seed: <c>CONFIG_SEED=123 ./test A_changing_configuration_can_be_replayed</c>.
 /// </summary>
 public sealed class SettingsTests(ITestOutputHelper output)
@@ -17,7 +17,8 @@ public sealed class SettingsTests(ITestOutputHelper output)
         ["a mysqld that did not run is never told"] = new() { Core = new NodeRules { SetAtEachStart = false } },
         ["a snapshot forgets the configuration"] = new() { Core = new NodeRules { KeepSettingsInSnapshots = false } },
         ["what is unset stays as it was"] = new() { Core = new NodeRules { RestoreDefaults = false } },
-        ["a rolling restart is not taken up by the next controller"] = new() { Controller = new ControllerRules { ContinueRollingRestart = false } },
+        ["a rolling restart is not taken up by the next controller"] =
+            new() { Controller = new ControllerRules { ContinueRollingRestart = false } },
     };
 
     public static TheoryData<string, string> Cases => new()
@@ -48,11 +49,11 @@ public sealed class SettingsTests(ITestOutputHelper output)
                 failures.Add($"seed {seed}: {violation}   (replay: CONFIG_SEED={seed} ./test A_changing_configuration_can_be_replayed)");
             }
         });
-        output.WriteLine($"{seeds} seeds: {versions} versions, {restarts} restarts, {rolled} steps of rolling ones, {failures.Count} violations");
+        output.WriteLine($"{seeds} seeds: {versions} versions, {restarts} restarts, {rolled} rolling steps, {failures.Count} violations");
         Assert.True(failures.IsEmpty, string.Join('\n', failures.Take(20)) + $"\n{failures.Count} of {seeds} seeds");
         Assert.True(
             versions > seeds * 3L && restarts > seeds / 10 && rolled > seeds,
-            $"the runs were idle: {versions} versions, {restarts} restarts, {rolled} steps of rolling ones");
+            $"the runs were idle: {versions} versions, {restarts} restarts, {rolled} rolling steps");
     }
 
     [Fact]

@@ -4,12 +4,12 @@ using MySqlHa.Supervision;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Steps that the archive of the log leaves out, as <c>LogArchiving</c> and <c>LogCutter</c> must not.</summary>
+/// <summary>Deliberate bugs in the simulated log archive, which <c>LogArchiving</c> and <c>LogCutter</c> must not have.</summary>
 internal sealed record ArchiveFaults
 {
     public static readonly ArchiveFaults None = new();
 
-    /// <summary>All that stands in the leader's log is taken, and not only what it has executed.</summary>
+    /// <summary>The leader's whole log is archived, not only its executed transactions.</summary>
     public bool TakesWholeLog { get; init; }
 
     /// <summary>Followers archive as well.</summary>
@@ -20,8 +20,8 @@ internal sealed record ArchiveFaults
 }
 
 /// <summary>
-/// The archived log of the world's cluster. Each agent looks now and then, as <c>LogArchiving</c> does, whether it is its turn. Draws no
-/// random numbers: the courses are the same with it and without.
+/// The cluster's archived log. Like <c>LogArchiving</c>, each agent periodically checks whether it should archive. This class draws no
+/// random numbers, so it does not change any run.
 /// </summary>
 internal sealed class SimArchive(World world)
 {
@@ -32,7 +32,7 @@ internal sealed class SimArchive(World world)
 
     private ArchiveFaults Faults => world.Mutation.Archive;
 
-    /// <summary>Transactions that no leader's log had any more when their turn came: that is told, and not silent.</summary>
+    /// <summary>Transactions that were no longer in a leader's log when due for archiving. Such a gap is reported.</summary>
     public GtidSet Missing { get; private set; } = GtidSet.Empty;
 
     public void Start() => world.At(world.Now + Every, () =>
@@ -60,7 +60,7 @@ internal sealed class SimArchive(World world)
             ? $"row {row} was acknowledged, and is not archived" : null;
     }
 
-    /// <summary>What a restore would make of it: the row of an XA transaction is there once that is committed.</summary>
+    /// <summary>Applies a transaction as a restore would: the row of an XA transaction appears at its commit.</summary>
     private void Replay(Transaction transaction, SimNode node)
     {
         var row = transaction.Content;
@@ -91,7 +91,7 @@ internal sealed class SimArchive(World world)
         Behind(node, () => Archive(node, epoch, executed));
     }
 
-    /// <summary>A little later, and not while the agent stands still.</summary>
+    /// <summary>Runs the action after a short delay, once the agent is not frozen.</summary>
     private void Behind(SimNode node, Action action) => world.After(3_000, () =>
     {
         if (node.Frozen(SimProcess.Agent))

@@ -1,7 +1,7 @@
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// The XA transactions of one server. What is prepared outlives its session, and any session may end it, also where the server is
+/// The XA transactions of one server. A prepared one outlives its session, and any session may end it, even if the server is
 /// read-only: MySQL's super_read_only refuses COMMIT, but neither XA PREPARE nor XA COMMIT nor XA ROLLBACK.
 /// </summary>
 internal sealed class SimBranches(SimMysqld mysqld)
@@ -10,11 +10,12 @@ internal sealed class SimBranches(SimMysqld mysqld)
     private readonly HashSet<string> _ending = [];
     private readonly Dictionary<string, bool> _ended = [];
 
-    /// <summary>The row of each that is prepared, also while its end waits for an acknowledgement.</summary>
+    /// <summary>The row of each prepared transaction, including those whose commit or rollback awaits an acknowledgement.</summary>
     public Dictionary<string, long> Prepared { get; } = [];
 
     /// <summary>XA START, a row, XA END. False: refused.</summary>
-    public bool Begin(string branch, long content) => mysqld is { Running: true, ReadOnly: false, Offline: false } && _open.TryAdd(branch, content);
+    public bool Begin(string branch, long content) =>
+        mysqld is { Running: true, ReadOnly: false, Offline: false } && _open.TryAdd(branch, content);
 
     /// <summary>XA PREPARE by the session that began it.</summary>
     public void Prepare(string branch, Action<bool> told)
@@ -45,14 +46,14 @@ internal sealed class SimBranches(SimMysqld mysqld)
     /// <summary>Sessions in the middle of an XA transaction are killed.</summary>
     public void EndSessions() => _open.Clear();
 
-    /// <summary>mysqld died: what was on its way to its end is told by the binary log.</summary>
+    /// <summary>Called when mysqld dies. The binary log decides the outcome of commits and rollbacks in progress.</summary>
     public void Die()
     {
         _open.Clear();
         _ending.Clear();
     }
 
-    /// <summary>Other data, with what is prepared there.</summary>
+    /// <summary>Replaces the prepared transactions with the donor's, if there is a donor.</summary>
     public void Become(SimBranches? donor)
     {
         Die();
@@ -67,10 +68,10 @@ internal sealed class SimBranches(SimMysqld mysqld)
     /// <summary>An applier cannot end what is not prepared here: XAER_NOTA.</summary>
     public bool CanTake(Transaction transaction) => transaction.Xa is not { Commit: not null } xa || Prepared.ContainsKey(xa.Branch);
 
-    /// <summary>How it ended here; null: not that the binary log tells.</summary>
+    /// <summary>True if committed here, false if rolled back, null if the binary log shows neither.</summary>
     public bool? EndOf(string branch) => _ended.TryGetValue(branch, out var commit) ? commit : null;
 
-    /// <summary>The engine does it. Returns the row that can be read from now on; 0: none.</summary>
+    /// <summary>Applies the transaction in the engine. Returns the row that becomes readable, or 0.</summary>
     public long Take(Transaction transaction)
     {
         if (transaction.Xa is not { } xa)

@@ -6,7 +6,7 @@ using MySqlHa.Failover;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// What an agent keeps. A step's output is kept as a whole or, where the agent dies first, not at all; then nothing of it was sent.
+/// An agent's persistent state. A step's output is stored atomically; if the agent dies first, none of it is stored or sent.
 /// </summary>
 internal sealed class SimDisk
 {
@@ -18,13 +18,14 @@ internal sealed class SimDisk
     /// <summary>The lease file: survives the agent, not the host.</summary>
     public Instant LeaseUntil { get; set; } = Instant.Zero;
 
-    /// <summary>How far people were told of the log: survives the agent; of the host's page cache only.</summary>
+    /// <summary>The log index up to which events were reported. It is not synced, so it survives the agent but not the host.</summary>
     public long Announced { get; set; }
 
-    /// <summary>All is gone but the node's id.</summary>
-    public void Lose() => (_raft, Local, LeaseUntil, Announced) = (new KeptState(RaftPersistent.Initial), LocalRecord.Initial, Instant.Zero, 0);
+    /// <summary>Erases everything except the node's id.</summary>
+    public void Lose() =>
+        (_raft, Local, LeaseUntil, Announced) = (new KeptState(RaftPersistent.Initial), LocalRecord.Initial, Instant.Zero, 0);
 
-    /// <summary>Takes a copy; what it returns puts the disk back to it.</summary>
+    /// <summary>Takes a snapshot, and returns an action that restores it.</summary>
     public Action Copy()
     {
         var (raft, local) = (_raft.ToPersistent(), Local);

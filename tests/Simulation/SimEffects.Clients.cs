@@ -4,7 +4,7 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Clients that are in the way: of the applier, and of a leader that is to become read-only.</summary>
+/// <summary>Clients that block the applier or a leader's demotion.</summary>
 internal static partial class SimEffects
 {
     private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(10); // as in MysqlDriver
@@ -81,10 +81,11 @@ internal static partial class SimEffects
         }
     }
 
-    /// <summary>Null: none has run for long.</summary>
+    /// <summary>The long-running client statement, or null if there is none.</summary>
     private static ClientSession? Statement(World world, SimNode node) =>
         (node.Mysqld.StatementSince ?? node.Mysqld.AccountGate.WaitingSince) is { } since && world.Now - since >= node.Timing.LongStatement
-            ? new ClientSession(18, "app@10.9.9.9", "UPDATE `orders` SET `n` = ?", (long)(world.Now - since).TotalMilliseconds) { KeepsWritable = true }
+            ? new ClientSession(18, "app@10.9.9.9", "UPDATE `orders` SET `n` = ?", (long)(world.Now - since).TotalMilliseconds)
+            { KeepsWritable = true }
             : null;
 
     private static void Demote(World world, SimNode node, Instant began, long life, Action<EffectResult> tell)

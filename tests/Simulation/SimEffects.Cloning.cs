@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Simulation;
 /// <summary>A server's data replaced by another one's.</summary>
 internal static partial class SimEffects
 {
-    /// <summary>Which life of the donor's mysqld it is copied from.</summary>
+    /// <summary>Starts the clone, and returns the life number of the donor's mysqld.</summary>
     private static long BeginClone(World world, SimNode node, ReseedServer reseed)
     {
         var donor = world.Node(reseed.Donor.Id);
@@ -19,7 +19,7 @@ internal static partial class SimEffects
         return donor.Mysqld.Life;
     }
 
-    /// <summary>All is copied. Before it ends CLONE waits for each commit that is under way on the donor just then.</summary>
+    /// <summary>Finishes a clone after the copy. CLONE first waits for each commit that is then in progress on the donor.</summary>
     private static void Reseed(World world, SimNode node, ReseedServer reseed, long life, long donorsLife, Action<EffectResult> tell)
     {
         if (!node.Mysqld.HalfMade)
@@ -63,7 +63,8 @@ internal static partial class SimEffects
             {
                 node.Mysqld.CloneFrom(donor.Mysqld);
                 node.Mysqld.Die();
-                var archived = reseed.Extra.IsEmpty ? null : new ArchivedTail(node.Id, reseed.Extra, $"archive/{world.NextContent()}", DateTimeOffset.UnixEpoch);
+                var archived = reseed.Extra.IsEmpty ? null
+                    : new ArchivedTail(node.Id, reseed.Extra, $"archive/{world.NextContent()}", DateTimeOffset.UnixEpoch);
                 tell(new EffectResult { Archived = archived });
             }
         }

@@ -2,7 +2,7 @@ using MySqlHa.Core;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Whose mysqld answers a node: the agent's own work, which needs no mysqld there.</summary>
+/// <summary>Measures which mysqlds a node can reach. The agent does this itself, without a local mysqld.</summary>
 internal static partial class SimEffects
 {
     private static void Measure(World world, SimNode node, MeasureReach measure, int takes, Action<EffectResult> tell)

@@ -4,7 +4,7 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>What comes before a mysqld serves: its data directory, and its start.</summary>
+/// <summary>Initialisation of the data directory, and the start of mysqld.</summary>
 internal static partial class SimEffects
 {
     private static EffectResult Start(SimNode node, StartMysqld start, long life)
@@ -44,7 +44,7 @@ internal static partial class SimEffects
         }));
     }
 
-    /// <summary>The first status of an adopted mysqld tells whether it is still as its start left it.</summary>
+    /// <summary>The first status of an adopted mysqld shows whether it is still as its start left it.</summary>
     private static EffectResult Probe(World world, SimNode node, long life)
     {
         node.Mysqld.MeddledUnseen = false;
@@ -87,7 +87,7 @@ internal static partial class SimEffects
         return new EffectResult();
     }
 
-    /// <summary>What is put right on a server that serves.</summary>
+    /// <summary>Maintenance effects on a running server.</summary>
     private static EffectResult KeepUp(SimNode node, Effect effect)
     {
         if (effect is PurgeLogs purge)

@@ -3,7 +3,7 @@ using MySqlHa.Core;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Does the effects of the core to the model, in about the time that the real ones take, with failures.</summary>
+/// <summary>Applies the core's effects to the model, with realistic durations and injected failures.</summary>
 internal static partial class SimEffects
 {
     /// <summary>The password of each account of a tool.</summary>
@@ -26,8 +26,10 @@ internal static partial class SimEffects
             _ => (500, 3_000),
         };
         var (life, mysqld, boot) = (node.AgentLife, node.Mysqld.Life, node.Boots);
-        void After(int micros, Action action) => world.After(micros, () => node.WhenAwake(SimProcess.Agent, () => node.WhenAwake(SimProcess.Mysqld, action)));
-        void Tell(EffectResult result) => world.After(world.Random.Next(50, 500), () => node.WhenAwake(SimProcess.Agent, () => node.StepIf(life, new EffectDone(effect.Id, result))));
+        void After(int micros, Action action) =>
+            world.After(micros, () => node.WhenAwake(SimProcess.Agent, () => node.WhenAwake(SimProcess.Mysqld, action)));
+        void Tell(EffectResult result) => world.After(world.Random.Next(50, 500), () =>
+            node.WhenAwake(SimProcess.Agent, () => node.StepIf(life, new EffectDone(effect.Id, result))));
 
         if (effect is KillMysqld kill)
         {
@@ -44,7 +46,7 @@ internal static partial class SimEffects
 
         if (effect is ProbeMysqld && node.Mysqld.SlowStatements > TimeSpan.Zero)
         {
-            // The look waits for its answer, and connections are taken meanwhile.
+            // While the probe waits for its answer, the server still accepts connections.
             for (var greeting = node.Timing.Probe; greeting < node.Mysqld.SlowStatements; greeting += node.Timing.Probe)
             {
                 After((int)greeting.TotalMicroseconds, () => node.StepIf(life, SignOfLifeNoted.Instance));
@@ -61,7 +63,8 @@ internal static partial class SimEffects
 
         // A mutant may read the sets before the receiver is off.
         var early = effect is StopReceiving && world.Mutation.Effects.ReadsSetsFirst ? node.Mysqld.Holds : null;
-        After(world.Random.Next(least, most) + (int)(node.Mysqld.SlowStatements + (effect is StartMysqld ? node.Mysqld.SlowStart : TimeSpan.Zero)).TotalMicroseconds, () =>
+        var slowdown = node.Mysqld.SlowStatements + (effect is StartMysqld ? node.Mysqld.SlowStart : TimeSpan.Zero);
+        After(world.Random.Next(least, most) + (int)slowdown.TotalMicroseconds, () =>
         {
             // An effect of a dead agent may still run to its end: a statement does run after its connection closed. None outlives its host.
             if (boot != node.Boots)
@@ -69,9 +72,10 @@ internal static partial class SimEffects
                 return;
             }
 
-            // A rewind is the agent's own work, and ends with it. A clone that goes on is ended by the next agent, which also finds a
-            // mysqld that this one had started: none starts later.
-            if (life != node.AgentLife && (effect is StartMysqld or RewindBinlog or ReadOwnLog or ReseedServer || world.Random.NextDouble() < 0.5))
+            // A rewind runs in the agent and dies with it. The next agent aborts a running clone and adopts a mysqld that was already
+            // started, so no start happens after the agent's death.
+            if (life != node.AgentLife
+                && (effect is StartMysqld or RewindBinlog or ReadOwnLog or ReseedServer || world.Random.NextDouble() < 0.5))
             {
                 return;
             }
@@ -239,7 +243,8 @@ internal static partial class SimEffects
                 TakeIn(node, taken, tell);
                 break;
             case PassKnownEnd pass:
-                tell(mysqld.PassKnownEnd(pass.Whatever) ? Good(node) : new EffectResult { Failure = new MySqlHa.Model.Reason("ended-otherwise", "it ended otherwise here") });
+                tell(mysqld.PassKnownEnd(pass.Whatever) ? Good(node)
+                    : new EffectResult { Failure = new MySqlHa.Model.Reason("ended-otherwise", "it ended otherwise here") });
                 break;
             case EnableEvents:
                 tell(mysqld.RunEvents() ? new EffectResult() : Failed("read-only"));
@@ -309,8 +314,9 @@ internal static partial class SimEffects
         }));
     }
 
-    /// <summary>Taking over: the last transactions of the old leader are still on their way.</summary>
-    private static void TakeOverLater(World world, SimNode node, PromoteServer promote, long agent, Action<EffectResult> tell, Instant deadline)
+    /// <summary>Delays a promotion until the old leader's last transactions have been applied.</summary>
+    private static void TakeOverLater(
+        World world, SimNode node, PromoteServer promote, long agent, Action<EffectResult> tell, Instant deadline)
     {
         var life = node.Mysqld.Life;
         world.After(world.Random.Next(200, 2_000), () => node.WhenAwake(SimProcess.Mysqld, () =>

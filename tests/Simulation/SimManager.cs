@@ -1,8 +1,8 @@
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// A transaction manager: it prepares XA transactions on whoever takes them, and asks any node for their end until one says that it is
-/// done. Beside it a job of reports, which has read-only servers write transactions of their own.
+/// A transaction manager that prepares XA transactions on any node that accepts them, and retries the commit or rollback on random nodes
+/// until one confirms it. Also simulates a reporting job that makes read-only servers write errant transactions.
 /// </summary>
 internal sealed class SimManager(World world)
 {
@@ -27,15 +27,16 @@ internal sealed class SimManager(World world)
         var branch = $"x{row}";
         if (node.Mysqld.Branches.Begin(branch, row))
         {
-            world.After(world.Random.Next(100, 20_000), () => node.WhenAwake(SimProcess.Mysqld, () => node.Mysqld.Branches.Prepare(branch, ok =>
-            {
-                if (ok)
+            world.After(world.Random.Next(100, 20_000),
+                () => node.WhenAwake(SimProcess.Mysqld, () => node.Mysqld.Branches.Prepare(branch, ok =>
                 {
-                    world.Tally.Count("XA transactions prepared");
-                    world.Checkers.Prepared(node, branch, row);
-                    End(branch, commit: world.Random.Next(3) > 0, tries: 0);
-                }
-            })));
+                    if (ok)
+                    {
+                        world.Tally.Count("XA transactions prepared");
+                        world.Checkers.Prepared(node, branch, row);
+                        End(branch, commit: world.Random.Next(3) > 0, tries: 0);
+                    }
+                })));
         }
     });
 
@@ -63,13 +64,14 @@ internal sealed class SimManager(World world)
         });
     });
 
-    private void Often(double weight, Action again, Action<SimNode> what) => world.After((int)(world.Random.Next(100_000, 600_000) / weight), () =>
-    {
-        if (!world.Healed)
+    private void Often(double weight, Action again, Action<SimNode> what) =>
+        world.After((int)(world.Random.Next(100_000, 600_000) / weight), () =>
         {
-            var node = world.Nodes[world.Random.Next(world.Nodes.Count)];
-            node.WhenAwake(SimProcess.Mysqld, () => what(node));
-            again();
-        }
-    });
+            if (!world.Healed)
+            {
+                var node = world.Nodes[world.Random.Next(world.Nodes.Count)];
+                node.WhenAwake(SimProcess.Mysqld, () => what(node));
+                again();
+            }
+        });
 }

@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>What clients do besides writing, and what an applier cannot get past.</summary>
+/// <summary>Client locks, long statements, and conflicts that stop the applier.</summary>
 internal sealed partial class SimMysqld
 {
     /// <summary>innodb_lock_wait_timeout, and all retries of the applier.</summary>
@@ -13,40 +13,40 @@ internal sealed partial class SimMysqld
     private bool _waitsForReader;
     private bool _readerHoldsOneTable;
 
-    /// <summary>A client's session holds a lock that the applier needs, and never lets go of it by itself.</summary>
+    /// <summary>A client's session holds a lock that the applier needs, and never releases it by itself.</summary>
     public bool ReaderHolds { get; private set; }
 
-    /// <summary>That lock is one of rows: the applier gives up after a while, for good.</summary>
+    /// <summary>That lock is a row lock, so the applier times out and stays stopped.</summary>
     public bool ReaderHoldsRows { get; private set; }
 
-    /// <summary>With what the applier ended; 0: it did not, or was started since.</summary>
+    /// <summary>The error that stopped the applier; 0 if there was none since its last start.</summary>
     public int ApplierErrorNumber { get; private set; }
 
     /// <summary>Since when a client's statement has been writing; SET GLOBAL super_read_only waits for it. Null: none runs.</summary>
     public Instant? StatementSince { get; private set; }
 
-    /// <summary>A client begins a statement that has no end of its own, where it may write.</summary>
+    /// <summary>Starts a client statement that never ends by itself, if the server accepts writes.</summary>
     public void BeginStatement() => StatementSince = Running && !ReadOnly && !Offline ? StatementSince ?? world.Now : null;
 
-    /// <summary>It came to its end, or was killed.</summary>
+    /// <summary>The statement has finished or was killed.</summary>
     public void EndStatement() => StatementSince = null;
 
-    /// <summary>False: no client is let in.</summary>
-    /// <param name="oneTable">It locks only the table of the rows, so a transaction that changes nothing passes.</param>
+    /// <summary>Makes a reader take locks. Returns false if the server accepts no clients.</summary>
+    /// <param name="oneTable">Locks only the table of the rows, so a transaction that changes nothing passes.</param>
     public bool HoldByReader(bool rows = false, bool oneTable = false)
     {
         (ReaderHolds, ReaderHoldsRows, _readerHoldsOneTable) = (Running && !Offline, rows, oneTable);
         return ReaderHolds;
     }
 
-    /// <summary>Whoever holds locks hangs up, or is killed.</summary>
+    /// <summary>Readers that hold locks disconnect or are killed.</summary>
     public void EndReaders()
     {
         ReaderHolds = false;
         Apply();
     }
 
-    /// <summary>All clients are gone.</summary>
+    /// <summary>Disconnects all clients.</summary>
     private void EndClients()
     {
         EndReaders();
@@ -54,13 +54,13 @@ internal sealed partial class SimMysqld
         AccountGate.Interrupt();
     }
 
-    /// <summary>There is something here that a later row collides with.</summary>
+    /// <summary>Adds local data that conflicts with a future row.</summary>
     public void PutInTheWayOf(long content) => _inTheWay.Add(content);
 
-    /// <summary>A person removes what rows would collide with.</summary>
+    /// <summary>An operator removes the conflicting data.</summary>
     public void ClearTheWay() => _inTheWay.Clear();
 
-    /// <summary>True: the applier cannot go on with this now.</summary>
+    /// <summary>Returns true if the applier cannot apply this transaction now.</summary>
     private bool Collides(Transaction next)
     {
         if (ReaderHolds && !(_readerHoldsOneTable && next.Content == 0))

@@ -2,16 +2,16 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>What CLONE asks of both sides, and waits for.</summary>
+/// <summary>The preconditions of CLONE, and the commits that it waits for.</summary>
 internal sealed partial class SimMysqld
 {
-    /// <summary>What is compared before it begins.</summary>
+    /// <summary>The settings that are compared before a clone starts.</summary>
     public CloneFacts Clone { get; set; } = new("utf8mb4", "utf8mb4_0900_ai_ci", "16384", "ibdata1:12M:autoextend", "0", 64 << 20);
 
     /// <summary>MySQL refuses the clone before it deletes anything.</summary>
     public void KeepData() => HalfMade = false;
 
-    /// <summary>Whether any of the commits that wait now still does.</summary>
+    /// <summary>Returns a function that checks whether any of the currently waiting commits is still waiting.</summary>
     public Func<bool> CommitsUnderWay()
     {
         var now = _waiting.ToList();

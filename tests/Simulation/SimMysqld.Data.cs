@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>How its data comes to be, and to be another's.</summary>
+/// <summary>Initialisation, adoption and cloning.</summary>
 internal sealed partial class SimMysqld
 {
     public void Initialise()
@@ -19,7 +19,7 @@ internal sealed partial class SimMysqld
         _ = StopReceiver();
     }
 
-    /// <summary>A clone that did not come to its end: what it leaves is not served.</summary>
+    /// <summary>Discards the data of an unfinished clone, so that it is never served.</summary>
     public void GiveUp()
     {
         Die();
@@ -27,7 +27,7 @@ internal sealed partial class SimMysqld
         HasData = false;
     }
 
-    /// <summary>The data that was there becomes the cluster's, behind a transaction that is in no binary log.</summary>
+    /// <summary>Adopts the existing data, represented by a transaction that is in no binary log.</summary>
     public void Adopt()
     {
         Initialise();

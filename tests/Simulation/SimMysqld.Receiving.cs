@@ -6,19 +6,19 @@ namespace MySqlHa.Tests.Simulation;
 internal sealed partial class SimMysqld
 {
     private bool _applies;
-    private int _applied; // of the relay log, from its beginning, what the binary log holds too: no more than that
-    private int? _torn; // from here on the relay log cannot be read, whatever is received behind it
+    private int _applied; // length of a relay log prefix that is also in the binary log; may lag behind
+    private int? _torn; // the relay log is unreadable from this index on, including anything received later
 
-    /// <summary>So often STOP REPLICA IO_THREAD does not return in time: the receiver tries to connect.</summary>
+    /// <summary>How many times STOP REPLICA IO_THREAD will time out because the receiver is trying to connect.</summary>
     public int StopsInVain { get; set; }
 
     /// <summary>What the agent finds wrong with the files of the relay log.</summary>
     public string RelayLogProblem => _torn is null ? "" : "its last file is gone";
 
-    /// <summary>Whom the channel names, with a receiver or without.</summary>
+    /// <summary>The channel's configured source, whether or not a receiver runs.</summary>
     public SimNode? Source { get; private set; }
 
-    /// <summary>Makes and unlocks accounts, locks others and cuts their receivers off.</summary>
+    /// <summary>Creates and unlocks accounts; locks others and disconnects their receivers.</summary>
     public void SetAccess(IEnumerable<NodeId> letIn, IEnumerable<NodeId> lockedOut)
     {
         LetIn.UnionWith(letIn);
@@ -29,7 +29,7 @@ internal sealed partial class SimMysqld
         }
     }
 
-    /// <summary>RESET REPLICA ALL. False where something received is not applied.</summary>
+    /// <summary>RESET REPLICA ALL. Returns false if a received transaction is not applied.</summary>
     public bool ForgetSource()
     {
         if (!Executed.Contains(Received))
@@ -49,8 +49,8 @@ internal sealed partial class SimMysqld
     }
 
     /// <summary>
-    /// The applier stands at the end of an XA transaction that has its end here: an empty transaction takes that one's identifier, and it
-    /// goes on. False: it ended otherwise here.
+    /// If the applier has stopped at the end of an XA transaction that already ended here, commits an empty transaction with that GTID and
+    /// resumes. Returns false if the local outcome differs.
     /// </summary>
     public bool PassKnownEnd(bool whatever)
     {
@@ -72,7 +72,7 @@ internal sealed partial class SimMysqld
         return true;
     }
 
-    /// <summary>STOP REPLICA IO_THREAD: what was received until now is what a promise names.</summary>
+    /// <summary>STOP REPLICA IO_THREAD. Returns the held transactions, which a promise reports.</summary>
     public GtidSet StopReceiver()
     {
         Receiver?.Stop();
@@ -83,7 +83,7 @@ internal sealed partial class SimMysqld
     /// <summary>STOP REPLICA SQL_THREAD.</summary>
     public void StopApplier() => _applies = false;
 
-    /// <summary>What is not synced of the relay log is lost with its last file: that is empty, full of zeros, or gone.</summary>
+    /// <summary>Loses the unsynced part of the relay log: its last file is empty, zeroed or missing.</summary>
     public void TearRelayLog(bool all = false)
     {
         KeepOfRelay(all ? 0 : RelaySynced);
@@ -102,7 +102,7 @@ internal sealed partial class SimMysqld
         Received = Relay.Aggregate(GtidSet.Empty, (set, t) => set.Union(t.Gtid));
     }
 
-    /// <summary>RESET REPLICA ALL, whatever is applied.</summary>
+    /// <summary>RESET REPLICA ALL, even with unapplied transactions.</summary>
     public void DropRelayLog()
     {
         _ = StopReceiver();
@@ -112,9 +112,10 @@ internal sealed partial class SimMysqld
     }
 
     /// <summary>
-    /// Refused where turning semi-sync off would tell each waiting client OK. What is lost was received, and went with the relay log.
+    /// Follows a source. Refused if disabling semi-sync would confirm waiting commits. <c>Lost</c> contains received transactions that were
+    /// deleted with the relay log.
     /// </summary>
-    /// <param name="afterLastWord">What waits was written after this server had become read-only for good.</param>
+    /// <param name="afterLastWord">Any waiting commits were written after this server had become read-only for good.</param>
     public (string? Refusal, GtidSet Lost) Follow(SimNode source, bool semiSync, bool afterLastWord = false)
     {
         if (ReadOnly && afterLastWord)
@@ -148,7 +149,8 @@ internal sealed partial class SimMysqld
             StartApplier();
             if (ApplierErrorNumber > 0)
             {
-                // It ended at that very moment, and the relay log goes with the old source. The agent sees that, and doubts its receipts.
+                // The applier just failed, so changing the source deletes the relay log. The agent notices this and marks its
+                // acknowledgement history as doubtful.
                 world.Checkers.GivesUp(node);
             }
         }
@@ -167,7 +169,7 @@ internal sealed partial class SimMysqld
         return (null, GtidSet.Empty);
     }
 
-    /// <summary>Semi-sync is switched off: each client that waits is told OK.</summary>
+    /// <summary>Switching semi-sync off confirms every waiting commit.</summary>
     private void CompleteAll()
     {
         foreach (var commit in _waiting.ToList())
@@ -181,7 +183,7 @@ internal sealed partial class SimMysqld
         }
     }
 
-    /// <summary>CHANGE REPLICATION SOURCE: where neither thread runs, as after each start, MySQL deletes the relay log.</summary>
+    /// <summary>CHANGE REPLICATION SOURCE: if neither thread runs, as after each start, MySQL deletes the relay log.</summary>
     private void ChangeSource(SimNode source)
     {
         if (!_applies)
@@ -202,7 +204,7 @@ internal sealed partial class SimMysqld
         _torn = null;
     }
 
-    /// <summary>The receiver wrote a transaction to the relay log; true: it was news.</summary>
+    /// <summary>Writes a received transaction to the relay log. Returns true if it was new.</summary>
     public bool Receive(Transaction transaction)
     {
         if (transaction.ServerId == node.Number + 1 && world.Mutation.Effects.SkipsOwnServerId)
@@ -238,7 +240,7 @@ internal sealed partial class SimMysqld
 
         if (_applied == readable)
         {
-            // Of an empty file the applier is told, and ends; one that is gone it waits for.
+            // The applier stops at an empty file, but waits for a missing one.
             _applies = _torn is null || _torn % 2 == 0;
             return;
         }

@@ -3,8 +3,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// The binary log as files, of which only the last can be cut with mysqld down: the engine forgets at the next start what it had prepared
-/// and the log no longer holds, but not what it had committed.
+/// Binary log files. Only the last can be cut, while mysqld is down. At the next start the engine rolls back prepared transactions that are
+/// no longer in the log, but keeps committed ones.
 /// </summary>
 internal sealed partial class SimMysqld
 {
@@ -12,19 +12,19 @@ internal sealed partial class SimMysqld
     private bool _endedInOrder;
     private int _stray;
 
-    /// <summary>What was archived before it was cut, by epoch: on the host's disk, whatever becomes of the agent.</summary>
+    /// <summary>The tails archived before a cut, by epoch. They are on the host's disk and survive the agent.</summary>
     public Dictionary<long, ArchivedTail> Archives { get; } = [];
 
     /// <summary>How often the data was replaced by another server's.</summary>
     public int Clones { get; private set; }
 
-    /// <summary>How long a rewind rests between archive and cut, and between cut and word of it.</summary>
+    /// <summary>How long a rewind pauses between archiving and cutting, and between cutting and reporting.</summary>
     public TimeSpan RewindPause { get; set; }
 
-    /// <summary>Somebody switched semi-sync off in this life, and the agent has not looked since.</summary>
+    /// <summary>Semi-sync was disabled manually since this mysqld started, and the agent has not probed since.</summary>
     public bool MeddledUnseen { get; set; }
 
-    /// <summary>A person with the rights for it, who asks nobody: SET GLOBAL rpl_semi_sync_source_enabled = OFF.</summary>
+    /// <summary>An administrator bypasses the agent with SET GLOBAL rpl_semi_sync_source_enabled = OFF.</summary>
     public void SwitchSemiSyncOff() => (SemiSyncSource, MeddledUnseen) = (false, true);
 
     /// <summary>The engine keeps a row that no transaction accounts for.</summary>
@@ -36,7 +36,7 @@ internal sealed partial class SimMysqld
 
     public bool IsCommitted(Transaction transaction) => Executed.Contains(transaction.Source, transaction.Number);
 
-    /// <summary>SHUTDOWN or SIGTERM: each waiting client is told OK.</summary>
+    /// <summary>SHUTDOWN or SIGTERM: confirms every waiting commit.</summary>
     public void Shutdown()
     {
         foreach (var commit in _waiting.Where(c => !c.Gone))
@@ -69,7 +69,7 @@ internal sealed partial class SimMysqld
             : (tail, null);
     }
 
-    /// <summary>With mysqld down. The server's uuid goes with what it numbered.</summary>
+    /// <summary>Cuts the tail while mysqld is down, and replaces the server_uuid that numbered it.</summary>
     public void Cut(IReadOnlyList<Transaction> tail)
     {
         world.Tally.Count("rewinds");
@@ -86,10 +86,10 @@ internal sealed partial class SimMysqld
         _ownNumber = 0;
     }
 
-    /// <summary>All binary logs but the last, which is empty, are over their time.</summary>
+    /// <summary>Expires all binary logs except the last, which is empty.</summary>
     public void ExpireLogs() => Purged = Executed;
 
-    /// <summary>PURGE BINARY LOGS: returns how many transactions it freed the room of.</summary>
+    /// <summary>PURGE BINARY LOGS: returns the number of purged transactions.</summary>
     public long PurgeLogs(GtidSet had)
     {
         var gone = Executed.Minus(Executed.Minus(had)).Minus(Purged);

@@ -1,8 +1,8 @@
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// The binary log is full: behind a commit mysqld changes to the next file. It waits for all that is written to be complete, and until then
-/// nothing new is written.
+/// If the binary log is full after a commit, mysqld rotates it. The rotation waits for all written commits to complete, and blocks new
+/// writes until then.
 /// </summary>
 internal sealed partial class SimMysqld
 {

@@ -5,8 +5,8 @@ using MySqlHa.Core;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// Global variables: any name is one. Those that begin with <see cref="AtStart"/> are taken at the start only, one that is
-/// <see cref="Deadly"/> ends it, and <see cref="NotHere"/> is refused by a running server.
+/// Global variables; any name is valid. Names that begin with <see cref="AtStart"/> are read only at start. The value <see cref="Deadly"/>
+/// makes the start fail, and a running server refuses the value <see cref="NotHere"/>.
 /// </summary>
 internal sealed partial class SimMysqld
 {
@@ -14,10 +14,11 @@ internal sealed partial class SimMysqld
     public const string Deadly = "deadly";
     public const string NotHere = "not here";
 
-    /// <summary>What they are; who is not named has its default.</summary>
-    public ImmutableSortedDictionary<string, string> Variables { get; private set; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+    /// <summary>The current values. A variable that is not listed has its default.</summary>
+    public ImmutableSortedDictionary<string, string> Variables { get; private set; } =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
-    /// <summary>False: it ends at once.</summary>
+    /// <summary>Loads the settings at start. Returns false if mysqld exits at once.</summary>
     public bool Take(ImmutableSortedDictionary<string, string> atStart)
     {
         Variables = atStart;

@@ -21,26 +21,26 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     public SimNode Node => node;
     public SimBranches Branches => field ??= new SimBranches(this);
 
-    /// <summary>Since this data directory was made, it was attached to a leader, or cloned.</summary>
+    /// <summary>The server has attached to a leader or was cloned since this data directory was created.</summary>
     public bool EverFollowed { get; set; }
     public bool HasData { get; private set; }
 
-    /// <summary>A clone into this data directory was begun, and has not come to its end: the mark in it says so.</summary>
+    /// <summary>The data directory is marked as holding an unfinished clone.</summary>
     public bool HalfMade { get; private set; }
 
-    /// <summary>A row of data that no agent made, which waits to be taken over; 0: none.</summary>
+    /// <summary>A row of pre-existing data that awaits adoption; 0: none.</summary>
     public long BroughtRow { get; set; }
     public bool Running { get; private set; }
     public bool ReadOnly { get; private set; } = true;
 
-    /// <summary>The event scheduler is on, and what ran elsewhere is enabled.</summary>
+    /// <summary>The event scheduler is on, and events from other servers are enabled.</summary>
     public bool RunsEvents { get; private set; }
     public bool Offline { get; private set; } = true;
     public bool SemiSyncSource { get; private set; }
     public int AcksNeeded { get; private set; }
     public string Uuid { get; private set; } = "";
 
-    /// <summary>In binary log order; what is in here survives any crash.</summary>
+    /// <summary>In binary log order; these transactions survive any crash.</summary>
     public List<Transaction> Binlog { get; private set; } = [];
     public GtidSet Executed { get; private set; } = GtidSet.Empty;
     public GtidSet Purged { get; private set; } = GtidSet.Empty;
@@ -55,32 +55,32 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     public bool ApplierStalled { get; set; }
     public int WaitingSessions => _waiting.Count;
 
-    /// <summary>CREATE USER and its kind hold the lock that each login needs until they are acknowledged.</summary>
+    /// <summary>CREATE USER and similar statements hold the lock that each login needs until they are acknowledged.</summary>
     public bool LoginsWait => _waiting.Any(c => c.Account);
 
     /// <summary>Nodes with an account to replicate from here that is not locked. Part of the data; never in the binary log.</summary>
     public HashSet<NodeId> LetIn { get; private set; } = [];
 
-    /// <summary>As a follower: its acknowledgements are lost, or come later.</summary>
+    /// <summary>As a follower: its acknowledgements are lost or delayed.</summary>
     public bool AcksLost { get; set; }
     public TimeSpan AckDelay { get; set; }
 
-    /// <summary>As a follower: what is sent to it comes later.</summary>
+    /// <summary>As a follower: the extra delay of incoming transactions.</summary>
     public TimeSpan ReceiveDelay { get; set; }
 
-    /// <summary>How much later than it was acknowledged the agent hears of a marker.</summary>
+    /// <summary>The delay between a marker's acknowledgement and its result reaching the agent.</summary>
     public TimeSpan MarkersTold { get; set; }
 
-    /// <summary>What each effect of the agent takes longer; replication goes on meanwhile.</summary>
+    /// <summary>The extra duration of each effect of the agent; replication continues meanwhile.</summary>
     public TimeSpan SlowStatements { get; set; }
 
-    /// <summary>A crash recovery, say.</summary>
+    /// <summary>The extra duration of a start, as in a crash recovery.</summary>
     public TimeSpan SlowStart { get; set; }
 
-    /// <summary>What it holds is known only when it runs.</summary>
+    /// <summary>The server's transactions cannot be read from its log while it is down.</summary>
     public bool LogUnreadable { get; set; }
 
-    /// <summary>Its next start fails: a full disk, say.</summary>
+    /// <summary>Starts fail, as with a full disk.</summary>
     public bool CannotStart { get; set; }
 
     /// <summary>Which life of the agent holds the effects lock; a later one takes it from the one before. 0: nobody.</summary>
@@ -146,7 +146,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     /// <summary>A new agent kills the connection that holds the lock and takes it; an old one's statements find it gone.</summary>
     public void TakeLock(long life) => EffectsLock = Math.Max(EffectsLock, life);
 
-    /// <summary>What the server holds of an identifier, in its binary log or in its relay log; null: nothing that it still knows.</summary>
+    /// <summary>The content stored under the transaction's GTID in the binary log or relay log; null if neither has it.</summary>
     public long? ContentOf(Transaction transaction) =>
         _known.TryGetValue((transaction.Source, transaction.Number), out var logged) ? logged
         : _relayed.TryGetValue((transaction.Source, transaction.Number), out var relayed) ? relayed
@@ -168,7 +168,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         }
     }
 
-    /// <summary>What its agent has seen of it.</summary>
+    /// <summary>The executed set that the agent last read.</summary>
     public GtidSet Seen { get; private set; } = GtidSet.Empty;
 
     public MysqldStatus Status() => new()
@@ -198,7 +198,8 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     };
 
     /// <summary>
-    /// A client's or the agent's commit. Told once: true is OK; false is an error or a lost connection, which proves nothing.
+    /// Commits for a client or the agent. The callback runs once: true means OK; false means an error or a lost connection, so the outcome
+    /// is unknown.
     /// </summary>
     public void Write(long content, bool agent, Action<bool> told)
     {
@@ -213,7 +214,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
 
     public Transaction Next(long content, XaStep? xa = null) => new(Uuid, ++_ownNumber, content, node.Number + 1, xa);
 
-    /// <summary>Past all that would refuse a write: into the binary log, and to wait for its acknowledgements.</summary>
+    /// <summary>Writes a transaction to the binary log without any checks, then waits for its acknowledgements.</summary>
     public void Submit(Transaction transaction, Action<bool> told, bool account = false)
     {
         if (WaitsForNextFile(() => Submit(transaction, told, account), told))
@@ -267,7 +268,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
 
     public void BecomeSource(int acksNeeded) => (SemiSyncSource, AcksNeeded) = (acksNeeded > 0, acksNeeded);
 
-    /// <summary>A jump of the clock ends each wait: who waits is told OK, and nobody waits from then on.</summary>
+    /// <summary>A clock jump times semi-sync out: waiting commits are confirmed, and later ones do not wait.</summary>
     public void TimeOutSemiSync()
     {
         SemiSyncSource = false;
@@ -307,10 +308,10 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         }
     }
 
-    /// <summary>Events are tried on, and refused.</summary>
+    /// <summary>Makes the server read-only. Scheduled events still run, but their writes are refused.</summary>
     public void CloseForWrites() => ReadOnly = true;
 
-    /// <summary>False where it is read-only: enabling an event is a commit.</summary>
+    /// <summary>Returns false if the server is read-only, because enabling an event is a commit.</summary>
     public bool RunEvents() => RunsEvents = !ReadOnly;
 
     public void SetOffline(bool offline)

@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>Which node's packets reach which, on the control plane (ring) and the data plane (3306) apart; each direction apart.</summary>
+/// <summary>Connectivity between nodes, per direction, separately for the control plane (ring) and the data plane (3306).</summary>
 internal sealed class SimNetwork
 {
     private readonly HashSet<(int From, int To)> _control = [];
@@ -21,15 +21,15 @@ internal sealed class SimNetwork
         _ = data && _data.Add((from.Number, to.Number));
     }
 
-    /// <summary>What control messages to a node take longer.</summary>
+    /// <summary>Sets the extra delay of control messages to a node.</summary>
     public void Delay(SimNode to, TimeSpan time) => _delays[to.Number] = (int)time.TotalMicroseconds;
 
     public int DelayTo(SimNode node) => _delays.GetValueOrDefault(node.Number);
 
-    /// <summary>The share of packets that is lost from the one to the other, of agents and of MySQL alike.</summary>
+    /// <summary>The packet loss rate in this direction, for both agents and MySQL.</summary>
     public double Loss(SimNode from, SimNode to) => _losses.Count == 0 ? 0 : _losses.GetValueOrDefault((from.Number, to.Number));
 
-    /// <summary>From here on so many packets between the two are lost, each way; 0: none.</summary>
+    /// <summary>Sets the packet loss rate between two nodes, in both directions; 0: none.</summary>
     public void Lose(SimNode a, SimNode b, double share)
     {
         foreach (var pair in new[] { (a.Number, b.Number), (b.Number, a.Number) })
@@ -41,7 +41,7 @@ internal sealed class SimNetwork
     /// <summary>No packet gets lost any more.</summary>
     public void LoseNothing() => _losses.Clear();
 
-    /// <summary>Both ways.</summary>
+    /// <summary>Restores the link in both directions.</summary>
     public void Mend(SimNode a, SimNode b, bool control, bool data)
     {
         foreach (var pair in new[] { (a.Number, b.Number), (b.Number, a.Number) })

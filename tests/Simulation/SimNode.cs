@@ -22,11 +22,11 @@ internal sealed class SimNode
     private readonly long _offset;
     private readonly Dictionary<SimProcess, Instant> _frozenUntil = [];
 
-    // When the core wants its next tick, and when the world looks whether that is due: at that instant or before.
+    // When the core wants its next tick, and when the world next checks whether it is due (at or before that instant).
     private Instant _tickAt = Instant.Never;
     private Instant _lookAt = Instant.Never;
 
-    // What the guard was told last: it outlives the agent, not the host.
+    // The guard's latest order. It survives the agent, but not the host.
     private (long Mysqld, Instant FenceAt) _order = (0, Instant.Never);
 
     public SimNode(World world, int number, NodeAddress? address = null)
@@ -52,23 +52,23 @@ internal sealed class SimNode
 
     public ProbeMysqld? LastProbe { get; private set; }
 
-    /// <summary>What operators were told here, oldest first.</summary>
+    /// <summary>This node's answers to operators, oldest first.</summary>
     public List<OperatorAnswer> Answers { get; } = [];
     public HashSet<long> AnsweredCalls { get; } = [];
 
-    /// <summary>As configured; from the agent's next start on.</summary>
+    /// <summary>Takes effect at the agent's next start.</summary>
     public NodeTags Tags { get; set; } = NodeTags.None;
 
-    /// <summary>As configured; from the agent's next start on. A node that the world begins with alone is alone on purpose.</summary>
+    /// <summary>Takes effect at the agent's next start. The first node of a single-node world is standalone.</summary>
     public bool Standalone { get; set; }
     public int Voters { get; set; }
 
     public Timing Timing { get; set; } = Weights.Timing;
 
-    /// <summary>It is configured without any peer.</summary>
+    /// <summary>The node is configured without any peer.</summary>
     public bool KnowsNobody { get; set; }
 
-    /// <summary>What its own configuration file sets; from the agent's next start on.</summary>
+    /// <summary>The settings in the node's own configuration file. Takes effect at the agent's next start.</summary>
     public System.Collections.Immutable.ImmutableSortedSet<string> OwnSettings { get; set; } = [];
 
     /// <summary>How far its wall clock is ahead of the world's, in milliseconds.</summary>
@@ -87,13 +87,14 @@ internal sealed class SimNode
     /// <summary>The agent found its mysqld running, and has not read its status yet.</summary>
     public bool JustAdopted { get; set; }
 
-    /// <summary>An agent that was told to stop was allowed to be away until then: so long it may believe in its lease unheard.</summary>
+    /// <summary>The end of the agent's announced absence. Until then its lease is valid without contact with other nodes.</summary>
     public Instant RestEnds { get; set; } = Instant.Zero;
     public Instant LeaseUntil => Disk.LeaseUntil;
 
     public Instant LocalNow => new((long)(_world.Now.Micros * _rate) + _offset);
 
-    private Instant TrueTime(Instant local) => local == Instant.Never ? Instant.Never : new Instant((long)((local.Micros - _offset) / _rate) + 1);
+    private Instant TrueTime(Instant local) =>
+        local == Instant.Never ? Instant.Never : new Instant((long)((local.Micros - _offset) / _rate) + 1);
 
     public void StartAgent()
     {
@@ -136,7 +137,8 @@ internal sealed class SimNode
 
         var state = !Mysqld.HasData ? MysqldState.Absent : Mysqld.Running ? MysqldState.Running : MysqldState.Stopped;
         JustAdopted = state == MysqldState.Running;
-        Core = new NodeCore(options, new CoreRestored(Disk.Raft, Disk.Local, state, Disk.LeaseUntil, Announced: Disk.Announced), new Random(_world.Random.Next()), LocalNow);
+        Core = new NodeCore(options, new CoreRestored(Disk.Raft, Disk.Local, state, Disk.LeaseUntil, Announced: Disk.Announced),
+            new Random(_world.Random.Next()), LocalNow);
         Step(Tick.Instance);
     }
 
@@ -147,7 +149,7 @@ internal sealed class SimNode
         Mysqld.AccountGate.Set(AccountStatementMode.Run); // the lock ends with the agent's connection
     }
 
-    /// <summary>The power goes: agent, mysqld, page cache; the next boot has another id.</summary>
+    /// <summary>A power failure kills the agent and mysqld and loses the page cache. The next boot has a new id.</summary>
     public void LosePower()
     {
         StopAgent();
@@ -175,7 +177,7 @@ internal sealed class SimNode
         _ = _frozenUntil.Remove(SimProcess.Mysqld);
         if (Mysqld.HalfMade)
         {
-            return; // the agent that clones expects its end
+            return; // the cloning agent expects this exit
         }
 
         var life = AgentLife;
@@ -184,7 +186,7 @@ internal sealed class SimNode
 
     public void Freeze(SimProcess process, TimeSpan time) => _frozenUntil[process] = _world.Now + time;
 
-    /// <summary>It stood still at some time since then.</summary>
+    /// <summary>Whether the process was frozen at any time since then.</summary>
     public bool FrozenSince(SimProcess process, Instant then) => _frozenUntil.TryGetValue(process, out var until) && then < until;
 
     public bool Frozen(SimProcess process) => _frozenUntil.TryGetValue(process, out var until) && _world.Now < until;
@@ -202,7 +204,7 @@ internal sealed class SimNode
         }
     }
 
-    /// <summary>Now, or when the agent is thawed; never in another life of it.</summary>
+    /// <summary>Steps now or when the agent thaws, unless the agent has restarted by then.</summary>
     public void StepWhenAwake(CoreInput input)
     {
         if (Frozen(SimProcess.Agent))
@@ -289,14 +291,14 @@ internal sealed class SimNode
             _order = told;
             if (fenceAt != Instant.Never)
             {
-                // A busy machine wakes it up a little late.
+                // A busy machine wakes the guard a little late.
                 var late = TimeSpan.FromMicroseconds(_world.Random.Next(20_000));
                 _world.At(TrueTime(fenceAt) + late, () => WhenAwake(SimProcess.Guard, Guard));
             }
         }
     }
 
-    /// <summary>The guard looks at its clock. SIGKILL reaches a frozen process too.</summary>
+    /// <summary>The guard checks its deadline. SIGKILL reaches a frozen process too.</summary>
     private void Guard()
     {
         if (_order.Mysqld == Mysqld.Life && LocalNow >= _order.FenceAt && !_world.Mutation.Effects.NoGuard)
@@ -312,7 +314,7 @@ internal sealed class SimNode
         LookByTheTick();
     }
 
-    /// <summary>Most steps put the tick off: one look that was early goes on to the next, so there is not one for each step.</summary>
+    /// <summary>Most steps postpone the tick. An early check reschedules itself, which avoids one timer per step.</summary>
     private void LookByTheTick()
     {
         if (_tickAt >= _lookAt)
@@ -325,7 +327,7 @@ internal sealed class SimNode
         {
             if (at != _lookAt)
             {
-                return; // an earlier one came in between
+                return; // superseded by an earlier check
             }
 
             _lookAt = Instant.Never;

@@ -50,7 +50,7 @@ internal sealed class SimReboot(World world, SimNode node, TimeSpan away)
             return;
         }
 
-        world.Log(node, "host goes down in order");
+        world.Log(node, "host shuts down cleanly");
         node.KillMysqld("killed for the reboot", byShutdown: world.Mutation.Effects.RebootsUnfenced);
         node.Mysqld.SyncRelayLog();
         node.LosePower();

@@ -8,7 +8,7 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
     private static readonly TimeSpan NetTimeout = TimeSpan.FromSeconds(3);
     private SimStream _transactions = new(world.Random, NetTimeout);
     private SimStream _acknowledgements = new(world.Random, NetTimeout);
-    private bool _lost; // the connection: nothing behind a lost packet arrives
+    private bool _lost; // the connection is broken: nothing after a lost packet arrives
     private long _connection;
     private long _sourceLife;
     private int _next;
@@ -43,7 +43,8 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
             return;
         }
 
-        (_transactions, _acknowledgements, _lost) = (new SimStream(world.Random, NetTimeout), new SimStream(world.Random, NetTimeout), false);
+        (_transactions, _acknowledgements, _lost) =
+            (new SimStream(world.Random, NetTimeout), new SimStream(world.Random, NetTimeout), false);
         Attached = true;
         follower.Mysqld.EverFollowed = true;
         _connection++;
@@ -57,7 +58,7 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
     private int TimeToConnect() =>
         world.Network.Loss(source, follower) is > 0 and var loss ? (int)_transactions.Connect(loss).TotalMicroseconds : 0;
 
-    /// <summary>When what is sent now gets through; null: its connection ends, which both sides find out by the silence.</summary>
+    /// <summary>The arrival time of data sent now, or null if the connection breaks, which both sides detect by a timeout.</summary>
     private Instant? Through(SimStream stream)
     {
         var loss = world.Network.Loss(source, follower);
@@ -153,7 +154,7 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
         });
     }
 
-    /// <summary>A cut is noticed by the heartbeat that does not come.</summary>
+    /// <summary>Detects a partition by the missing heartbeat.</summary>
     private void Watch(long connection) => world.After(500_000, () =>
     {
         if (_stopped || !Attached || connection != _connection)

@@ -3,8 +3,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// One way of a tcp connection whose packets may get lost. A lost one is sent again after 200 ms, then after twice as long each time. All
-/// that is given meanwhile waits, and leaves behind it in one packet. After a time the connection is given up, with all that waits for it.
+/// One direction of a lossy TCP connection. A lost packet is retransmitted after 200 ms, and the delay doubles each time. Data written
+/// meanwhile is queued and follows in one packet. After the timeout the connection is dropped with all queued data.
 /// </summary>
 /// <param name="random">Decides what is lost.</param>
 /// <param name="timeout">How long a packet may stay unacknowledged.</param>
@@ -15,7 +15,7 @@ internal sealed class SimStream(Random random, TimeSpan timeout)
     private Packet _sent = new(Instant.Zero, Lost: false);
     private Packet? _behind;
 
-    /// <summary>When what is given now gets through; null: it is lost with its connection.</summary>
+    /// <summary>The arrival time of data written now, or null if it is lost with the connection.</summary>
     /// <param name="now">The instant.</param>
     /// <param name="loss">The share of packets that is lost, each way.</param>
     public Instant? Carry(Instant now, double loss)
@@ -41,7 +41,7 @@ internal sealed class SimStream(Random random, TimeSpan timeout)
     }
 
     /// <summary>
-    /// How long it takes to connect: a lost packet of the first two is sent again after a second, one of the next four as ever.
+    /// The time to connect. The first two packets are retransmitted after a second if lost, the next four with the usual backoff.
     /// </summary>
     public TimeSpan Connect(double loss)
     {
@@ -74,7 +74,7 @@ internal sealed class SimStream(Random random, TimeSpan timeout)
         return new Packet(now + time, Lost: false);
     }
 
-    /// <param name="Until">When it arrives, or when there is another connection.</param>
+    /// <param name="Until">When the packet arrives or, if it is lost, when a new connection is ready.</param>
     private sealed record Packet(Instant Until, bool Lost)
     {
         public Instant? Arrives => Lost ? null : Until;

@@ -26,7 +26,7 @@ internal sealed class SimWriter(World world, int number)
         var node = world.Nodes[_target];
         world.After(world.Random.Next(50, 500), () => node.WhenAwake(SimProcess.Mysqld, () => Send(node, content, attempt)));
 
-        // A client gives up waiting and goes on elsewhere.
+        // The client times out and tries the next node.
         world.After(1_500_000, () => Next(attempt, moveOn: true));
     }
 

@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>One seed's run: faults, then healing, then everything must come together again.</summary>
+/// <summary>Runs one seed: injects faults, heals them, then checks that the cluster converges.</summary>
 internal static class Simulation
 {
     private static readonly TimeSpan Healing = TimeSpan.FromSeconds(60);
@@ -15,8 +15,8 @@ internal static class Simulation
         return world;
     }
 
-    /// <summary>All start, have four seconds of peace, and then the faults of the world's weights.</summary>
-    /// <param name="alsoThen">What else begins when the faults do.</param>
+    /// <summary>Starts all nodes, runs four seconds undisturbed, then injects faults according to the world's weights.</summary>
+    /// <param name="alsoThen">Called when the faults begin.</param>
     public static void Suffer(World world, Action alsoThen)
     {
         foreach (var node in world.Nodes.ToList())
@@ -45,7 +45,7 @@ internal static class Simulation
         End(world, Healing, world.Checkers.WhyNotConverged);
     }
 
-    /// <summary>After healing: clients write a while longer, and within the time given nothing is missing any more.</summary>
+    /// <summary>After healing, lets clients write a while longer, then requires convergence within the given time.</summary>
     public static void End(World world, TimeSpan within, Func<string?> whyNot)
     {
         _ = world.Run(world.Now + TimeSpan.FromSeconds(3));
@@ -58,7 +58,7 @@ internal static class Simulation
         {
             var waits = world.Nodes.FirstOrDefault(n => n.Core?.IsController == true) is { Core: { } core } controller
                 ? string.Join("; ", core.View(controller.LocalNow).Reasons.Select(r => r.Text))
-                : "nobody controls";
+                : "no controller";
             world.Checkers.Fail("Converges", $"{within.TotalSeconds:0} s after all faults ended: {whyNot()} ({waits})");
         }
 

@@ -5,14 +5,14 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// The whole agent under random faults. Replay one seed with its strip chart:
+/// The whole agent under random faults. Replay one seed with its transcript:
 /// <c>SIM_SEED=123 ./test A_seed_can_be_replayed</c>. More seeds: <c>tests/simulate 100000</c>.
 /// </summary>
 public sealed class SimulationTests(ITestOutputHelper output)
 {
     private static readonly Lock Gate = new();
 
-    /// <summary>As many of the seeds as the time permits (SIM_SECONDS; none: all of them), and it says how many those were.</summary>
+    /// <summary>Runs as many seeds as fit in SIM_SECONDS (all, if it is unset), and reports the count.</summary>
     [Fact]
     public void The_invariants_hold_on_every_seed()
     {
@@ -28,7 +28,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         var failures = campaign.Failures;
         Assert.True(failures.Count == 0, string.Join('\n', failures.Take(20)) + $"\n{failures.Count} of {campaign.Ran} seeds");
         var idle = campaign.Tally["promotions"] <= campaign.Ran || campaign.Tally["rows acknowledged"] <= campaign.Ran * 20L;
-        Assert.False(idle, "the runs were idle: nothing was tried");
+        Assert.False(idle, "the runs had too few promotions or commits to test anything");
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.Null(first.Checkers.Violation);
     }
 
-    /// <summary>These lie beyond the usual seeds. Other tests keep the cases when a change gives these seeds another course.</summary>
+    /// <summary>Regression seeds outside the usual range. Other tests cover the same cases, in case a change alters these runs.</summary>
     [Theory]
     [InlineData(8990)] // a clone from the leader and its commits waited for each other beside a follower that did not acknowledge
     [InlineData(14104)] // after a clone that failed, the next donor was a leader whose commits waited for the recipient
@@ -54,7 +54,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     private static int Number(string name, int otherwise) =>
         int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;
 
-    /// <summary>To the file that a variable names, where it is set.</summary>
+    /// <summary>Appends a line to the file named by an environment variable, if that is set.</summary>
     private static void Append(string variable, string text)
     {
         if (Environment.GetEnvironmentVariable(variable) is { Length: > 0 } path)

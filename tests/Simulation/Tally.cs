@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace MySqlHa.Tests.Simulation;
 
-/// <summary>How often what happened, in one run or in many.</summary>
+/// <summary>Event counts of one or more runs.</summary>
 internal sealed class Tally
 {
     private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal);
@@ -19,7 +19,7 @@ internal sealed class Tally
         }
     }
 
-    /// <summary>A line for each, most first.</summary>
+    /// <summary>One line per event, most frequent first.</summary>
     public IEnumerable<string> Lines() => _counts.Where(c => c.Value > 0).OrderByDescending(c => c.Value)
         .Select(c => string.Create(CultureInfo.InvariantCulture, $"{c.Value,14:N0}  {c.Key}"));
 }

@@ -3,18 +3,18 @@ using MySqlHa.Model;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// What one seed's run is made of. Each seed draws its own weights (swarm testing): a run that crashes everything finds other
-/// things than one that only loses messages, and narrow runs find what wide ones miss.
+/// The parameters of one seed's run. Each seed draws its own weights (swarm testing): a run that crashes everything finds different
+/// bugs than one that only loses messages, and narrow runs find what wide ones miss.
 /// </summary>
 internal sealed record Weights
 {
-    /// <summary>What the run is about, for people.</summary>
+    /// <summary>A human-readable label for the run.</summary>
     public string Focus { get; init; } = "everything";
     public required int Nodes { get; init; }
     public required double Loss { get; init; }
     public required double Duplication { get; init; }
 
-    /// <summary>The share of packets that is lost on links, until all is healed. What is sent again comes late, datagrams never.</summary>
+    /// <summary>The packet loss rate on links until healing. Lost TCP data arrives late; lost datagrams never arrive.</summary>
     public double PacketLoss { get; init; }
 
     /// <summary>Longest one-way delay of a control message, in microseconds; drawn with a heavy tail.</summary>
@@ -22,7 +22,7 @@ internal sealed record Weights
     public required double Drift { get; init; }
     public required int Writers { get; init; }
 
-    /// <summary>Least time between two commits of one writer, in milliseconds; four times as much at most.</summary>
+    /// <summary>Minimum time between two commits of one writer, in milliseconds. The maximum is four times as long.</summary>
     public int WriteEvery { get; init; } = 20;
 
     /// <summary>Mean seconds between two faults; and how likely each kind is, relative to the others.</summary>
@@ -46,7 +46,7 @@ internal sealed record Weights
     /// <summary>Longest time to apply one transaction, in microseconds: slow appliers hold a candidate back.</summary>
     public required int ApplyMicros { get; init; }
 
-    /// <summary>How likely a follower's applier stands still for a while.</summary>
+    /// <summary>How likely a follower's applier stalls for a while.</summary>
     public required double ApplierStall { get; init; }
     public required TimeSpan Duration { get; init; }
 
@@ -54,7 +54,7 @@ internal sealed record Weights
     public double AckLoss { get; init; } = 0.01;
     public double AckLate { get; init; } = 0.05;
 
-    /// <summary>One node brings data of its own, which the cluster is to begin with.</summary>
+    /// <summary>One node has existing data, which the cluster adopts.</summary>
     public bool Adopts { get; init; }
 
     /// <summary>How likely an agent is restarted on purpose.</summary>
@@ -81,7 +81,7 @@ internal sealed record Weights
     }
 
     /// <summary>
-    /// Two runs in five are about one thing. With little else going on, a window that a wide run closes by its own noise stays open.
+    /// Two runs in five focus on one kind of fault. This keeps race windows open that the noise of a wide run would close.
     /// </summary>
     private static Weights Narrowed(Weights all, Random random) => random.Next(15) switch
     {
@@ -217,6 +217,6 @@ internal sealed record Weights
         AckLate = 0,
     };
 
-    /// <summary>As by default, but that an announced absence is short beside a run.</summary>
+    /// <summary>The default timing, except that an announced absence is short relative to a run.</summary>
     public static Timing Timing { get; } = Timing.Lan with { RestLeases = 5 };
 }

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Simulation;
 /// </summary>
 internal sealed class World
 {
-    /// <summary>Who asks for what operators ask for.</summary>
+    /// <summary>The caller of simulated operator requests.</summary>
     public static readonly Caller Operator = new("anna", Caller.Admin, "10.9.9.9");
 
     private readonly PriorityQueue<Action, (long At, long Order)> _queue = new();
@@ -74,11 +74,11 @@ internal sealed class World
     public Tally Tally { get; } = new();
     public Course Course { get; } = new();
 
-    /// <summary>Inputs that the nodes' cores took.</summary>
+    /// <summary>The number of inputs that the nodes' cores have processed.</summary>
     public long Steps { get; set; }
     public Checkers Checkers { get; }
 
-    /// <summary>Of what this cluster commits.</summary>
+    /// <summary>The log archive of this cluster's commits.</summary>
     public SimArchive Archive { get; }
     public IReadOnlyList<SimNode> Nodes => _nodes;
     public IReadOnlyList<SimWriter> Writers { get; }
@@ -89,7 +89,7 @@ internal sealed class World
 
     public SimNode Node(NodeId id) => Nodes.Single(n => n.Id == id);
 
-    /// <summary>A new machine, at an address of its own or at that of one that is no more.</summary>
+    /// <summary>Adds a machine, at a new address or at that of a destroyed one.</summary>
     public SimNode AddNode(SimNode? inPlaceOf = null)
     {
         var node = new SimNode(this, _nodes.Count, inPlaceOf?.Address);
@@ -97,7 +97,7 @@ internal sealed class World
         return node;
     }
 
-    /// <summary>From here on so many packets are lost between any two nodes, each way, or on some links only.</summary>
+    /// <summary>Sets the packet loss rate in both directions, on all links or on the selected ones.</summary>
     public void LosePackets(double share, Func<SimNode, SimNode, bool>? links = null)
     {
         foreach (var (a, b) in from a in _nodes from b in _nodes where a.Number < b.Number && links?.Invoke(a, b) != false select (a, b))
@@ -108,7 +108,7 @@ internal sealed class World
 
     public long NextContent() => ++_content;
 
-    /// <summary>What the next commit, whoever's, will be.</summary>
+    /// <summary>The content number that the next commit will get.</summary>
     public long ContentToCome => _content + 1;
 
     public void After(int micros, Action action) => At(Now + TimeSpan.FromMicroseconds(micros), action);
@@ -125,12 +125,12 @@ internal sealed class World
         }
 
         Tally.Count("agents killed in a step");
-        Log(node, "agent dies before it kept its step");
+        Log(node, "agent dies before persisting its step");
         After(Random.Next(100_000, 2_000_000), node.StartAgent);
         return true;
     }
 
-    /// <summary>What becomes of a frame on its way between agents; null: it is dropped.</summary>
+    /// <summary>Transforms each frame between agents. Returning null drops the frame.</summary>
     public Func<PeerMessage, PeerMessage?> Wire { get; set; } = frame => frame;
 
     /// <summary>The same for gossip.</summary>
@@ -154,7 +154,7 @@ internal sealed class World
         Neighbour?.Carry(from, this, n => !n.Retired && n.Address.Host == host, new DatagramReceived(from.Address.Host, 9638, message));
     }
 
-    /// <param name="urgent">It goes as a datagram too.</param>
+    /// <param name="urgent">Also sends the message as a datagram.</param>
     public void SendFrame(SimNode from, NodeId to, PeerMessage message, bool urgent = false)
     {
         foreach (var node in _nodes)
@@ -164,7 +164,7 @@ internal sealed class World
                 if (Wire(message) is { } carried)
                 {
                     var input = new FrameReceived(from.Id, carried);
-                    // Without loss both copies come together, and the agent handles one.
+                    // Without loss both copies arrive together, and the agent handles one.
                     var firstAt = urgent && Network.Loss(from, node) > 0 ? new StrongBox<Instant?>() : null;
                     Carry(from, node, input, asDatagram: false, firstAt);
                     if (firstAt is not null)
@@ -185,7 +185,7 @@ internal sealed class World
         Neighbour?.Carry(from, this, n => n.Id == to, new FrameReceived(from.Id, message));
     }
 
-    /// <summary>Runs until the instant, or until the condition holds; false where it never did.</summary>
+    /// <summary>Runs until the instant, or until the condition holds; returns false if it never did.</summary>
     public bool Run(Instant until, Func<bool>? condition = null)
     {
         var nextCheck = Now;
@@ -225,7 +225,7 @@ internal sealed class World
         Resume();
     }
 
-    /// <summary>What operators paused they let go on, sooner or later.</summary>
+    /// <summary>Resumes a paused cluster, as an operator eventually would.</summary>
     private void Resume()
     {
         if (Nodes.FirstOrDefault(n => n.Core is { IsController: true, State.Paused: true }) is { } at)
@@ -236,7 +236,7 @@ internal sealed class World
         After(500_000, Resume);
     }
 
-    /// <summary>Something that tests count, and that the course tells.</summary>
+    /// <summary>Counts a fault and writes it to the transcript.</summary>
     public void Fault(SimNode? node, string kind, string text)
     {
         Tally.Count(kind);
@@ -247,11 +247,13 @@ internal sealed class World
     {
         if (_verbose)
         {
-            _log.Add(string.Create(CultureInfo.InvariantCulture, $"{Now.Micros / 1e6,10:0.000000} {new string(' ', (node?.Number ?? 0) * 4)}{(node is null ? "*" : "n" + node.Number)} {text}"));
+            var indent = new string(' ', (node?.Number ?? 0) * 4);
+            _log.Add(string.Create(CultureInfo.InvariantCulture,
+                $"{Now.Micros / 1e6,10:0.000000} {indent}{(node is null ? "*" : "n" + node.Number)} {text}"));
         }
     }
 
-    /// <summary>From the neighbour.</summary>
+    /// <summary>Delivers a message from the neighbouring group.</summary>
     private void Carry(SimNode from, World its, Func<SimNode, bool> isMeant, CoreInput input)
     {
         if (_nodes.Find(n => isMeant(n)) is not { } to || (!_healed && Random.NextDouble() < Weights.Loss))
@@ -293,7 +295,7 @@ internal sealed class World
         }
     }
 
-    /// <summary>How long lost packets hold the message up; null: it does not arrive.</summary>
+    /// <summary>How long lost packets delay the message; null: it does not arrive.</summary>
     private TimeSpan? Through(SimNode from, SimNode to, bool asDatagram)
     {
         var loss = Network.Loss(from, to);

@@ -33,7 +33,7 @@ public sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, 
 
         var name = ObjectNames.Log(last.Epoch, last.Number);
         var content = await vault.ReadAsync(name, cancellation)
-            ?? throw new BackupDamagedException(name, "was there a moment ago, and is gone");
+            ?? throw new BackupDamagedException(name, "disappeared after it was listed");
         var end = Behind(LogObjectFormat.ReadHead(name, content), content);
         return last.Epoch == epoch ? end : end with { Number = 0 };
     }

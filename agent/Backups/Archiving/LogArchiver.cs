@@ -155,7 +155,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
         foreach (var name in names)
         {
             var content = await vault.ReadAsync(name, cancellation)
-                ?? throw new BackupDamagedException(name, "was there a moment ago, and is gone");
+                ?? throw new BackupDamagedException(name, "disappeared after it was listed");
             var (given, events) = LogObjectFormat.Read(name, content);
             if (given.Part is null && end.Transactions.Contains(given.Holds))
             {

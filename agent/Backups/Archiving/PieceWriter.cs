@@ -117,5 +117,5 @@ internal sealed class PieceWriter : IDisposable
         SupervisionError.ArchiveFailed,
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{_name} is damaged at byte {_log.Start}, so what is behind cannot be archived from this node; let another one lead"));
+            $"{_name} is damaged at byte {_log.Start}, so this node cannot archive later transactions; switch over to another node"));
 }

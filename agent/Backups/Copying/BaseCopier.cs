@@ -88,7 +88,7 @@ public sealed class BaseCopier : IAsyncDisposable
         {
             throw new CopyException(
                 CopyProblem.WrongTransactions,
-                $"the base copy of {_order.Node} was thrown away: it lacks {_order.ArchivedFrom.Minus(held)}, and so does the log");
+                $"the base copy of {_order.Node} was discarded: it lacks {_order.ArchivedFrom.Minus(held)}, and so does the log");
         }
 
         await RequireAcknowledgedAsync(held, cancellation);
@@ -111,10 +111,10 @@ public sealed class BaseCopier : IAsyncDisposable
     private void RequireFit(CopySource source)
     {
         var engines = ForeignData.OtherEngines(_order.Mysqld.DataDirectory).ToList();
-        var unfit = engines.Count > 0 ? source.Unfit.Add($"tables that are not InnoDB's: {ForeignData.Some(engines)}") : source.Unfit;
+        var unfit = engines.Count > 0 ? source.Unfit.Add($"non-InnoDB tables: {ForeignData.Some(engines)}") : source.Unfit;
         if (unfit.Length > 0)
         {
-            throw new CopyException(CopyProblem.Unfit, $"no base copy can be made of this data, for it has {string.Join("; ", unfit)}");
+            throw new CopyException(CopyProblem.Unfit, $"no base copy can be made of this data: it has {string.Join("; ", unfit)}");
         }
     }
 
@@ -139,7 +139,7 @@ public sealed class BaseCopier : IAsyncDisposable
                 return exit.ExitCode == 0
                     ? held
                     : throw new CopyException(
-                        CopyProblem.Server, $"the base copy of {_order.Node} was thrown away, for it could not be closed: {exit.Sentence}");
+                        CopyProblem.Server, $"the base copy of {_order.Node} was discarded, as it could not be closed: {exit.Sentence}");
             }
             finally
             {
@@ -160,7 +160,7 @@ public sealed class BaseCopier : IAsyncDisposable
             }
 
             throw new CopyException(
-                CopyProblem.Server, $"the base copy of {_order.Node} was thrown away, for no server can open it: {e.Message}", e);
+                CopyProblem.Server, $"the base copy of {_order.Node} was discarded because no server can open it: {e.Message}", e);
         }
     }
 
@@ -201,8 +201,8 @@ public sealed class BaseCopier : IAsyncDisposable
             {
                 throw new CopyException(
                     CopyProblem.WrongTransactions,
-                    $"the base copy of {_order.Node} was thrown away: " + (known is null
-                        ? "no leader told what it holds, so nobody knows whether all of the copy was acknowledged"
+                    $"the base copy of {_order.Node} was discarded: " + (known is null
+                        ? "no leader reported its transactions, so the copy may contain unacknowledged ones"
                         : $"it holds {held.Minus(known)}, which the leader does not have"));
             }
 
@@ -225,7 +225,7 @@ public sealed class BaseCopier : IAsyncDisposable
             Outcome<T>.Unknown unknown => unknown.Sentence,
             _ => throw new UnreachableException(),
         };
-        throw new CopyException(CopyProblem.Server, $"no base copy was made of {_order.Node}, for mysqld said: {Quoted.Of(why)}");
+        throw new CopyException(CopyProblem.Server, $"no base copy was made of {_order.Node}; mysqld reported: {Quoted.Of(why)}");
     }
 
     private async Task ClearAsync()

@@ -21,7 +21,7 @@ internal sealed partial record CopiedFiles(ImmutableArray<CopiedFile> Files, Imm
         if (files.FirstOrDefault(f => !CopyLayout.IsPath(f.Path)) is { } strange)
         {
             throw new CopyException(
-                CopyProblem.Unfit, $"no base copy can be made of this data, for it has a file '{strange.Path}', and MySQL names none so");
+                CopyProblem.Unfit, $"no base copy can be made of this data: it has a file '{strange.Path}', not a MySQL file name");
         }
 
         var folders = Directory.EnumerateDirectories(directory).Where(d => !Directory.EnumerateFileSystemEntries(d).Any())

@@ -42,14 +42,14 @@ internal sealed partial class CopyLayout
     {
         Require(
             copy.Format is BaseCopy.WithBrotli or BaseCopy.WithZstandard,
-            $"has format {copy.Format}: it was written by a newer version, which can read it");
+            $"has format {copy.Format}: it was written by a newer version; use that version to read it");
         Require(copy.PartLength is > 0 and <= MostPartLength, $"says that parts have {copy.PartLength} bytes");
         Require(!copy.Files.IsDefaultOrEmpty && !copy.Parts.IsDefault, "names no files");
         var (paths, folders) = (new HashSet<string>(StringComparer.Ordinal), new HashSet<string>(StringComparer.Ordinal));
         foreach (var file in copy.Files)
         {
             var path = file?.Path ?? "";
-            Require(IsPath(path), $"names a file {Model.Quoted.Of(path)}, which is no place in a data directory");
+            Require(IsPath(path), $"names a file {Model.Quoted.Of(path)}, which is not a valid path in a data directory");
             Require(file!.Length >= 0, $"says that '{file.Path}' has {file.Length} bytes");
             Require(paths.Add(path), $"names '{file.Path}' twice");
             if (path.Split('/') is [var folder, _])
@@ -61,11 +61,11 @@ internal sealed partial class CopyLayout
         foreach (var folder in copy.Folders.IsDefault ? [] : copy.Folders)
         {
             var isSchema = folder is not null && IsPath(folder) && !folder.Contains('/', StringComparison.Ordinal);
-            Require(isSchema, $"names a folder {Model.Quoted.Of(folder ?? "")}, which is no schema's");
+            Require(isSchema, $"names a folder {Model.Quoted.Of(folder ?? "")}, which is not a schema directory");
             _ = folders.Add(folder!);
         }
 
-        Require(!folders.Overlaps(paths), "names a file and a folder alike");
+        Require(!folders.Overlaps(paths), "uses the same name for a file and a folder");
         try
         {
             var layout = new CopyLayout(copy.Files, copy.PartLength);

@@ -57,7 +57,7 @@ public static class CopyManifests
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new BackupDamagedException(name, $"is no manifest of a base copy: {e.Message}");
+            throw new BackupDamagedException(name, $"is not a manifest of a base copy: {e.Message}");
         }
     }
 }

@@ -55,6 +55,6 @@ public sealed record CopyOrder
 
     internal int PartLength { get; init; } = 16 << 20;
 
-    /// <summary>The rate limit for so much data, which is read twice.</summary>
+    /// <summary>The rate limit for this amount of data, which is read twice.</summary>
     internal int RateFor(long bytes) => Pace.RateFor(Rate, Longest, bytes);
 }

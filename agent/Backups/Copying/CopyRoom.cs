@@ -21,7 +21,7 @@ internal sealed class CopyRoom
     {
         if (_room.Lack(Data) is { } lack)
         {
-            throw new CopyException(CopyProblem.NoRoom, $"no base copy was begun on {_order.Node}: {lack}");
+            throw new CopyException(CopyProblem.NoRoom, $"no base copy was started on {_order.Node}: {lack}");
         }
     }
 
@@ -29,6 +29,6 @@ internal sealed class CopyRoom
     public Task<T> WithinAsync<T>(Func<CancellationToken, Task<T>> work, Action<long>? tell, CancellationToken cancellation) =>
         _room.WithinAsync(
             work, tell,
-            (lack, e) => new CopyException(CopyProblem.NoRoom, $"the base copy on {_order.Node} was given up and removed: {lack}", e),
+            (lack, e) => new CopyException(CopyProblem.NoRoom, $"the base copy on {_order.Node} was aborted and removed: {lack}", e),
             cancellation);
 }

@@ -24,7 +24,8 @@ internal sealed partial class CopyScratch(CopyOrder order)
         if (Directory.Exists(order.Scratch) && Directory.EnumerateFileSystemEntries(order.Scratch).FirstOrDefault() is { } other)
         {
             throw new CopyException(
-                CopyProblem.Occupied, $"no base copy was begun on {order.Node}: '{other}' is in the folder for it, and no copy's");
+                CopyProblem.Occupied,
+                $"no base copy was started on {order.Node}: '{other}' is in the scratch folder and belongs to no copy; move it away");
         }
 
         SecretFile.CreateDirectory(order.Scratch);

@@ -57,7 +57,7 @@ public static class CopyWriter
         if (File.Exists(directory) || (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any()))
         {
             throw new CopyException(
-                CopyProblem.Occupied, $"'{directory}' is not empty: a copy is only put into an empty folder, or a new one");
+                CopyProblem.Occupied, $"'{directory}' is not empty: restore into an empty or new folder");
         }
 
         SecretFile.CreateDirectory(directory);

@@ -63,7 +63,7 @@ internal sealed class PageCheck(int pageSize)
         {
             if (pages.Length < pageSize)
             {
-                return number; // the file was cut
+                return number; // the file is truncated
             }
 
             var page = pages[..pageSize];

@@ -11,15 +11,15 @@ internal sealed class PartReader(BackupVault vault, string copyId, BaseCopy copy
             ?? throw Damaged("is missing");
         if (!PartCodec.TryUnpack(copy.Format, packed.Span, into.Span))
         {
-            throw Damaged("is no part of this copy, or was cut");
+            throw Damaged("is not a part of this copy, or is truncated");
         }
 
         if (PartCodec.Hash(into.Span) != copy.Parts[number])
         {
-            throw Damaged("holds something else than this copy's manifest says");
+            throw Damaged("does not match the hash in this copy's manifest");
         }
 
         BackupDamagedException Damaged(string why) => new(
-            $"{vault.Cluster}/{name}", $"{why}: this copy cannot be restored, an earlier or later one may be");
+            $"{vault.Cluster}/{name}", $"{why}: this copy cannot be restored; try an earlier or later one");
     }
 }

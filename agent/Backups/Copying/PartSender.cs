@@ -18,7 +18,7 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
 
     public Pace Pace { get; init; } = new(null);
 
-    /// <summary>The manifest must name the same one.</summary>
+    /// <summary>The manifest must name the same format.</summary>
     public required int Format { get; init; }
 
     /// <summary>Sends all parts, and returns their hashes.</summary>

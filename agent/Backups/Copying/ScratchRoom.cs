@@ -8,10 +8,10 @@ internal sealed class ScratchRoom(string folder, Func<string, long> free, Func<l
 {
     private const long MiB = 1L << 20;
 
-    /// <summary>For the temporary server and the parts under way. It does not depend on the size of the data.</summary>
+    /// <summary>Memory for the temporary server and the parts in flight. It does not depend on the size of the data.</summary>
     private const long NeededMemory = 384 * MiB;
 
-    /// <summary>With less the work is cancelled: the kernel stalls the whole machine before it kills a process.</summary>
+    /// <summary>With less memory the work is cancelled: the kernel stalls the whole machine before it kills a process.</summary>
     private const long LeastMemory = 48 * MiB;
 
     /// <summary>If less than this is free, in bytes, the work is cancelled, because mysqld needs the space.</summary>
@@ -19,7 +19,7 @@ internal sealed class ScratchRoom(string folder, Func<string, long> free, Func<l
 
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
 
-    /// <summary>Says what is too scarce for work on so many bytes of data; null: it fits.</summary>
+    /// <summary>Describes the resource that is too scarce for this amount of data; null: the work fits.</summary>
     public string? Lack(long data)
     {
         var (left, needed) = (free(folder), data + (data / 10) + (2048 * MiB));

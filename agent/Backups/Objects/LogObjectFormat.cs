@@ -45,7 +45,7 @@ public static class LogObjectFormat
                 all.Write(part.AsSpan(0, count));
                 if (all.Length > 2L * Longest)
                 {
-                    throw new BackupDamagedException(name, "holds more than an object of the log can");
+                    throw new BackupDamagedException(name, "exceeds the maximum size of a log object");
                 }
             }
         }
@@ -65,7 +65,7 @@ public static class LogObjectFormat
         var length = content.Length >= 4 ? BinaryPrimitives.ReadInt32LittleEndian(content) : -1;
         if (length is <= 0 or > MostOfHead || length > content.Length - 4)
         {
-            throw new BackupDamagedException(name, "is no object of the log");
+            throw new BackupDamagedException(name, "is not a log object");
         }
 
         events = 4 + length;
@@ -79,7 +79,7 @@ public static class LogObjectFormat
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new BackupDamagedException(name, "has a head that cannot be read");
+            throw new BackupDamagedException(name, "has a header that cannot be read");
         }
     }
 }

@@ -43,7 +43,7 @@ public static class ProofRecords
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new BackupDamagedException(name, "is no result of a proof");
+            throw new BackupDamagedException(name, "is not a proof result");
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class ProofScratch(string folder)
     {
         if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).FirstOrDefault() is { } other)
         {
-            throw new ProofException($"'{other}' is in the folder for proofs of backups, and no proof's");
+            throw new ProofException($"'{other}' is in the folder for proofs of backups, but belongs to no proof; move it away");
         }
 
         SecretFile.CreateDirectory(folder);

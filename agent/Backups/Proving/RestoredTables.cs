@@ -25,7 +25,7 @@ internal sealed class RestoredTables(TableSums restored, Action<int> tell)
         {
             tell(done++);
             var name = table.Shape.ToString();
-            var why = _hasEnded ? "MySQL ended at another table of the backup" : table.Why;
+            var why = _hasEnded ? "MySQL exited while reading another table of the backup" : table.Why;
             if (why.Length > 0)
             {
                 left.Add(new UncomparedTable(name, why));
@@ -64,7 +64,7 @@ internal sealed class RestoredTables(TableSums restored, Action<int> tell)
 
         if (!there.Columns.SequenceEqual(table.Shape.Columns) || !there.Key.SequenceEqual(table.Shape.Key))
         {
-            return "has other columns in the backup";
+            return "has different columns in the backup";
         }
 
         var check = await restored.CheckAsync(there, cancellation);
@@ -103,7 +103,7 @@ internal sealed class RestoredTables(TableSums restored, Action<int> tell)
         return $"cannot be read in the backup: {PlainText.OneLine(SummedTables.Sentence(outcome))}";
     }
 
-    /// <summary>Describes which rows a run has. Of the users' data it contains only numbers.</summary>
+    /// <summary>Describes the rows of a run. The only user data in the text are numbers.</summary>
     private static string Rows(TableShape table, RowsSum run, long before, long? after) => (after, run.Last) switch
     {
         (null, null) when run.IsLast && before == 0 => "its rows",

@@ -21,7 +21,7 @@ internal static class SummedTables
 
     private const int TookTooLong = 3024;
 
-    /// <summary>The duration of a run that is aimed at. An ALTER TABLE waits for at most one run.</summary>
+    /// <summary>The target duration of a run. An ALTER TABLE waits for at most one run.</summary>
     private static readonly TimeSpan Run = TimeSpan.FromMilliseconds(100);
 
     /// <param name="follower">Has a consistent snapshot of the moment.</param>
@@ -63,7 +63,7 @@ internal static class SummedTables
             var took = Stopwatch.GetElapsedTime(begun);
             if (outcome is Outcome<RowsSum>.Failed { ErrorNumber: var error } && (Altered.Contains(error) || error == TookTooLong))
             {
-                return ([], error == TookTooLong ? "it has no primary key to read it by in parts, and is too large to be read at once"
+                return ([], error == TookTooLong ? "it has no primary key for reading in chunks, and is too large to be read at once"
                     : "it was altered meanwhile");
             }
 
@@ -83,7 +83,7 @@ internal static class SummedTables
         }
 
         cancellation.ThrowIfCancellationRequested(); // after a cancellation the outcome has no reason to report
-        throw new ProofException($"MySQL said: {Quoted.Of(Sentence(outcome))}");
+        throw new ProofException($"MySQL reported: {Quoted.Of(Sentence(outcome))}");
     }
 
     public static string Sentence<T>(Outcome<T> outcome) => outcome switch

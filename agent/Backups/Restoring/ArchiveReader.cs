@@ -81,7 +81,7 @@ public sealed class ArchiveReader(BackupVault vault)
     private async Task<ImmutableArray<LoggedTransaction>> TransactionsAsync(ArchivedObject piece, CancellationToken cancellation)
     {
         var log = await ObjectAsync(piece.Name, cancellation)
-            ?? throw new BackupDamagedException(piece.Name, "is gone since it was looked at");
+            ?? throw new BackupDamagedException(piece.Name, "disappeared after it was first read");
         return LogEvents.TransactionsOf(piece.Name, log);
     }
 

@@ -20,7 +20,7 @@ internal static class LogEvents
                 : head.Holds.Count == 1 && head.Holds.ToString() == part && head.Holds.Each().First() is var (source, number)
                     ? [new LoggedTransaction(source, number, head.Last ?? head.Until)]
                     : throw new BackupDamagedException(
-                        name, $"has the end of {PlainText.OneLine(part)}, and says that it holds {head.Holds}");
+                        name, $"has the end of {PlainText.OneLine(part)}, but its header lists {head.Holds}");
         }
 
         var (transactions, set) = (ImmutableArray.CreateBuilder<LoggedTransaction>(), new GtidCollector());
@@ -31,7 +31,7 @@ internal static class LogEvents
         }
 
         return set.ToSet().Equals(head.Holds) ? transactions.ToImmutable()
-            : throw new BackupDamagedException(name, "holds other transactions than it says");
+            : throw new BackupDamagedException(name, "holds transactions that do not match its header");
     }
 
     /// <summary>Returns the transactions with their positions in the events. Not for objects with a part of a large transaction.</summary>
@@ -49,7 +49,7 @@ internal static class LogEvents
     {
         using var events = Open(name, log);
         return events.Next() && events.Type == BinlogEvent.FormatDescription ? (int)events.End
-            : throw new BackupDamagedException(name, "does not begin as a binary log does");
+            : throw new BackupDamagedException(name, "does not begin with a binary log header");
     }
 
     private static BinlogReader Open(string name, LogObject log) =>

@@ -21,10 +21,7 @@ internal static class LogOrder
         Mixed,
     }
 
-    /// <summary>
-    /// Returns the archive with its log in the order in which the transactions were committed. An object that no order makes right counts
-    /// as unusable.
-    /// </summary>
+    /// <summary>Returns the archive with its log in commit order. An object that fits nowhere in that order counts as unusable.</summary>
     public static Archive Repair(Archive archive)
     {
         var (log, unusable) = (new List<ArchivedObject>(archive.Log.Length), new List<UnusableObject>());
@@ -57,7 +54,7 @@ internal static class LogOrder
             if (order == Order.Mixed)
             {
                 unusable.Add(new UnusableObject(
-                    one.Name, $"'{one.Name}' cannot be used: it has transactions from before and after those of others"));
+                    one.Name, $"'{one.Name}' cannot be used: it has transactions from before and after those of other objects"));
                 log.RemoveRange(begin, log.Count - begin);
             }
             else if (to < begin)

@@ -76,7 +76,7 @@ internal sealed class LogReplay(
             }
 
             yield return (log[i].Name, await reading.Dequeue()
-                ?? throw new BackupDamagedException(log[i].Name, "is gone since the restore was planned"));
+                ?? throw new BackupDamagedException(log[i].Name, "disappeared after the restore was planned"));
         }
     }
 

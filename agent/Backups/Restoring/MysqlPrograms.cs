@@ -12,7 +12,7 @@ public sealed record MysqlPrograms(string Client, string Dump)
     private static readonly string[] Always = ["--default-character-set=utf8mb4", "--max-allowed-packet=1G"];
 
     /// <summary>
-    /// Finds the programs beside the server program, or in PATH. Throws <see cref="RestoreRefusedException"/> if there are none of MySQL.
+    /// Finds the programs beside the server program, or in PATH. Throws <see cref="RestoreRefusedException"/> if MySQL's are missing.
     /// </summary>
     public static async Task<MysqlPrograms> FindAsync(string mysqld, CancellationToken cancellation) =>
         new(await FindAsync("mysql", mysqld, cancellation), await FindAsync("mysqldump", mysqld, cancellation));
@@ -86,7 +86,7 @@ public sealed record MysqlPrograms(string Client, string Dump)
         }
 
         throw new RestoreRefusedException(
-            $"there is no {name} of MySQL beside '{mysqld}' or in PATH; Debian and Ubuntu have it in the package mysql-client-core");
+            $"MySQL's {name} was not found beside '{mysqld}' or in PATH; on Debian and Ubuntu, install the package mysql-client-core");
     }
 
     /// <summary>Whether the program is MySQL's. Debian's mysqldump is that of MariaDB, and MySQL refuses some of its output.</summary>
@@ -146,7 +146,7 @@ public sealed record MysqlPrograms(string Client, string Dump)
             var errors = (await _errors).Trim();
             if (Process.ExitCode != 0)
             {
-                throw new RestoreFailedException($"{_name} ended with {Process.ExitCode}: {Model.Quoted.Of(errors.Split('\n')[^1])}");
+                throw new RestoreFailedException($"{_name} exited with {Process.ExitCode}: {Model.Quoted.Of(errors.Split('\n')[^1])}");
             }
         }
 

@@ -74,7 +74,7 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
         }
         else if (_large?.Gtid != part || Length - _large.Value.Start != log.Head.PartAt)
         {
-            throw new BackupDamagedException(name, $"goes on with {part}, and the part before it is missing");
+            throw new BackupDamagedException(name, $"continues {part}, but the part before it is missing");
         }
 
         var (head, start) = (LogEvents.HeadLength(name, log), _large?.Start ?? Length);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace MySqlHa.Backups;
 
-/// <summary>About how long a restore takes. The way from the storage is measured with a sample; disk and server are assumed.</summary>
+/// <summary>Estimates the duration of a restore. The download rate is sampled; disk and server rates are assumed.</summary>
 public static class RestoreEstimate
 {
     private const int Sample = 4;
@@ -10,7 +10,7 @@ public static class RestoreEstimate
     /// <summary>Bytes per second that every gp3 volume writes.</summary>
     private const double DiskRate = 125 << 20;
 
-    // What a server with two cores replays in a second: of small transactions, and of the bytes of large ones.
+    // Replay rates of a server with two cores, per second: small transactions, and bytes of large ones.
     private const double TransactionRate = 2000;
     private const double LogRate = 10 << 20;
 
@@ -38,7 +38,7 @@ public static class RestoreEstimate
         return Of(plan, fetching, clock.Elapsed * plan.Log.Length / Math.Max(1, objects) / LogReplay.Ahead);
     }
 
-    /// <summary>From the times that the base copy and the log take to be fetched.</summary>
+    /// <summary>Computes the estimate from the download times of the base copy and the log.</summary>
     internal static TimeSpan Of(RestorePlan plan, TimeSpan copy, TimeSpan log) => StartAndEnd + log + TimeSpan.FromSeconds(
         Math.Max(copy.TotalSeconds, plan.CopyBytes / DiskRate) + Math.Max(plan.Replayed.Count / TransactionRate, plan.LogBytes / LogRate));
 }

@@ -144,7 +144,7 @@ internal sealed class RestoreFolder : IDisposable
         }
         catch (IOException e)
         {
-            throw new RestoreRefusedException($"another restore works in '{directory}': {e.Message}");
+            throw new RestoreRefusedException($"another restore is running in '{directory}': {e.Message}");
         }
     }
 }

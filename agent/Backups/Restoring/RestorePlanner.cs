@@ -68,7 +68,7 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
     private sealed record Place(int Index, GtidSet Set, LoggedTransaction? Last, LoggedTransaction? Next);
 
     /// <summary>
-    /// The log does not tell when the transactions before its first object were committed. Unless a base copy had them all by this time,
+    /// The log does not record when the transactions before its first object were committed. Unless a base copy had them all by this time,
     /// some may be later.
     /// </summary>
     private bool IsBeforeLog(DateTimeOffset time, Place place) => place.Last is null
@@ -104,7 +104,7 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
             return ends >= at.Time ? new Place(index, _sets.After(index - 1), await LastBeforeAsync(index), null)
                 : throw await RefusedAsync(
                     $"{at} cannot be restored: the archive {(ends is { } end ? $"ends at {RestorePoint.TextOf(end)}" : "has no log")};"
-                    + $" what it has is restored with --to latest{_faults.Unusable(ObjectNames.Logs)}", index);
+                    + $" restore all of it with --to latest{_faults.Unusable(ObjectNames.Logs)}", index);
         }
 
         var inside = await look(Log[index]);
@@ -146,11 +146,11 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
         return (known, copied) switch
         {
             (0, _) => await RefusedAsync(
-                $"the transaction {gtid} is older than the archived log, which cannot tell what was there right after it", 0),
+                $"the transaction {gtid} is older than the archived log, so the state right after it is unknown", 0),
             _ when known < Log.Length =>
-                await RefusedAsync($"the transaction {gtid} was archived, and is in no object any more{Gaps()}", known, gtid),
+                await RefusedAsync($"the transaction {gtid} was archived, but is in no object any more{Gaps()}", known, gtid),
             (_, true) =>
-                await RefusedAsync($"the transaction {gtid} is in a base copy, and the archived log does not reach so far{Gaps()}", known),
+                await RefusedAsync($"the transaction {gtid} is in a base copy, but the archived log ends before it{Gaps()}", known),
             _ => await RefusedAsync($"the transaction {gtid} is not in the archive{_faults.Unusable(ObjectNames.Logs)}", known),
         };
     }
@@ -245,12 +245,12 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
         else if (point is RestorePoint.Latest && !_sets.After(Log.Length - 1).Contains(copy.Copy.Transactions))
         {
             yield return $"the archived log ends at {RestorePoint.TextOf(Log[^1].Head.Until)}, before this base copy:"
-                + " what came after the copy is lost";
+                + " transactions after the copy are lost";
         }
 
         if (point is RestorePoint.AtTransaction one && _sets.Undone(Log.Length - 1).Contains(one.Source, one.Number))
         {
-            yield return $"the cluster gave {one.Source}:{one.Number} up later, when a leader was appointed with --accept-data-loss";
+            yield return $"the cluster discarded {one.Source}:{one.Number} later, when a leader was appointed with --accept-data-loss";
         }
 
         foreach (var fault in _faults.All())

@@ -60,7 +60,7 @@ public abstract record RestorePoint
         why = "";
         if (given.Equals("latest", StringComparison.OrdinalIgnoreCase))
         {
-            why = before ? "a transaction is needed to restore what was before it, and 'latest' is none" : "";
+            why = before ? "'latest' is not a transaction; name the transaction to stop before" : "";
             return before ? null : new Latest();
         }
 
@@ -71,21 +71,21 @@ public abstract record RestorePoint
 
         if (given.Split('-') is [_, { Length: 8 } random] && random.All(char.IsAsciiHexDigitLower) && BaseCopies.TimeOf(given) is not null)
         {
-            why = before ? "a transaction is needed to restore what was before it, and a base copy is none" : "";
+            why = before ? "a base copy is not a transaction; name the transaction to stop before" : "";
             return before ? null : new AtCopy(given);
         }
 
         var written = given.EndsWith('Z') || given.EndsWith('z') ? $"{given[..^1]}+00:00" : given;
         if (DateTimeOffset.TryParseExact(written, Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
         {
-            why = before ? "a transaction is needed to restore what was before it; a time includes no later one anyway" : "";
+            why = before ? "a time is not a transaction, and already excludes later ones; name the transaction to stop before" : "";
             return before ? null : new AtTime(time);
         }
 
         var lacksOffset = DateTimeOffset.TryParseExact(
             $"{given}+00:00", Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
         why = lacksOffset ? $"'{PlainText.OneLine(text)}' lacks its offset from UTC, or Z; {Allowed}"
-            : $"'{PlainText.OneLine(text)}' is no moment; {Allowed}";
+            : $"'{PlainText.OneLine(text)}' is not a restore point; {Allowed}";
         return null;
     }
 

@@ -14,7 +14,7 @@ public enum RestoreStep
     /// <summary>One schema is copied into a running cluster; counted in bytes, approximately.</summary>
     Load,
 
-    /// <summary>What belongs to the former cluster is removed, and the server shuts down.</summary>
+    /// <summary>The former cluster's state is removed, and the server shuts down.</summary>
     Finish,
 }
 

@@ -97,7 +97,8 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
         if (folder.Free < plan.NeededBytes)
         {
             throw new RestoreRefusedException(
-                $"'{directory}' has {folder.Free / MiB} MiB free, and the restore needs {plan.NeededBytes / MiB} MiB");
+                $"'{directory}' has {folder.Free / MiB} MiB free, and the restore needs {plan.NeededBytes / MiB} MiB: "
+                + "free some space, or use another disk");
         }
 
         await FetchAsync(plan, folder, progress, cancellation);
@@ -162,7 +163,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
             running.EndInOrder();
             var exit = await running.Exited.WaitAsync(cancellation);
             return exit.ExitCode == 0 ? notes
-                : throw new RestoreFailedException($"the restore's own mysqld did not end in order: {exit.Sentence}");
+                : throw new RestoreFailedException($"the restore's own mysqld did not shut down cleanly: {exit.Sentence}");
         }
         catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is { Count: > 0 } errors)
         {
@@ -188,7 +189,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
             var (missing, surplus) = (wanted.Minus(held), held.Minus(wanted));
             var why = (missing.IsEmpty ? "" : $"; missing: {RestorePlanner.Shortened(missing)}")
                 + (surplus.IsEmpty ? "" : $"; not expected: {RestorePlanner.Shortened(surplus)}");
-            throw new RestoreFailedException($"{what} does not hold what it should{why}") { Missing = missing };
+            throw new RestoreFailedException($"{what} does not hold the expected transactions{why}") { Missing = missing };
         }
     }
 
@@ -213,7 +214,8 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
         if (newest > server)
         {
             throw new RestoreRefusedException(
-                $"the backup is of MySQL {newest}, and '{mysqld}' is {server}: a server cannot use the data of a newer one");
+                $"the backup is of MySQL {newest}, and '{mysqld}' is {server}: a server cannot use the data of a newer one; "
+                + "use a newer mysqld");
         }
     }
 

@@ -77,7 +77,7 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         var copied = await SumsAsync(cluster, order.As, tables, cancellation);
         var different = tables.Where(t => sums[t] is "NULL" || sums[t] != copied[t]).ToList();
         return different.Count == 0 ? tables.Count : throw new RestoreFailedException(
-            $"the schema {Quoted.Of(order.As)} was restored, but these tables are not as in the backup: {Listed(different)}. "
+            $"the schema {Quoted.Of(order.As)} was restored, but these tables differ from the backup: {Listed(different)}. "
                 + "Compare the rows before you use them");
 
         Task CopyAsync(string[] arguments) => programs.CopyAsync(

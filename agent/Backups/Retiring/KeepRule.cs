@@ -1,8 +1,8 @@
 namespace MySqlHa.Backups;
 
 /// <summary>Which base copies outlive the retention time. They have no log, so each restores its own moment only.</summary>
-/// <param name="Weeks">The first copy of this week and of so many weeks before it; 0: none. Weeks begin on Monday, in UTC.</param>
-/// <param name="Months">The same of calendar months.</param>
+/// <param name="Weeks">Keeps the first copy of this week and of this many earlier weeks; 0: none. Weeks begin on Monday, in UTC.</param>
+/// <param name="Months">The same for calendar months.</param>
 public readonly record struct KeepRule(int Weeks, int Months)
 {
     /// <summary>Returns the ids of the copies to keep.</summary>

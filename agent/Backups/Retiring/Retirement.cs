@@ -33,7 +33,7 @@ public static class Retirement
                 return (0, 0);
             }
 
-            // If nothing was archived since, the storage's clock tells for how long.
+            // If nothing was archived since, the storage's clock shows for how long.
             var copied = logs[^1].Written;
             await foreach (var part in vault.ListAsync(ObjectNames.Copies, "", cancellation))
             {

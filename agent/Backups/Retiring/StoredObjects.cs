@@ -11,7 +11,7 @@ public static class StoredObjects
 
     /// <param name="vault">The cluster's backups.</param>
     /// <param name="onAws">The prices of other storages are not known.</param>
-    /// <param name="now">The writes of the day before it stand for those of each day.</param>
+    /// <param name="now">Daily writes are estimated from the 24 hours before this time.</param>
     /// <param name="cancellation">Ends the counting.</param>
     public static async Task<StoredStatus> CountAsync(BackupVault vault, bool onAws, DateTimeOffset now, CancellationToken cancellation)
     {

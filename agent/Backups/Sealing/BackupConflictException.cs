@@ -4,5 +4,5 @@ namespace MySqlHa.Backups;
 /// An object that this cluster wants to write exists already with other content, for example because a copied machine writes there too.
 /// </summary>
 public sealed class BackupConflictException(string name, string place)
-    : Exception($"'{name}' holds something else than what this cluster is about to write there. Does a copy of this cluster write to "
+    : Exception($"'{name}' already exists with different content. Does a copy of this cluster write to "
         + $"{place} too? Nothing was overwritten; give one of the two another address under 'backup: to:'");

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace MySqlHa.Backups;
 
-/// <summary>Encrypts and decrypts backups. Whoever has the key can read them. If it is lost, nobody can.</summary>
+/// <summary>Encrypts and decrypts backups. Anyone with the key can read them. Without it they are unreadable.</summary>
 public sealed class BackupKey
 {
     public const int Length = 32;

@@ -38,7 +38,7 @@ public static partial class BackupKeyText
         }
 
         return keys.Count > 0 ? new BackupKeys(keys.ToImmutable())
-            : throw new FormatException($"it has no key; the line of one begins with '{Format}{Version}'");
+            : throw new FormatException($"the file has no key; a key line begins with '{Format}{Version}'");
     }
 
     private static BackupKey ParseLine(string line, int number)
@@ -46,7 +46,7 @@ public static partial class BackupKeyText
         var words = Spaces().Split(line);
         if (!words[0].StartsWith(Format, StringComparison.Ordinal))
         {
-            throw new FormatException($"line {number} is no backup key: that begins with '{Format}{Version}'");
+            throw new FormatException($"line {number} is not a backup key: a key line begins with '{Format}{Version}'");
         }
 
         if (words[0] != Format + Version)

@@ -22,7 +22,7 @@ public static class SealedObject
     public static byte[] Seal(BackupKeys keys, string name, ReadOnlySpan<byte> content) =>
         Seal(keys.First, name, content, RandomNumberGenerator.GetBytes(SaltLength));
 
-    /// <summary>The length of an object with so many bytes of content.</summary>
+    /// <summary>The length of an object with this many bytes of content.</summary>
     public static int LengthOf(int content) => HeadLength + content + (ChunksOf(content) * TagLength);
 
     /// <summary>Writes the object to <paramref name="all"/>, which has its <see cref="LengthOf">length</see>.</summary>
@@ -69,14 +69,14 @@ public static class SealedObject
     {
         if (all.Length < HeadLength + TagLength || !all.StartsWith(Magic))
         {
-            throw new BackupDamagedException(name, "is no object of a backup, or was cut");
+            throw new BackupDamagedException(name, "is not a backup object, or is truncated");
         }
 
         var id = all.Slice(Magic.Length, BackupKey.IdLength);
         var key = keys.Find(id) ?? throw new BackupDamagedException(
             name,
             $"is sealed with the backup key {Convert.ToHexStringLower(id)}, which is not in the key file; "
-                + $"that has {string.Join(", ", keys.All.Select(k => k.Id))}");
+                + $"the file has {string.Join(", ", keys.All.Select(k => k.Id))}");
         var salt = all.Slice(Magic.Length + BackupKey.IdLength, SaltLength);
         var bound = Bound(all, name);
         var left = all[HeadLength..];
@@ -98,7 +98,7 @@ public static class SealedObject
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
-            throw new BackupDamagedException(name, "is not as it was written: damaged, cut, forged, or moved from another name");
+            throw new BackupDamagedException(name, "failed its integrity check: damaged, truncated, forged or renamed");
         }
 
         return opened;

@@ -40,8 +40,8 @@ public sealed partial record BackupAddress
         return text switch
         {
             "" => throw new FormatException("is empty"),
-            _ when text.Contains("://", StringComparison.Ordinal) => throw new FormatException("is an address of another kind"),
-            _ when text.Any(char.IsControl) => throw new FormatException("has characters that cannot be shown"),
+            _ when text.Contains("://", StringComparison.Ordinal) => throw new FormatException("has an unsupported scheme"),
+            _ when text.Any(char.IsControl) => throw new FormatException("contains control characters"),
             _ when !System.IO.Path.IsPathFullyQualified(text) => throw new FormatException("is a relative path"),
             _ when System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(text)) is var path
                 && path != System.IO.Path.GetPathRoot(path) => new BackupAddress(null, path),
@@ -60,7 +60,8 @@ public sealed partial record BackupAddress
         var (bucket, prefix) = text.Split('/', 2) is [var b, var p] ? (b, p.TrimEnd('/')) : (text, "");
         if (!BucketName().IsMatch(bucket) || bucket.Contains("..", StringComparison.Ordinal))
         {
-            throw new FormatException("names no bucket: 3 to 63 small letters, digits, '-' and '.', a letter or digit first and last");
+            throw new FormatException(
+                "has an invalid bucket name: use 3 to 63 lower-case letters, digits, '-' and '.', a letter or digit first and last");
         }
 
         if (prefix.Length > LongestPrefix)
@@ -70,7 +71,7 @@ public sealed partial record BackupAddress
 
         return prefix.Length == 0 || (PrefixText().IsMatch(prefix) && !prefix.Split('/').Any(part => part is "" or "." or ".."))
             ? new BackupAddress(bucket, prefix)
-            : throw new FormatException("has a prefix with other characters than letters, digits, '-', '.', '_' and single slashes");
+            : throw new FormatException("has a prefix with characters other than letters, digits, '-', '.', '_' and single slashes");
     }
 
     [GeneratedRegex(@"\A[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z")]

@@ -33,7 +33,7 @@ internal sealed class FolderCalls(string folder)
         catch (TimeoutException)
         {
             throw Told(StorageProblem.Unavailable, what, string.Create(
-                CultureInfo.InvariantCulture, $"it did not answer within {timeout.TotalSeconds:0.#} s"));
+                CultureInfo.InvariantCulture, $"the file system did not answer within {timeout.TotalSeconds:0.#} s"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -60,9 +60,9 @@ internal sealed class FolderCalls(string folder)
         return e switch
         {
             _ when !Directory.Exists(folder) => (StorageProblem.Missing, "there is no such folder; create it, or mount its disk"),
-            { HResult: NoSpace or Quota or DiskFull } => (StorageProblem.Full, "no room is left"),
-            { HResult: ReadOnly } => (StorageProblem.Denied, "it can only be read"),
-            UnauthorizedAccessException => (StorageProblem.Denied, $"this user may not: {FileTrouble.Of(e)}"),
+            { HResult: NoSpace or Quota or DiskFull } => (StorageProblem.Full, "no space is left; free some, or enlarge the disk"),
+            { HResult: ReadOnly } => (StorageProblem.Denied, "the file system is read-only; mount it read-write"),
+            UnauthorizedAccessException => (StorageProblem.Denied, $"this user has no access: {FileTrouble.Of(e)}"),
             _ => (StorageProblem.Unavailable, FileTrouble.Of(e)),
         };
     }

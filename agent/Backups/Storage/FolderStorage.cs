@@ -38,7 +38,7 @@ public sealed class FolderStorage(string folder) : IBackupStorage
         var length = await _calls.RunAsync(what, 0, () => LengthOf(path), cancellation);
         return length is null ? null
             : length > StoredObject.Longest
-                ? throw new BackupDamagedException(name, $"has {length} bytes: no object of a backup is as large")
+                ? throw new BackupDamagedException(name, $"has {length} bytes: too large for a backup object")
             : await _calls.RunAsync(what, length.Value, () => LengthOf(path) is null ? null : File.ReadAllBytes(path), cancellation);
     }
 
@@ -246,5 +246,5 @@ public sealed class FolderStorage(string folder) : IBackupStorage
     private string PathOf(string name) =>
         name.Split('/').All(ObjectPath.IsPart)
             ? Path.Combine(_folder, name)
-            : throw new ArgumentException($"'{name}' is no name of an object", nameof(name));
+            : throw new ArgumentException($"'{name}' is not a valid object name", nameof(name));
 }

@@ -74,7 +74,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
             using var answer = await client.GetObjectAsync(new GetObjectRequest { BucketName = bucket, Key = _before + name }, limit.Token);
             if (answer.ContentLength > StoredObject.Longest)
             {
-                throw new BackupDamagedException(name, $"has {answer.ContentLength} bytes: no object of a backup is as large");
+                throw new BackupDamagedException(name, $"has {answer.ContentLength} bytes: too large for a backup object");
             }
 
             limit.CancelAfter(TimeoutFor(answer.ContentLength));
@@ -255,7 +255,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         catch (Exception e) when (e is AmazonClientException or InvalidDataException)
         {
             // The message of this exception may quote the file.
-            throw Refused($"the credentials file {path} is no credentials file of AWS' tools");
+            throw Refused($"the credentials file {path} is not in the format of the AWS tools");
         }
     }
 
@@ -274,9 +274,9 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
             AmazonS3Exception s3 => Answered(s3),
             OperationCanceledException => (
                 StorageProblem.Unavailable,
-                string.Create(CultureInfo.InvariantCulture, $"it did not answer within {options.Timeout.TotalSeconds:0.#} s")),
+                string.Create(CultureInfo.InvariantCulture, $"the service did not answer within {options.Timeout.TotalSeconds:0.#} s")),
             _ when Cause<SocketException>(e) is { } socket =>
-                (StorageProblem.Unavailable, $"it cannot be reached ({socket.SocketErrorCode})"),
+                (StorageProblem.Unavailable, $"the service cannot be reached ({socket.SocketErrorCode})"),
             IOException or HttpRequestException => (StorageProblem.Unavailable, "the connection broke"),
             AmazonClientException when Cause<HttpRequestException>(e) is not null => (StorageProblem.Unavailable, "the connection broke"),
             AmazonClientException => (
@@ -299,8 +299,8 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         {
             (_, "NoSuchBucket") => (StorageProblem.Missing, $"there is no bucket '{bucket}'"),
             (HttpStatusCode.InsufficientStorage, _) or (_, "QuotaExceeded" or "XMinioStorageFull" or "XMinioAdminBucketQuotaExceeded") =>
-                (StorageProblem.Full, $"no room is left ({code})"),
-            (_, "RequestTimeTooSkewed") => (StorageProblem.Denied, "this machine's clock is wrong by more than 15 minutes"),
+                (StorageProblem.Full, $"no space is left ({code})"),
+            (_, "RequestTimeTooSkewed") => (StorageProblem.Denied, "this machine's clock is wrong by more than 15 minutes: correct it"),
             (HttpStatusCode.Moved, _) or (_, "AuthorizationHeaderMalformed") =>
                 (StorageProblem.Denied, $"the bucket is in another region ({code}): name it in 'backup: region:'"),
             (HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized, _) or (_, "ExpiredToken" or "InvalidToken") =>

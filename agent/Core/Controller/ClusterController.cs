@@ -14,8 +14,8 @@ internal sealed class ClusterController(NodeContext node)
 {
     private const string AgentStops = "the agent stops";
     private ControllerDecision _decision = ControllerDecision.Wait();
-    private ControllerInput? _observed; // what it was decided on
-    private bool _handsOver; // asked to, and something was still on its way to the others
+    private ControllerInput? _observed; // the input of _decision
+    private bool _handsOver; // a requested hand-over waits for a voter to catch up
     private Instant _movedAt = Instant.Zero;
 
     /// <summary>0: this node is not the controller.</summary>
@@ -70,7 +70,7 @@ internal sealed class ClusterController(NodeContext node)
     /// <summary>The agent stops, so it hands Raft's leadership over, and nobody has to wait for an election.</summary>
     public void Resign() => _handsOver = !HandOver(AgentStops);
 
-    /// <summary>Decides, and proposes at most one thing. True: it did.</summary>
+    /// <summary>Decides, and makes at most one proposal. Returns true if it made one.</summary>
     public bool Control()
     {
         if (!node.IsController || node.Log.ProposalUnderWay)
@@ -114,7 +114,8 @@ internal sealed class ClusterController(NodeContext node)
 
     /// <summary>Commands that can wait until nothing else has to be decided.</summary>
     private ClusterCommand? Housekeeping() =>
-        node.Restart.EndIfOver() ?? node.Changes.PhasesToNote() ?? MovedMember() ?? OperatorPreferences.Retagged(_observed!) ?? node.Rolling.Next();
+        node.Restart.EndIfOver() ?? node.Changes.PhasesToNote() ?? MovedMember() ?? OperatorPreferences.Retagged(_observed!)
+        ?? node.Rolling.Next();
 
     private void ForgetRequests()
     {
@@ -133,7 +134,8 @@ internal sealed class ClusterController(NodeContext node)
     {
         foreach (var (id, known) in node.State.Members)
         {
-            if (node.Gossip.Find(id) is { Status: MemberStatus.Alive } said && (known.Address != said.Address || known.Name != said.Facts.Name))
+            if (node.Gossip.Find(id) is { Status: MemberStatus.Alive } said
+                && (known.Address != said.Address || known.Name != said.Facts.Name))
             {
                 return new SetMember(known with { Name = said.Facts.Name, Address = said.Address });
             }
@@ -147,7 +149,8 @@ internal sealed class ClusterController(NodeContext node)
     /// before the old leader's lease counts as expired. On separate nodes, neither loss delays the other.
     /// </summary>
     private bool MoveAwayFromLeader() =>
-        node.State.Current is { Closed: false, Established: true } current && current.Leader == node.Self && node.Now - _movedAt >= node.Timing.Lease * 5
+        node.State.Current is { Closed: false, Established: true } current && current.Leader == node.Self
+        && node.Now - _movedAt >= node.Timing.Lease * 5
             && HandOver("the controller moves away from the leader's node");
 
     /// <summary>Transfers Raft's leadership to a voter that is up to date. False: there is none now, or this node does not lead.</summary>
@@ -159,7 +162,8 @@ internal sealed class ClusterController(NodeContext node)
         }
 
         var target = raft.Configuration.Voters
-            .Where(v => v != node.Self && v != node.State.Current?.Leader && v != node.State.Leaving?.Node && raft.MatchIndex(v) == raft.LastIndex
+            .Where(v => v != node.Self && v != node.State.Current?.Leader && v != node.State.Leaving?.Node
+                && raft.MatchIndex(v) == raft.LastIndex
                 && raft.LastHeard(v) is { } heard && node.Now - heard < node.Timing.Heartbeat * 2)
             .Select(v => (NodeId?)v).FirstOrDefault();
         if (target is not { } to || !raft.TransferLeadership(node.Now, to))
@@ -168,7 +172,7 @@ internal sealed class ClusterController(NodeContext node)
         }
 
         _movedAt = node.Now;
-        node.Out.Event("controller-moves", $"{why}; {node.NameOf(to)} is to become the controller");
+        node.Out.Event("controller-moves", $"{why}; {node.NameOf(to)} will become the controller");
         return true;
     }
 }

@@ -36,7 +36,9 @@ internal sealed class ClusterObserver(NodeContext node)
             Reports = node.Reports.Fresh,
             LeaseLapsed = node.Leases.Lapsed,
             FoundingTimedOut = now - controller.Since > FoundingTimeout,
-            FailoverAsked = node.Operators.Failover is { } f && node.State.Current is { Closed: false } current && current.Number == f.Epoch ? f.Reason : "",
+            FailoverAsked = node.Operators.Failover is { } f && node.State.Current is { Closed: false } current && current.Number == f.Epoch
+                ? f.Reason
+                : "",
             Preferred = node.Operators.Failover?.Preferred,
             LossAccepted = node.Operators.Failover?.LossAccepted,
             PreferredTimedOut = Since(controller.ClosedAt) > lease / 2,

@@ -7,13 +7,16 @@ namespace MySqlHa.Core;
 /// <summary>Checks whether this version of the agent can apply a stored Raft log.</summary>
 public static class KeptLog
 {
-    /// <summary>Says what this version cannot read in it, because a later version may have written it; null: it can read all.</summary>
+    /// <summary>Describes the first unreadable part, which a later version may have written; null: the whole log is readable.</summary>
     public static string? Unreadable(RaftPersistent kept)
     {
         ArgumentNullException.ThrowIfNull(kept);
-        return (kept.Snapshot.Index > 0 ? Problem("the state", () => JsonSerializer.Deserialize(kept.Snapshot.Data.Span, FailoverJson.Default.ClusterState)) : null)
+        return (kept.Snapshot.Index > 0
+                ? Problem("the state", () => JsonSerializer.Deserialize(kept.Snapshot.Data.Span, FailoverJson.Default.ClusterState))
+                : null)
             ?? kept.Entries.Where(e => e.Kind == EntryKind.Command)
-                .Select(e => Problem($"entry {e.Index}", () => JsonSerializer.Deserialize(e.Data.Span, FailoverJson.Default.ClusterCommand)))
+                .Select(e => Problem(
+                    $"entry {e.Index}", () => JsonSerializer.Deserialize(e.Data.Span, FailoverJson.Default.ClusterCommand)))
                 .FirstOrDefault(p => p is not null);
     }
 

@@ -14,15 +14,20 @@ internal static class LogAnnouncements
         switch (command)
         {
             case OpenEpoch { Epoch: var open }:
-                Agreed("epoch-opened", $"epoch {open.Number}: {node.NameOf(open.Leader)} leads ({open.OpenReason})", open.Leader, open.Number);
+                Agreed(
+                    "epoch-opened", $"epoch {open.Number}: {node.NameOf(open.Leader)} leads ({open.OpenReason})", open.Leader, open.Number);
                 break;
             case HandOver { Next: var next } hand:
                 Agreed(
-                    "handed-over", $"epoch {hand.Epoch} is handed over, epoch {next.Number}: {node.NameOf(next.Leader)} leads ({hand.Reason})",
+                    "handed-over",
+                    $"epoch {hand.Epoch} is handed over, epoch {next.Number}: {node.NameOf(next.Leader)} leads ({hand.Reason})",
                     next.Leader, next.Number);
                 break;
             case AbandonPreparation:
-                Agreed("placement-abandoned", "the followers do not connect to the next leader in time, so the current leader stops first", of: epoch);
+                Agreed(
+                    "placement-abandoned",
+                    "the followers do not connect to the next leader in time, so the current leader stops first",
+                    of: epoch);
                 break;
             case CloseEpoch close:
                 Agreed("epoch-closed", $"epoch {close.Epoch} is closed: {close.Reason}", state.Current?.Leader, close.Epoch);
@@ -31,24 +36,26 @@ internal static class LogAnnouncements
                 Agreed("epoch-established", $"epoch {establish.Epoch} is established", state.Current?.Leader, establish.Epoch);
                 break;
             case AdmitMember { Member: var admitted }:
-                Agreed("admitted", $"{node.NameOf(admitted.Id)} is a member from now on", admitted.Id);
+                Agreed("admitted", $"{node.NameOf(admitted.Id)} is now a member", admitted.Id);
                 break;
             case StartLeaving { Departure: var departure }:
                 Agreed(
-                    "leaving", $"{node.NameOf(departure.Node)} {(departure.Stays ? "will no longer vote" : "is leaving")}: {departure.Reason}", departure.Node);
+                    "leaving",
+                    $"{node.NameOf(departure.Node)} {(departure.Stays ? "will no longer vote" : "is leaving")}: {departure.Reason}",
+                    departure.Node);
                 break;
             case DropLeaving drop:
                 Agreed("leaving-dropped", drop.Reason);
                 break;
             case EndLeaving left when state.Removed.TryGetValue(left.Node, out var removed):
-                Agreed("removed", $"{removed.Name} ({removed.Host}) is no member any more: {removed.Reason}", left.Node);
+                Agreed("removed", $"{removed.Name} ({removed.Host}) is no longer a member: {removed.Reason}", left.Node);
                 break;
             case SetVotersTarget voters:
-                Agreed("voters-target", $"the cluster is to have {voters.Count} voters");
+                Agreed("voters-target", $"the cluster will have {voters.Count} voters");
                 break;
             case SetMember { Member: { Votes: var votes } member } when before.Members.GetValueOrDefault(member.Id)?.Votes != votes:
                 var role = votes switch { true => "vote", false => "follow without a vote", null => "vote as needed" };
-                Agreed("vote-wished", $"{node.NameOf(member.Id)} is to {role}", member.Id);
+                Agreed("vote-wished", $"{node.NameOf(member.Id)} will {role}", member.Id);
                 break;
             case NoteRequest { Entry: var asked }:
                 Agreed("asked", $"{asked.Caller.Name} ({asked.Caller.From}) asks for: {asked.Request}");
@@ -77,7 +84,10 @@ internal static class LogAnnouncements
                 Agreed("maintenance-over", $"the maintenance of {node.NameOf(end.Node)} is over: {end.Why}", end.Node);
                 break;
             case ChangeSettings change:
-                Agreed("configuration", $"version {state.Settings.Version} of the configuration: {SettingValues.Describe(change.Set, change.Unset)}");
+                Agreed(
+                    "configuration",
+                    $"the cluster now has version {state.Settings.Version} of the configuration: "
+                    + SettingValues.Describe(change.Set, change.Unset));
                 break;
             case SetRolling { Text.Length: > 0 } rolling:
                 Tell(rolling.Next, rolling.Text);

@@ -9,13 +9,13 @@ namespace MySqlHa.Core;
 /// <summary>
 /// The cluster's replicated log: takes proposals, applies committed entries to the cluster's state, and informs the other parts.
 /// </summary>
-/// <param name="node">What the parts share.</param>
+/// <param name="node">The context that the parts share.</param>
 /// <param name="announced">The index up to which this agent published events before its restart; they are not published again.</param>
 internal sealed class ReplicatedLog(NodeContext node, long announced)
 {
     private long _proposedIndex;
 
-    // The entries that the log had when this agent started are from before, so their times are not known.
+    // Entries that were in the log when this agent started are replayed, so their times are unknown.
     private long _replayedUpTo;
 
     public Instant NextDeadline => node.Raft?.NextDeadline ?? Instant.Never;
@@ -41,7 +41,12 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
     {
         var timing = node.Timing;
         // A little more than half of the time between two renewals of the lease, so that each renewal's round is every second heartbeat.
-        var options = new RaftOptions { Heartbeat = timing.Heartbeat * 0.55, ElectionMin = timing.ElectionMin, ElectionMax = timing.ElectionMax };
+        var options = new RaftOptions
+        {
+            Heartbeat = timing.Heartbeat * 0.55,
+            ElectionMin = timing.ElectionMin,
+            ElectionMax = timing.ElectionMax,
+        };
         node.Raft = new RaftCore(node.Self, options, kept, node.Random, node.Now);
         _replayedUpTo = node.Raft.LastIndex;
         Restore(kept.Snapshot);
@@ -89,7 +94,9 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
 
         if (node.AppliedIndex - raft.SnapshotIndex >= node.Options.SnapshotEvery)
         {
-            raft.Compact(node.AppliedIndex, Encode(node.Options.Rules.KeepSettingsInSnapshots ? node.State : node.State with { Settings = ClusterSettings.None }));
+            raft.Compact(
+                node.AppliedIndex,
+                Encode(node.Options.Rules.KeepSettingsInSnapshots ? node.State : node.State with { Settings = ClusterSettings.None }));
         }
 
         node.Controller.NoteRole();
@@ -107,7 +114,8 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
     /// <summary>False: this node may not propose.</summary>
     public bool Propose(ClusterCommand command)
     {
-        if (node.Raft!.Propose(node.Now, JsonSerializer.SerializeToUtf8Bytes(command, FailoverJson.Default.ClusterCommand)) != ProposeOutcome.Accepted)
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(command, FailoverJson.Default.ClusterCommand);
+        if (node.Raft!.Propose(node.Now, bytes) != ProposeOutcome.Accepted)
         {
             return false;
         }
@@ -129,7 +137,7 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
         return true;
     }
 
-    /// <summary>This node has just become the controller: what it proposed in an earlier term is over.</summary>
+    /// <summary>Forgets the proposals of earlier terms. Called when this node becomes the controller.</summary>
     public void ForgetProposals() => (_proposedIndex, ClosingEpoch) = (0, 0);
 
     private void Restore(RaftSnapshot snapshot)
@@ -164,7 +172,9 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
         var command = JsonSerializer.Deserialize(entry.Data.Span, FailoverJson.Default.ClusterCommand)
             ?? throw new InvalidOperationException($"log entry {entry.Index} holds no command");
         var before = node.State;
-        node.State = !node.Options.Rules.ApplyEveryCommand && entry.Index % 10 == 0 && node.Self == before.Members.Keys.First() ? before : Next(before, command);
+        node.State = !node.Options.Rules.ApplyEveryCommand && entry.Index % 10 == 0 && node.Self == before.Members.Keys.First()
+            ? before
+            : Next(before, command);
         if (!ReferenceEquals(before, node.State))
         {
             Tell(before, command, entry.Index);

@@ -27,10 +27,11 @@ internal sealed class RollingRestartDriver(NodeContext node)
         var heard = node.Reports.All.TryGetValue(rolling.Driver, out var driver) && driver.At > node.Controller.Since;
         var token = node.Delegated.NextToken;
         var patienceOver = node.Now - node.Controller.Since > node.Timing.Lease * 2;
-        var act = RollingPolicy.Decide(node.Observer.Observe(), rolling, new RollingSight(node.Now - _step.Since, heard, patienceOver, token));
+        var act = RollingPolicy.Decide(
+            node.Observer.Observe(), rolling, new RollingSight(node.Now - _step.Since, heard, patienceOver, token));
         if (act.Propose is SetRolling { Next.UnderWay.Token: var taken } && taken == token)
         {
-            node.Delegated.UseToken(); // it is decided many times a second, and a term has a million of them
+            node.Delegated.UseToken(); // only when needed: this runs many times a second, and a term has a million tokens
         }
 
         if (act.Tell is { } step && node.Now - _toldAt > node.Timing.Heartbeat * 4 && node.State.Current is { Closed: false } open)

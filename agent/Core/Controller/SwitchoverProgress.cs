@@ -19,15 +19,17 @@ internal sealed class SwitchoverProgress(NodeContext node)
     /// <summary>When this node heard of the switchover.</summary>
     public Instant Since { get; private set; } = Instant.Zero;
 
-    /// <summary>Since when nothing but the followers' preparation delays it, as far as this node knows.</summary>
+    /// <summary>Since when the switchover has waited only for the followers' preparation, as far as this node knows.</summary>
     public Instant PreparingSince => Instant.Later(Since, _clientsInTheWayAt);
 
-    /// <summary>Its index in the Raft log.</summary>
+    /// <summary>The switchover's index in the Raft log.</summary>
     public long Index { get; private set; }
 
     /// <summary>The switchover from the open epoch; null: there is none.</summary>
     public Switchover? Current =>
-        node.State is { Switchover: { } switchover, Current: { Closed: false } open } && switchover.Epoch == open.Number ? switchover : null;
+        node.State is { Switchover: { } switchover, Current: { Closed: false } open } && switchover.Epoch == open.Number
+            ? switchover
+            : null;
 
     /// <summary>The next leader that was announced to clients.</summary>
     public (long Epoch, NodeId Node, Instant Told)? Successor => _successor;
@@ -44,10 +46,12 @@ internal sealed class SwitchoverProgress(NodeContext node)
     /// On the old leader: every node that is heard knows the next leader, so their proxies send it no more clients. It does not wait for
     /// slow nodes.
     /// </summary>
-    public bool SuccessorIsKnown => node.Now >= LastMoment || node.Reports.Fresh.Values.All(r => r.Node == node.Self || r.AppliedIndex >= Index);
+    public bool SuccessorIsKnown =>
+        node.Now >= LastMoment || node.Reports.Fresh.Values.All(r => r.Node == node.Self || r.AppliedIndex >= Index);
 
     /// <summary>When the old leader stops waiting for other nodes to hear of its successor.</summary>
-    public Instant NextDeadline => node.Mysqld.Role == MysqldRole.Leading && node.State.HandingOver()?.Number == node.Mysqld.RoleEpoch && node.Now < LastMoment
+    public Instant NextDeadline => node.Mysqld.Role == MysqldRole.Leading
+        && node.State.HandingOver()?.Number == node.Mysqld.RoleEpoch && node.Now < LastMoment
         ? LastMoment
         : Instant.Never;
 
@@ -75,7 +79,7 @@ internal sealed class SwitchoverProgress(NodeContext node)
         }
     }
 
-    /// <summary>From a snapshot.</summary>
+    /// <summary>Picks up a switchover from a restored snapshot.</summary>
     public void Restored()
     {
         if (node.State.Switchover is { } begun && begun.Index != Index && node.Options.Rules.FindSwitchoverInSnapshot)

@@ -46,7 +46,7 @@ internal sealed class EpochConfirmation(NodeContext node)
         return true;
     }
 
-    /// <summary>On the controller.</summary>
+    /// <summary>On the controller: starts a quorum round for a node's request.</summary>
     public void Requested(NodeId from, ReadIndexRequest ask)
     {
         if (!node.IsController)

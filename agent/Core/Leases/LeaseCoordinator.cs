@@ -16,7 +16,9 @@ internal sealed class LeaseCoordinator
 
     public LeaseCoordinator(NodeContext node, CoreRestored restored)
     {
-        (_node, _grantor, _holder) = (node, new LeaseGrantor(node.Timing, node.Options.Rules), new LeaseHolder(node.Timing, node.Options.Rules));
+        _node = node;
+        _grantor = new LeaseGrantor(node.Timing, node.Options.Rules);
+        _holder = new LeaseHolder(node.Timing, node.Options.Rules);
         _holder.StartLife(node.Local.Life);
         if (restored.Mysqld == MysqldState.Running && node.Options.Rules.ResumeLease)
         {
@@ -46,7 +48,8 @@ internal sealed class LeaseCoordinator
     /// The epoch that this node needs a lease for; 0: none. It is the open epoch that this node leads, or the one that its writable mysqld
     /// serves: after a restart the agent may not know yet that the log entry of its epoch is committed.
     /// </summary>
-    public long Epoch => _node.State.Current is { Closed: false } current && current.Leader == _node.Self && _node.Local.Released < current.Number
+    public long Epoch => _node.State.Current is { Closed: false } current && current.Leader == _node.Self
+        && _node.Local.Released < current.Number
         ? current.Number
         : ServedEpoch ?? 0;
 
@@ -68,7 +71,8 @@ internal sealed class LeaseCoordinator
     }
 
     /// <summary>The epoch that this node's mysqld serves, or may serve; null: none.</summary>
-    private long? ServedEpoch => _node.Mysqld.Role == MysqldRole.Leading ? _node.Mysqld.RoleEpoch : ServesAheadOfLog ? _node.Local.Led : null;
+    private long? ServedEpoch =>
+        _node.Mysqld.Role == MysqldRole.Leading ? _node.Mysqld.RoleEpoch : ServesAheadOfLog ? _node.Local.Led : null;
 
     /// <summary>After a restart of the agent, its mysqld may be writable in an epoch that this node's log does not contain yet.</summary>
     private bool ServesAheadOfLog => MayBeWritable && _node.Local.Led > _node.CurrentEpoch && _node.Options.Rules.DoubtRestartedLog;
@@ -126,14 +130,14 @@ internal sealed class LeaseCoordinator
     /// <summary>
     /// An applied log entry allows the leader's agent to be away. Every node counts that time, because each may become the controller.
     /// </summary>
-    /// <param name="epoch">The epoch that it leads.</param>
-    /// <param name="length">How long it may be away.</param>
+    /// <param name="epoch">The epoch that the leader serves.</param>
+    /// <param name="length">How long the agent may be away.</param>
     /// <param name="life">The start number of the agent that requested it; null: not known.</param>
     public void ExtendGranted(long epoch, TimeSpan length, long? life) => _grantor.Rests(_node.Now, epoch, length, life);
 
     public void ExtensionIsOver(long epoch) => _grantor.RestIsOver(epoch);
 
-    /// <summary>From a snapshot.</summary>
+    /// <summary>Picks up the lease extensions from a restored snapshot.</summary>
     public void Restored()
     {
         foreach (var epoch in _node.State.EpochsToCover().Where(e => e.RestMilliseconds > 0))

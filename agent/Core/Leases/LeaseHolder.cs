@@ -33,8 +33,8 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
 
     /// <summary>
     /// Takes over the lease that this agent held before its restart, together with its mysqld. If that was a longer lease for the restart,
-    /// it ends when renewals are steady, and an ordinary one follows. The first answer tells the length of the epoch's lease; until then the
-    /// shortest guard margin applies.
+    /// it ends when renewals are steady, and an ordinary one follows. The first answer contains the length of the epoch's lease; until then
+    /// the shortest guard margin applies.
     /// </summary>
     public void Resume(long epoch, Instant until)
     {
@@ -58,7 +58,8 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
     /// When the next request is due: every heartbeat, and four times as often if the lease has ended or the last request has no answer,
     /// because a message may be lost.
     /// </summary>
-    public Instant NextAsk(Instant now) => _askedAt + (now < Until && !_sent.ContainsKey(_nextAsk - 1) ? Counted.Heartbeat : Counted.Heartbeat / 4);
+    public Instant NextAsk(Instant now) =>
+        _askedAt + (now < Until && !_sent.ContainsKey(_nextAsk - 1) ? Counted.Heartbeat : Counted.Heartbeat / 4);
 
     /// <summary>Makes the next request due at once.</summary>
     public void AskSoon() => _askedAt = Instant.Zero;

@@ -37,7 +37,7 @@ internal sealed class PlannedAgentRestart(NodeContext node)
         ? new AgentRestartRequest(epoch, request.Milliseconds, node.Local.Life)
         : null;
 
-    /// <summary>On the controller.</summary>
+    /// <summary>On the controller: proposes the longer lease that the leader requests.</summary>
     public void Requested(NodeId from, AgentRestartRequest ask)
     {
         if (node.IsController && !node.Log.ProposalUnderWay && node.Log.ClosingEpoch != ask.Epoch && node.State.Switchover is null
@@ -80,7 +80,8 @@ internal sealed class PlannedAgentRestart(NodeContext node)
     }
 
     /// <summary>On the controller: the command that ends the longer lease; null: it has not ended, or there is none.</summary>
-    public ClusterCommand? EndIfOver() => node.State.Current is { Closed: false, RestMilliseconds: > 0 } current && node.Leases.IsExtensionOver
+    public ClusterCommand? EndIfOver() => node.State.Current is { Closed: false, RestMilliseconds: > 0 } current
+        && node.Leases.IsExtensionOver
         ? new ExtendLease(current.Number, 0, 0)
         : null;
 }

@@ -39,7 +39,7 @@ internal sealed class ClusterJoin(NodeContext node)
             [] when PeersHadTime => _founding.NextDeadline,
             [] => node.StartedAt + PeerTimeout,
             [_] => _nextAsk,
-            _ => Instant.Never, // what gossip brings next is looked at when it comes
+            _ => Instant.Never, // the next gossip message causes a step anyway
         };
 
     private bool IsFounding => node.Local.Pledge is not null || node.Options.Standalone;
@@ -50,7 +50,8 @@ internal sealed class ClusterJoin(NodeContext node)
     /// knows.
     /// </summary>
     private bool PeersHadTime => node.Now - node.StartedAt >= PeerTimeout
-        || node.Options.Seeds.All(s => node.Gossip.Members.Any(m => (m.Address.Host, m.Address.RingPort) == s && node.Ring.IsOfThisGroup(m)));
+        || node.Options.Seeds.All(s =>
+            node.Gossip.Members.Any(m => (m.Address.Host, m.Address.RingPort) == s && node.Ring.IsOfThisGroup(m)));
 
     /// <summary>The next step towards a cluster, if this node has none.</summary>
     public void Advance()
@@ -64,7 +65,7 @@ internal sealed class ClusterJoin(NodeContext node)
         }
         else if (node.Local.RemovedBecause.Length > 0)
         {
-            // for good
+            // A removed node never joins again.
         }
         else if (IsFounding)
         {
@@ -94,10 +95,12 @@ internal sealed class ClusterJoin(NodeContext node)
             case FoundingPledged given when node.Raft is null:
                 _founding.Pledged(from, local, given.ClusterId);
                 break;
-            case FoundingDone done when node.Raft is null && done.Pledge.Members.Any(m => m.Id == node.Self) && done.Pledge.Members.Min(m => m.Id) == from:
+            case FoundingDone done when node.Raft is null && done.Pledge.Members.Any(m => m.Id == node.Self)
+                && done.Pledge.Members.Min(m => m.Id) == from:
                 BecomeFounded(done.Pledge);
                 break;
-            case FoundingDropped dropped when node.Raft is null && pledged?.ClusterId == dropped.ClusterId && pledged.Members.Min(m => m.Id) == from:
+            case FoundingDropped dropped when node.Raft is null && pledged?.ClusterId == dropped.ClusterId
+                && pledged.Members.Min(m => m.Id) == from:
                 node.KeepLocal(local with { Pledge = null });
                 break;
             case FoundingQuery how when local.ClusterId == how.ClusterId && pledged is not null:
@@ -125,7 +128,8 @@ internal sealed class ClusterJoin(NodeContext node)
         }
         else if (node.IsController)
         {
-            var newcomer = ask.Newcomer with { Info = ask.Newcomer.Info with { Votes = node.Greeter.InvitedToVote(ask.Newcomer.Info.Address) } };
+            var invitedToVote = node.Greeter.InvitedToVote(ask.Newcomer.Info.Address);
+            var newcomer = ask.Newcomer with { Info = ask.Newcomer.Info with { Votes = invitedToVote } };
             _newcomers[from] = (newcomer, node.Now);
             if (Refusal(newcomer) is { } refusal)
             {
@@ -167,7 +171,13 @@ internal sealed class ClusterJoin(NodeContext node)
             return;
         }
 
-        node.KeepLocal(node.Local with { ClusterId = welcome.ClusterId, ClusterSecret = welcome.Secret, Joined = true, Group = node.Options.Group.Group });
+        node.KeepLocal(node.Local with
+        {
+            ClusterId = welcome.ClusterId,
+            ClusterSecret = welcome.Secret,
+            Joined = true,
+            Group = node.Options.Group.Group,
+        });
         node.Log.Start(RaftPersistent.Initial);
         TellCluster();
         node.Out.Event("joined", $"this node joins cluster {welcome.ClusterId}");
@@ -206,7 +216,8 @@ internal sealed class ClusterJoin(NodeContext node)
 
     private void Found()
     {
-        var (local, messages, founded) = _founding.Run(node.Now, node.Local, node.Options.Standalone ? [node.Gossip.Self] : node.Gossip.Members);
+        var (local, messages, founded) =
+            _founding.Run(node.Now, node.Local, node.Options.Standalone ? [node.Gossip.Self] : node.Gossip.Members);
         if (!ReferenceEquals(local, node.Local))
         {
             node.KeepLocal(local);
@@ -234,7 +245,9 @@ internal sealed class ClusterJoin(NodeContext node)
         });
         node.Log.Found(ClusterState.Founded(pledge));
         TellCluster();
-        node.Out.Event("founded", $"cluster {pledge.ClusterId} is founded with {string.Join(", ", pledge.Members.Select(m => m.Address.Host))}");
+        node.Out.Event(
+            "founded",
+            $"cluster {pledge.ClusterId} is founded with {string.Join(", ", pledge.Members.Select(m => $"{m.Name} ({m.Address.Host})"))}");
     }
 
     /// <summary>Tells the other nodes by gossip which cluster this node belongs to.</summary>
@@ -253,7 +266,7 @@ internal sealed class ClusterJoin(NodeContext node)
         }
 
         _nextAsk = node.Now + AskEvery;
-        _joining ??= new Reason("joining", $"asks to join cluster {cluster}");
+        _joining ??= new Reason("joining", $"this node asks to join cluster {cluster}");
         var hasData = node.Raft is null && (node.Options.Adopts || node.Mysqld.State != MysqldState.Absent);
         var ask = new JoinRequest(cluster, new Newcomer(new MemberInfo(node.Self, node.Options.Name, node.Options.Address), hasData));
         foreach (var member in node.Gossip.Members.Where(m => m.Status == MemberStatus.Alive && m.Facts.ClusterId == cluster))
@@ -265,10 +278,12 @@ internal sealed class ClusterJoin(NodeContext node)
     /// <summary>The answer to a member that has lost its record of the cluster.</summary>
     private PeerMessage Welcome(JoinRequest ask, bool votes) =>
         ask.Newcomer.HasData
-            ? new JoinRefused(node.Local.ClusterId, new Reason("data-without-record", "this member has MySQL data, but its record of the cluster is "
+            ? new JoinRefused(node.Local.ClusterId, new Reason(
+                "data-without-record", "this member has MySQL data, but its record of the cluster is "
                 + "lost: empty its data directory completely, and it joins as a new node"))
         : votes && node.Options.Rules.RefuseForgetfulVoters
-            ? new JoinRefused(node.Local.ClusterId, new Reason("vote-without-record", "this member votes, but its record of the cluster, with its "
+            ? new JoinRefused(node.Local.ClusterId, new Reason(
+                "vote-without-record", "this member votes, but its record of the cluster, with its "
                 + "votes and acknowledgements, is lost: empty its data directory, including node-id, and it joins as a new node"))
         : new JoinAccepted(node.Local.ClusterId, node.Local.ClusterSecret);
 

@@ -19,7 +19,7 @@ internal sealed class Founding(CoreOptions options)
     private Instant _began = Instant.Never;
 
     /// <summary>What the node waits for.</summary>
-    public Reason Waiting { get; private set; } = new("waiting-for-quorum", "looking for the other members");
+    public Reason Waiting { get; private set; } = new("waiting-for-quorum", "this node is looking for the other members");
 
     public Instant NextDeadline => _nextTry;
 
@@ -35,7 +35,8 @@ internal sealed class Founding(CoreOptions options)
         }
 
         _nextTry = now + Retry;
-        var unfounded = members.Where(m => m.Status == MemberStatus.Alive && IsOurs(m.Facts.Group) && m.Facts.ClusterId.Length == 0).ToList();
+        var unfounded = members
+            .Where(m => m.Status == MemberStatus.Alive && IsOurs(m.Facts.Group) && m.Facts.ClusterId.Length == 0).ToList();
         if (local.Pledge is { } pledge)
         {
             return Founder(pledge) == options.Self ? Press(now, local, pledge) : AskHow(local, pledge);
@@ -43,7 +44,9 @@ internal sealed class Founding(CoreOptions options)
 
         if (unfounded.Count == 1 && options.Seeds.IsEmpty && options.Voters > 1)
         {
-            Waiting = new Reason("waits-to-be-added", $"waits to be added: run 'mysqlha add {options.Address.Host}' on a node of the cluster;"
+            Waiting = new Reason(
+                "waits-to-be-added",
+                $"this node waits to be added: run 'mysqlha add {options.Address.Host}' on a node of the cluster;"
                 + $" or, for a new cluster, start {options.Voters - 1} more agents with --peer {options.Address.Host}");
             return (local, [], null);
         }
@@ -66,11 +69,15 @@ internal sealed class Founding(CoreOptions options)
         var chosen = unfounded.OrderByDescending(m => m.Facts.Adopts).ThenBy(m => m.Id).Take(options.Voters).OrderBy(m => m.Id).ToList();
         if (chosen[0].Id != options.Self)
         {
-            Waiting = new Reason("waiting-for-founder", $"{unfounded.Count} of {options.Voters}: waiting for {chosen[0].Facts.Name} ({chosen[0].Address.Host}) to found the cluster");
+            Waiting = new Reason(
+                "waiting-for-founder",
+                $"{unfounded.Count} of {options.Voters}: waiting for {chosen[0].Facts.Name} ({chosen[0].Address.Host})"
+                + " to found the cluster");
             return (local, [], null);
         }
 
-        var mine = new Pledge(options.NewClusterId, options.NewClusterSecret, [.. chosen.Select(m => new MemberInfo(m.Id, m.Facts.Name, m.Address))])
+        var mine = new Pledge(
+            options.NewClusterId, options.NewClusterSecret, [.. chosen.Select(m => new MemberInfo(m.Id, m.Facts.Name, m.Address))])
         {
             Adopter = adopters.Count == 1 ? adopters[0].Id : null,
             Group = options.Group.Group,
@@ -85,7 +92,8 @@ internal sealed class Founding(CoreOptions options)
     {
         // The founder may have old information about this node, from before a restart. It must neither ignore existing data of this node
         // nor wait for data that is gone, and the service group may have changed.
-        var fits = (pledge.Group.Length == 0 || IsOurs(pledge.Group)) && pledge.Members.Any(m => m.Id == options.Self) && Founder(pledge) == from && pledge.Members.Length == options.Voters
+        var fits = (pledge.Group.Length == 0 || IsOurs(pledge.Group)) && pledge.Members.Any(m => m.Id == options.Self)
+            && Founder(pledge) == from && pledge.Members.Length == options.Voters
             && (pledge.Adopter == options.Self) == options.Adopts;
         if (!fits || (local.Pledge is { } mine && mine.ClusterId != pledge.ClusterId && Founder(mine) != from))
         {
@@ -105,7 +113,8 @@ internal sealed class Founding(CoreOptions options)
         }
     }
 
-    private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) Press(Instant now, LocalRecord local, Pledge pledge)
+    private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) Press(
+        Instant now, LocalRecord local, Pledge pledge)
     {
         _pledged = _pledged.Add(options.Self);
         _began = _began == Instant.Never ? now : _began;
@@ -116,22 +125,28 @@ internal sealed class Founding(CoreOptions options)
             return (local, [.. others.Select(m => (m.Id, (PeerMessage)new FoundingDone(pledge)))], pledge);
         }
 
-        Waiting = new Reason("founding", $"founding the cluster; waiting for {string.Join(", ", missing.Select(m => m.Address.Host))}");
+        Waiting = new Reason(
+            "founding", $"this node is founding the cluster; waiting for {string.Join(", ", missing.Select(m => m.Address.Host))}");
         if (now - _began > Timeout)
         {
             // Nothing was founded, and only this node could have founded it. So it may choose a new set, without members that are gone.
             _began = Instant.Never;
             _pledged = [];
-            return (local with { Pledge = null }, [.. others.Select(m => (m.Id, (PeerMessage)new FoundingDropped(pledge.ClusterId)))], null);
+            return (
+                local with { Pledge = null }, [.. others.Select(m => (m.Id, (PeerMessage)new FoundingDropped(pledge.ClusterId)))], null);
         }
 
         return (local, [.. missing.Select(m => (m.Id, (PeerMessage)new FoundingRequest(pledge)))], null);
     }
 
-    private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) AskHow(LocalRecord local, Pledge pledge)
+    private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) AskHow(
+        LocalRecord local, Pledge pledge)
     {
         var founder = Founder(pledge);
-        Waiting = new Reason("founding", $"agreed to found a cluster with {pledge.Members.Single(m => m.Id == founder).Address.Host}; waiting for its confirmation");
+        Waiting = new Reason(
+            "founding",
+            $"this node agreed to found a cluster with {pledge.Members.Single(m => m.Id == founder).Address.Host};"
+            + " waiting for its confirmation");
         return (local, [(founder, new FoundingQuery(pledge.ClusterId))], null);
     }
 

@@ -72,7 +72,8 @@ internal sealed class MemberGreeter(NodeContext node)
             return late
                 ? OperatorRequestHandler.Refused(
                     "no-answer",
-                    $"no agent answered at {add.Host}:{add.Port} (udp). Check that it runs and that packets get through; with topology standalone it does not answer")
+                    $"no agent answered at {add.Host}:{add.Port} (udp). Check that it runs and that packets get through;"
+                    + " with topology standalone it does not answer")
                 : null;
         }
 
@@ -81,7 +82,7 @@ internal sealed class MemberGreeter(NodeContext node)
             return null;
         }
 
-        return node.IsMember(there.Id) ? null // the state says so
+        return node.IsMember(there.Id) ? null // the answer follows from the replicated state
             : Obstacle(there) is { } obstacle ? new OperatorAnswer(OperatorOutcome.Refused, obstacle)
             : node.Join.RefusalOf(there.Id) is { HasAsked: true } asked
                 ? asked.Refusal is { } refusal ? new OperatorAnswer(OperatorOutcome.Refused, refusal) : null
@@ -96,17 +97,19 @@ internal sealed class MemberGreeter(NodeContext node)
                 + " directory, start it, and add it again")
         : there.Facts.ClusterId.Length > 0 && there.Facts.ClusterId != node.Local.ClusterId
             ? new Reason("other-cluster", $"{Name(there)} belongs to another cluster ({there.Facts.ClusterId}):"
-                + " with an empty data directory it can be added")
+                + " start it with an empty data directory, then add it again")
         : null;
 
     private OperatorAnswer? DoesNotAsk(MemberRecord there, AddRequest add, TimeSpan since, bool late) =>
         late && OtherClusters() is { Length: > 0 } others
-            ? OperatorRequestHandler.Refused("two-clusters", $"{Name(there)} does not ask to join: its ring contains another cluster of the group"
+            ? OperatorRequestHandler.Refused(
+                "two-clusters", $"{Name(there)} does not ask to join: its ring contains another cluster of the group"
                 + $" {node.Options.Group.Group} too ({others}), and a node joins neither of two. It joins by itself when the agents of"
                 + " the other cluster are stopped or have their own ring key")
         : since >= OperatorRequestHandler.Timeout
-            ? OperatorRequestHandler.Refused("does-not-ask", $"{Name(there)} answers, but has not asked to join for {since.TotalSeconds:0} s:"
-                + $" 'mysqlha status --address {add.Host}' says what it waits for")
+            ? OperatorRequestHandler.Refused(
+                "does-not-ask", $"{Name(there)} answers, but has not asked to join for {since.TotalSeconds:0} s:"
+                + $" 'mysqlha status --address {add.Host}' shows what it waits for")
         : null;
 
     private static string Name(MemberRecord there) => $"{there.Facts.Name} ({there.Address.Host})";

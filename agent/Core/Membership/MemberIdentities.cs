@@ -19,7 +19,8 @@ internal sealed class MemberIdentities(Timing timing)
     private readonly SortedDictionary<NodeId, Speaker> _speakers = [];
 
     /// <summary>The members that no longer count, and why.</summary>
-    public IEnumerable<(NodeId Node, Reason Why)> Refused => _speakers.Where(s => s.Value.Why is not null).Select(s => (s.Key, s.Value.Why!));
+    public IEnumerable<(NodeId Node, Reason Why)> Refused =>
+        _speakers.Where(s => s.Value.Why is not null).Select(s => (s.Key, s.Value.Why!));
 
     public bool Refuses(NodeId node) => _speakers.TryGetValue(node, out var speaker) && speaker.Why is not null;
 
@@ -32,7 +33,7 @@ internal sealed class MemberIdentities(Timing timing)
     {
         if (report.Run == 0)
         {
-            return true; // an older agent's
+            return true; // older agents report no run
         }
 
         if (before is null || !_speakers.TryGetValue(report.Node, out var speaker))
@@ -55,7 +56,7 @@ internal sealed class MemberIdentities(Timing timing)
 
             if (now - speaker.Heard > LastWords)
             {
-                speaker.Begin(report.Run, now); // it was the other one that had ended, and was heard late
+                speaker.Begin(report.Run, now); // the other run is the one that ended; its reports arrived late
                 return true;
             }
 
@@ -76,7 +77,8 @@ internal sealed class MemberIdentities(Timing timing)
     /// <summary>The run that does not count; 0: no run of the node counts.</summary>
     public long RefusedRun(NodeId node) => _speakers[node].RefusedRun;
 
-    private static Reason WentBack => new Reason("disk-went-back", "its disk was set back to an older copy, so it has forgotten votes, promises and acknowledgements");
+    private static Reason WentBack =>
+        new Reason("disk-went-back", "its disk was set back to an older copy, so it has forgotten votes, promises and acknowledgements");
 
     private static Reason Twins => new Reason("twins", "two agents use its id, as after a disk was copied to another machine");
 

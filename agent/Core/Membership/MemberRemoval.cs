@@ -5,7 +5,7 @@ namespace MySqlHa.Core;
 
 /// <summary>
 /// Nodes that no longer count: members that were removed, and members that have forgotten stored data (<see cref="MemberIdentities"/>).
-/// They are told, because they may not know.
+/// They are notified, because they may not know.
 /// </summary>
 internal sealed class MemberRemoval(NodeContext node)
 {
@@ -16,7 +16,8 @@ internal sealed class MemberRemoval(NodeContext node)
     public IEnumerable<Reason> Distrusted =>
         from refused in node.Identities.Refused
         where node.IsMember(refused.Node)
-        select new Reason(refused.Why.Code, $"{node.NameOf(refused.Node)}: {refused.Why.Text}. Neither its votes nor its promises count. {StartAnew}");
+        select new Reason(
+            refused.Why.Code, $"{node.NameOf(refused.Node)}: {refused.Why.Text}. Neither its votes nor its promises count. {StartAnew}");
 
     /// <summary>
     /// Whether a message is ignored because its sender no longer counts. Its reports are still read, because they show when the problem is
@@ -58,7 +59,8 @@ internal sealed class MemberRemoval(NodeContext node)
             return;
         }
 
-        node.KeepLocal(node.Local with { RemovedBecause = notice.Why.Length > 0 ? notice.Why : "no reason was given", Disbelieved = notice.Code });
+        node.KeepLocal(
+            node.Local with { RemovedBecause = notice.Why.Length > 0 ? notice.Why : "no reason was given", Disbelieved = notice.Code });
         node.Log.Stop();
         node.Leases.Drop();
         node.Reports.Clear();

@@ -5,8 +5,8 @@ using MySqlHa.Gossip;
 namespace MySqlHa.Core;
 
 /// <summary>
-/// What this node learns and tells by gossip. A ring may contain several service groups, and gossip is all that they share: other messages
-/// go only to members of the same group.
+/// This node's side of gossip. A ring may contain several service groups, and gossip is all that they share: other messages go only to
+/// members of the same group.
 /// </summary>
 internal sealed class RingMembers(NodeContext node)
 {
@@ -20,13 +20,14 @@ internal sealed class RingMembers(NodeContext node)
     public MemberLiveness LivenessOf(NodeId member) => LivenessOf(member, node.Gossip.Find(member));
 
     /// <param name="known">What gossip knows about the member; null: nothing.</param>
-    public MemberLiveness LivenessOf(NodeId member, MemberRecord? known) => member == node.Self ? MemberLiveness.Alive : known?.Status switch
-    {
-        MemberStatus.Alive => MemberLiveness.Alive,
-        MemberStatus.Suspect => MemberLiveness.Suspect,
-        MemberStatus.Departed => MemberLiveness.Departed,
-        _ => MemberLiveness.Confirmed,
-    };
+    public MemberLiveness LivenessOf(NodeId member, MemberRecord? known) =>
+        member == node.Self ? MemberLiveness.Alive : known?.Status switch
+        {
+            MemberStatus.Alive => MemberLiveness.Alive,
+            MemberStatus.Suspect => MemberLiveness.Suspect,
+            MemberStatus.Departed => MemberLiveness.Departed,
+            _ => MemberLiveness.Confirmed,
+        };
 
     public bool IsOfThisGroup(MemberRecord member) => member.Facts.Group == node.Options.Group.Group;
 
@@ -37,14 +38,16 @@ internal sealed class RingMembers(NodeContext node)
         && IsOfThisGroup(member) && member.Facts.ClusterId.Length > 0 && member.Facts.ClusterId != node.Local.ClusterId;
 
     public string DescribeStranger(MemberRecord member) =>
-        $"{member.Facts.Name} ({member.Address.Host}) belongs to another cluster ({member.Facts.ClusterId}) than this node ({node.Local.ClusterId})";
+        $"{member.Facts.Name} ({member.Address.Host}) belongs to another cluster ({member.Facts.ClusterId})"
+        + $" than this node ({node.Local.ClusterId})";
 
     /// <summary>
     /// The message is only for members of one cluster, and the sender belongs to another one, whose epochs and log positions mean something
     /// else. This happens when a machine moves to another service group and keeps its id.
     /// </summary>
     public bool IsForeign(NodeId from, PeerMessage message) =>
-        message is LeaseRequest or LeaseResponse or AgentRestartRequest or ReadIndexRequest or ReadIndexResponse or ForwardedRequest or AuditFrame or DrillOrder
+        message is LeaseRequest or LeaseResponse or AgentRestartRequest or ReadIndexRequest or ReadIndexResponse
+            or ForwardedRequest or AuditFrame or DrillOrder
         && from != node.Self && !node.IsMember(from) && node.Raft?.Configuration.Voters.Contains(from) != true;
 
     public void Tick()
@@ -72,7 +75,8 @@ internal sealed class RingMembers(NodeContext node)
         foreach (var change in output.Changes.Where(IsNews))
         {
             node.Routing.MembersChanged();
-            node.Out.Event("member-" + change.After.Status.ToString().ToLowerInvariant(), change.Reason, change.After.Id);
+            var text = $"{change.After.Facts.Name} ({change.After.Address.Host}) {change.Reason}";
+            node.Out.Event("member-" + change.After.Status.ToString().ToLowerInvariant(), text, change.After.Id);
             if (IsOfAnotherCluster(change.After))
             {
                 node.Out.Event("other-cluster", DescribeStranger(change.After), change.After.Id);
@@ -80,7 +84,7 @@ internal sealed class RingMembers(NodeContext node)
         }
     }
 
-    /// <summary>Tells by gossip whether this node leads, for other service groups. This group knows it from the Raft log.</summary>
+    /// <summary>Gossips whether this node leads, for other service groups. This group knows it from the Raft log.</summary>
     public void TellWhetherLeading()
     {
         var leads = node.Mysqld is { Role: MysqldRole.Leading, Status: { Writable: true, OfflineMode: false } } ? node.Mysqld.RoleEpoch : 0;

@@ -51,7 +51,7 @@ internal static class MissingProperties
 
     private static bool IsArray(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>);
 
-    /// <summary>Without its type argument, an immutable array tells only by an exception that it was never initialised.</summary>
+    /// <summary>Without its type argument, an immutable array reveals only by an exception that it was never initialised.</summary>
     private static bool IsDefaultArray(object array)
     {
         try
@@ -64,7 +64,7 @@ internal static class MissingProperties
         }
     }
 
-    /// <summary>A type that has a converter of its own has none: the converter creates it whole.</summary>
+    /// <summary>The properties to check. A type with its own converter has none, because the converter creates the whole value.</summary>
     internal static ImmutableArray<JsonPropertyInfo> PropertiesOf(Type type) =>
     [
         .. from property in (PeerJson.Default.GetTypeInfo(type) ?? FailoverJson.Default.GetTypeInfo(type))?.Properties ?? []

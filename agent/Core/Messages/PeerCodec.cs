@@ -30,7 +30,9 @@ public static class PeerCodec
 
     public static byte[] Encode(PeerMessage message) => message switch
     {
-        RaftFrame raft => [Raft, (byte)raft.ClusterId.Length, .. System.Text.Encoding.ASCII.GetBytes(raft.ClusterId), .. RaftMessageCodec.Encode(raft.Message)],
+        RaftFrame raft =>
+            [Raft, (byte)raft.ClusterId.Length, .. System.Text.Encoding.ASCII.GetBytes(raft.ClusterId),
+                .. RaftMessageCodec.Encode(raft.Message)],
         ExchangeFrame exchange => [Exchange, .. GossipCodec.Encode(exchange.Exchange)],
         _ => [Other, .. JsonSerializer.SerializeToUtf8Bytes(message, PeerJson.Default.PeerMessage)],
     };
@@ -66,7 +68,8 @@ public static class PeerCodec
                 var kind => throw new FormatException($"frame: kind {kind} is unknown"),
             };
         }
-        catch (Exception e) when (e is JsonException or NotSupportedException or InvalidOperationException or ArgumentException or InvalidDataException)
+        catch (Exception e)
+            when (e is JsonException or NotSupportedException or InvalidOperationException or ArgumentException or InvalidDataException)
         {
             throw new FormatException($"frame: {e.Message}", e);
         }
@@ -90,14 +93,14 @@ public static class PeerCodec
         {
             if (frame.Length + count > MostUnpacked)
             {
-                throw new FormatException($"frame: it has more than {MostUnpacked} bytes unpacked");
+                throw new FormatException($"frame: the content has more than {MostUnpacked} bytes unpacked");
             }
 
             frame.Write(part, 0, count);
         }
 
         var whole = frame.GetBuffer().AsSpan(0, (int)frame.Length);
-        return whole is [Raft or Exchange or Other, ..] ? whole : throw new FormatException("frame: what is packed in it is no frame");
+        return whole is [Raft or Exchange or Other, ..] ? whole : throw new FormatException("frame: the packed content is not a frame");
     }
 
     private static RaftFrame DecodeRaft(ReadOnlySpan<byte> bytes)
@@ -137,7 +140,7 @@ public static class PeerCodec
     {
         if (message is null)
         {
-            throw new FormatException("frame: null is no message");
+            throw new FormatException("frame: the message is null");
         }
 
         if (MissingProperties.In(message) is { } gap)

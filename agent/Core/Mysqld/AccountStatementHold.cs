@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class AccountStatementHold(NodeContext node)
 {
-    private long _life = -1; // of mysqld
+    private long _life = -1; // identifies the current run of mysqld
     private long _underWay;
     private Instant _next = Instant.Zero;
     private AccountStatementMode? _mode; // null: unknown

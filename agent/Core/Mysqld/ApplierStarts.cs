@@ -9,10 +9,10 @@ internal sealed class ApplierStarts
     private GtidSet? _appliedBefore;
     private Instant _heldUntil = Instant.Zero;
 
-    /// <summary>The number of starts since it last applied something.</summary>
+    /// <summary>The number of starts since the applier last applied something.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The error number with which it had ended before the last start; 0: none.</summary>
+    /// <summary>The error number with which the applier had ended before the last start; 0: none.</summary>
     public int After { get; private set; }
 
     public bool CannotApply => ApplierPolicy.CannotApply(Count, After);

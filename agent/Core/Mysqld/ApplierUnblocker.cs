@@ -26,9 +26,10 @@ internal sealed class ApplierUnblocker(NodeContext node)
 
         if (waitedFor && _watch.IsHopeless(node.Now) && _killedInEpoch != node.CurrentEpoch)
         {
-            _killedInEpoch = node.CurrentEpoch; // where it does not help it is not tried again
+            _killedInEpoch = node.CurrentEpoch; // at most once per epoch, in case the restart does not help
             _ = node.Mysql.Kill(new Reason(
-                "applier-stands", "the applier waits for a lock that no client session holds, and a change of leader waits for the applier"));
+                "applier-stands",
+                "the applier waits for a lock that no client session holds, and a change of leader waits for the applier"));
         }
         else if (_watch.Watch(node.Now, node.Mysqld.Status, waitedFor, node.Mysqld.NextId) is { } free)
         {

@@ -20,13 +20,13 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
     public ImmutableArray<ClientSession> Sessions { get; private set; } = [];
 
     /// <summary>
-    /// For two leases the applier has waited for a lock whose holder MySQL does not name, and which no client's end releases, such as that
-    /// of a prepared transaction that is not known to have only read. Only a restart of mysqld helps.
+    /// For two leases the applier has waited for a lock whose holder MySQL does not name, so ending a session cannot release it. An example
+    /// is the lock of a prepared transaction that is not known to be read-only. Only a restart of mysqld helps.
     /// </summary>
     public bool IsHopeless(Instant now) => _unknownSince is { } since && now - since >= timing.Lease * 2;
 
     /// <param name="waitedFor">A change of leader may wait for this node.</param>
-    /// <returns>What to do about it now; null: nothing.</returns>
+    /// <returns>The effect to begin now; null: none.</returns>
     public FreeApplier? Watch(Instant now, MysqldStatus? status, bool waitedFor, Func<long> nextId)
     {
         _waitedForSince = waitedFor ? _waitedForSince ?? now : null;
@@ -38,7 +38,7 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
 
         if (!status.ApplierRunning)
         {
-            return null; // it gave up, perhaps for that very lock, and is started again: the timeout goes on
+            return null; // the applier stopped, perhaps because of that lock, and will be restarted; the timeout keeps running
         }
 
         var ends = _waitedForSince is { } since

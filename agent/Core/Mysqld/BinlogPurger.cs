@@ -40,7 +40,7 @@ internal sealed class BinlogPurger(NodeContext node)
     /// <summary>In maintenance an operator may work on the files, and the data of a removed node is left alone.</summary>
     private bool OwnsFiles => node.Local.RemovedBecause.Length == 0 && !node.State.Maintenance.ContainsKey(node.Self);
 
-    /// <summary>The transactions whose logs may go if the disk is full and mysqld is down.</summary>
+    /// <summary>The transactions whose logs may be deleted if the disk is full and mysqld is down.</summary>
     public GtidSet MayGoWhenStopped()
     {
         var fresh = node.Reports.Fresh;
@@ -72,13 +72,14 @@ internal sealed class BinlogPurger(NodeContext node)
         _stayedDown = node.Mysqld.Status is null && (_stayedDown || node.Host.IsDiskFull);
         if (MayDelete && node.Now >= _nextDeletion)
         {
-            // It also runs if nothing may go: the result says what this server has executed, and other members may wait for that.
+            // This runs even if nothing can be purged: the result has this server's executed set, which other members may wait for.
             var purge = new PurgeLogs(node.Mysqld.NextId(), MayGoWhenStopped(), Rotate: false) { Stopped = true };
             _deleting = purge.Id;
             node.Out.Begin(purge);
         }
 
-        if (node.Mysqld is not { State: MysqldState.Running, Status: { } status } || _room == DiskRoom.Enough || _underWay != 0 || node.Now < _next)
+        if (node.Mysqld is not { State: MysqldState.Running, Status: { } status } || _room == DiskRoom.Enough
+            || _underWay != 0 || node.Now < _next)
         {
             return;
         }

@@ -60,8 +60,8 @@ internal sealed class ClientWatch(Timing timing)
         }
 
         _underWay = null;
-        // If the server cannot tell, the switchover does not wait, and the demotion ends whatever blocks it. A large commit cannot be ended:
-        // the server stays writable until followers have received it.
+        // If the query fails, the switchover does not wait, and the demotion ends whatever blocks it. A large commit cannot be ended: the
+        // server stays writable until followers have received it.
         Sessions = commitsEnd && result.Commit is { Session: var commits }
             ? [commits with { KeepsWritable = true }, .. result.Sessions.Where(s => s.Id != commits.Id)]
             : result.Sessions;
@@ -78,7 +78,8 @@ internal sealed class ClientWatch(Timing timing)
         var grace = switchover.Clients;
         var timeout = grace.Timeout + (grace.Force ? Undoing : TimeSpan.Zero);
         return Sessions.Any(grace.WaitsFor) && now - since >= timeout
-            ? $"clients of the leader were at work for longer than {timeout.TotalSeconds:0.#} s ({Readers.Named([.. Sessions.Where(grace.WaitsFor)])}); writes went on"
+            ? $"clients of the leader were busy for longer than {timeout.TotalSeconds:0.#} s"
+                + $" ({Readers.Named([.. Sessions.Where(grace.WaitsFor)])}); writes continued"
             : "";
     }
 

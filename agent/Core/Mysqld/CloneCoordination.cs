@@ -31,7 +31,8 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
         var needs = act switch
         {
             MysqldAction.Reseed or MysqldAction.Hold { Why.Code: "no-donor" or "donor-commits" } => true,
-            MysqldAction.Follow or MysqldAction.Promote or MysqldAction.Hold { Why.Code: "paused" or "maintenance" or "not-cloneable" } => false,
+            MysqldAction.Follow or MysqldAction.Promote
+                or MysqldAction.Hold { Why.Code: "paused" or "maintenance" or "not-cloneable" } => false,
             _ => NeedsClone,
         };
         if (needs != NeedsClone)

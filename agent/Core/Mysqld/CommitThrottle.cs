@@ -12,12 +12,12 @@ internal sealed class CommitThrottle(NodeContext node)
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
 
     private Instant _next = Instant.Zero;
-    private long _life = -1; // of mysqld
+    private long _life = -1; // identifies the current run of mysqld
     private long _underWay;
     private int? _delay; // in microseconds; null: unknown
-    private (long Committed, long Applied)? _before; // transactions, when this was last called
+    private (long Committed, long Applied)? _before; // transaction counts at the last adjustment
 
-    /// <summary>Until every member had time to report a new lag.</summary>
+    /// <summary>The interval between adjustments: long enough for every member to report a new lag.</summary>
     private TimeSpan Every => node.Timing.Heartbeat + node.Timing.Probe is var fresh && fresh > Shortest ? fresh : Shortest;
 
     /// <summary>A planned switchover needs followers that are nearly up to date.</summary>
@@ -37,7 +37,8 @@ internal sealed class CommitThrottle(NodeContext node)
             (_life, _underWay, _delay) = (node.Mysqld.Stops, 0, node.Mysqld.Found ? null : 0);
         }
 
-        var leads = node.Mysqld.Role == MysqldRole.Leading && node.State.Current is { Closed: false } open && open.Number == node.Mysqld.RoleEpoch;
+        var leads = node.Mysqld.Role == MysqldRole.Leading
+            && node.State.Current is { Closed: false } open && open.Number == node.Mysqld.RoleEpoch;
         var best = leads ? FlowControl.Best(node.State.Current!, node.Reports.Fresh) : null;
         var next = FlowControl.Next(_delay ?? 0, best?.LagSeconds, FallsBack(best), Bound);
         _next = node.Now + Every;
@@ -77,7 +78,8 @@ internal sealed class CommitThrottle(NodeContext node)
         {
             node.Out.Event("flow-control", microseconds == 0
                 ? "the followers keep up: commits are not delayed any more"
-                : $"every follower is more than {node.Options.FlowControl.TotalSeconds:0} s behind: commits are delayed until they keep up");
+                : $"every follower is more than {node.Options.FlowControl.TotalSeconds:0} s behind:"
+                    + " commits are delayed until they keep up");
         }
 
         var usual = int.TryParse(node.State.Settings.Values.GetValueOrDefault(Setting), out var set) ? set : 0;

@@ -20,7 +20,7 @@ internal sealed class ErrantReconciler(NodeContext node)
 
     public ErrantTransactions Report => _tracker.ToReport(Known, Pending(node.Reports.Leader));
 
-    /// <summary>What this server wrote until it was read-only for good; null: it did not just lead.</summary>
+    /// <summary>The transactions that this server wrote before its demotion; null: it was not just demoted.</summary>
     public GtidSet? WrittenAsLeader =>
         node.Mysqld is { Role: MysqldRole.Demoted, Status: { } status } ? node.Mysqld.FinalSet.OnlyServer(status.ServerUuid) : null;
 
@@ -72,7 +72,7 @@ internal sealed class ErrantReconciler(NodeContext node)
 
         if (done.Result.Failure is { } why)
         {
-            node.Out.Event("effect-failed", $"errant transactions: {why.Text}");
+            node.Out.Event("effect-failed", $"handling errant transactions failed: {why.Text}");
         }
 
         // These were written by a leader without followers, or right before this node led. A client may have been told, so the leader

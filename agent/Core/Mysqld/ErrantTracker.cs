@@ -62,7 +62,8 @@ internal sealed class ErrantTracker
     /// </summary>
     public GtidSet Known(LocalRecord local, MysqldStatus? status)
     {
-        if (!ReferenceEquals(_of.Status, status) || !ReferenceEquals(_of.Written, local.Written) || !ReferenceEquals(_of.Errant, local.Errant)
+        if (!ReferenceEquals(_of.Status, status) || !ReferenceEquals(_of.Written, local.Written)
+            || !ReferenceEquals(_of.Errant, local.Errant)
             || !ReferenceEquals(_of.Heard, _heard))
         {
             (_of, _known) = ((status, local.Written, local.Errant, _heard), Errants.Of(local, status).Union(_heard));
@@ -71,7 +72,7 @@ internal sealed class ErrantTracker
         return _known;
     }
 
-    /// <summary>Those of these transactions that were not read yet.</summary>
+    /// <summary>The given transactions that were not read yet.</summary>
     public GtidSet ToRead(GtidSet errant) => errant.Minus(_read).Minus(_notFound);
 
     public ErrantTransactions ToReport(GtidSet known, GtidSet pending)

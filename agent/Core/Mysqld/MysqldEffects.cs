@@ -5,13 +5,13 @@ using MySqlHa.Failover;
 namespace MySqlHa.Core;
 
 /// <summary>
-/// Handles the results of effects on this node's mysqld, and keeps what they tell: which leader the node follows, and what it promised,
-/// held and acknowledged.
+/// Handles the results of effects on this node's mysqld. Records which leader the node follows, and what it promised, held and
+/// acknowledged.
 /// </summary>
 internal sealed class MysqldEffects(NodeContext node)
 {
     /// <summary>
-    /// A receiver that is trying to connect stops only after that attempt. So it is told to stop this many times before mysqld is killed.
+    /// A receiver that is trying to connect stops only after that attempt, so the stop is tried this many times before mysqld is killed.
     /// </summary>
     private const int MostStops = 3;
 
@@ -22,11 +22,12 @@ internal sealed class MysqldEffects(NodeContext node)
     private int _stopsInVain;
     private GtidSet? _owed;
 
-    // For which stop of mysqld, and for which epoch, its binary log was read. Without a server: the log does not tell what it holds.
+    // The stop of mysqld and the epoch for which its binary log was read. Server is null if the log is inconclusive.
     private (long Stops, long Epoch, ServerAtRest? Server) _readAtRest = (-1, 0, null);
 
     /// <summary>For each member, the newest report that had arrived when the last acknowledged marker began.</summary>
-    public ImmutableSortedDictionary<NodeId, ReportStamp> MarkedAfter { get; private set; } = ImmutableSortedDictionary<NodeId, ReportStamp>.Empty;
+    public ImmutableSortedDictionary<NodeId, ReportStamp> MarkedAfter { get; private set; } =
+        ImmutableSortedDictionary<NodeId, ReportStamp>.Empty;
 
     /// <summary>The last epoch in which a marker of this leader was acknowledged.</summary>
     public long MarkerAcknowledged { get; private set; }
@@ -49,7 +50,7 @@ internal sealed class MysqldEffects(NodeContext node)
     /// <summary>R10: the transactions of the stopped mysqld, read from its binary log.</summary>
     public ServerAtRest? AtRest => WasReadAtRest ? _readAtRest.Server : null;
 
-    /// <summary>For which epoch that was read; -1: the log does not tell; null: it was not read.</summary>
+    /// <summary>For which epoch that was read; -1: the log is inconclusive; null: it was not read.</summary>
     public long? ReadAtRestFor => !WasReadAtRest ? null : _readAtRest.Server is null ? -1 : _readAtRest.Epoch;
 
     private bool WasReadAtRest => node.Mysqld.State == MysqldState.Stopped && _readAtRest.Stops == node.Mysqld.Stops;
@@ -120,7 +121,9 @@ internal sealed class MysqldEffects(NodeContext node)
                 KeepPromise(stop.Epoch, result.Set);
                 break;
             case FollowSource when !result.Set.IsEmpty:
-                node.Out.Event("relay-log-lost", $"{result.Set.Count} received transactions were deleted with the relay log; they are fetched again");
+                node.Out.Event(
+                    "relay-log-lost",
+                    $"{result.Set.Count} received transactions were deleted with the relay log; they are fetched again");
                 node.Mysql.DoubtAckHistory();
                 break;
             case FollowSource follow when result.Ok:
@@ -159,7 +162,7 @@ internal sealed class MysqldEffects(NodeContext node)
                 });
                 break;
             case StopReceiving when result.Failure is { Code: "unknown" } && ++_stopsInVain < MostStops && node.Options.Rules.RetrySlowStop:
-                break; // it is told again, and nothing was promised yet
+                break; // the stop is retried; nothing was promised yet
             case StopReceiving or PromoteServer or DemoteServer or DropRelayLog when !result.Ok:
                 // It is unknown whether the effect took place. A dead mysqld neither receives nor writes.
                 _ = node.Mysql.Kill(result.Failure!);
@@ -183,7 +186,9 @@ internal sealed class MysqldEffects(NodeContext node)
     {
         if (result.Archived is { } cut)
         {
-            node.Out.Event("rewound", $"{cut.Transactions.Count} unacknowledged transactions are archived in {cut.Path} and removed from the binary log");
+            node.Out.Event(
+                "rewound",
+                $"{cut.Transactions.Count} unacknowledged transactions are archived in {cut.Path} and removed from the binary log");
         }
 
         node.KeepLocal(node.Local with
@@ -197,10 +202,12 @@ internal sealed class MysqldEffects(NodeContext node)
     private void KeepPromise(long epoch, GtidSet held)
     {
         // A promise from before the host's reboot is valid again if the node still holds everything that it named.
-        var receipts = _promiseHistory == AckHistory.InDoubt && node.Local.Promise is { AckHistory: AckHistory.Complete } old && old.Epoch == epoch
+        var receipts = _promiseHistory == AckHistory.InDoubt
+            && node.Local.Promise is { AckHistory: AckHistory.Complete } old && old.Epoch == epoch
             && held.Contains(old.Set) ? AckHistory.Complete : _promiseHistory;
         node.KeepLocal(node.Local with { Promise = new Promise(epoch, held, node.Options.BootId, receipts), Errant = node.Errants.Known });
-        node.Out.Event("promised", $"promised to accept nothing more from epochs up to {epoch}; holds {held.Count} transactions");
+        node.Out.Event(
+            "promised", $"this node promised to accept nothing more from epochs up to {epoch}; it holds {held.Count} transactions");
         node.Reporter.ReportSoon();
     }
 
@@ -232,7 +239,8 @@ internal sealed class MysqldEffects(NodeContext node)
 
         if (IsCatchingUp)
         {
-            _owed ??= node.State.Current is { } open && node.Reports.Fresh.TryGetValue(open.Leader, out var leader) && leader.RoleEpoch == open.Number
+            _owed ??= node.State.Current is { } open && node.Reports.Fresh.TryGetValue(open.Leader, out var leader)
+                && leader.RoleEpoch == open.Number
                 ? leader.Status?.Executed
                 : null;
             IsCatchingUp = _owed is null || !status.Executed.Contains(_owed);

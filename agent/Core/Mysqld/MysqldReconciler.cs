@@ -12,7 +12,7 @@ internal sealed class MysqldReconciler(NodeContext node)
     private (string? What, Instant Since) _difference;
     private Instant? _surplusSince;
     private Instant? _ackersHoldSince;
-    private MysqldInput? _decidedOn; // the same input gives the same step: most steps change nothing
+    private MysqldInput? _decidedOn; // the input of _act, cached because most steps change nothing
     private MysqldAction _act = null!;
     private Instant _nextMarker = Instant.Zero;
 
@@ -97,7 +97,7 @@ internal sealed class MysqldReconciler(NodeContext node)
             return false;
         }
 
-        node.Out.Event("fence", $"killing mysqld: {why.Text}");
+        node.Out.Event("fence", $"the agent is killing mysqld: {why.Text}");
         Begin(new KillMysqld(node.Mysqld.NextId(), why));
         return true;
     }
@@ -128,7 +128,9 @@ internal sealed class MysqldReconciler(NodeContext node)
         {
             node.KeepLocal(node.Local with
             {
-                Attachment = node.Local.Attachment is { AckHistory: AckHistory.Complete } whole ? whole with { AckHistory = AckHistory.InDoubt } : node.Local.Attachment,
+                Attachment = node.Local.Attachment is { AckHistory: AckHistory.Complete } whole
+                    ? whole with { AckHistory = AckHistory.InDoubt }
+                    : node.Local.Attachment,
                 Promise = node.Local.Promise is { } made ? made with { BootId = "" } : null,
             });
         }
@@ -151,7 +153,7 @@ internal sealed class MysqldReconciler(NodeContext node)
                 ForgoRewind();
                 return true;
             case MysqldAction.RequireAcks require:
-                node.Effects.ForgetMarker(); // what was told OK meanwhile is on others once the next one is acknowledged
+                node.Effects.ForgetMarker(); // the next acknowledged marker proves that commits confirmed meanwhile are replicated
                 return Begin(new RequireAcks(mysqld.NextId(), require.Epoch, require.Count));
             case MysqldAction.Start:
                 ForgoRewind();
@@ -250,7 +252,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         }
     }
 
-    /// <summary>Stored before the next effect begins.</summary>
+    /// <summary>Gives up the rewind. The change is stored before the next effect begins.</summary>
     private void ForgoRewind()
     {
         if (node.Local.Rewindable > 0)

@@ -137,7 +137,7 @@ internal sealed class MysqldTracker(Timing timing)
                 _eventsId = effect.Id;
                 return;
             case WriteMarker:
-                throw new InvalidOperationException("a marker is started with what it is to witness");
+                throw new InvalidOperationException("a marker needs its witnesses; call MarkerStarted");
             case InitialiseData:
                 State = MysqldState.Initialising;
                 break;
@@ -147,7 +147,7 @@ internal sealed class MysqldTracker(Timing timing)
                 break;
             case PromoteServer promote:
                 (Role, RoleEpoch) = (MysqldRole.Leading, promote.Epoch);
-                (_eventsEpoch, _eventsHeldUntil) = (0, Instant.Zero); // a demotion before stopped them
+                (_eventsEpoch, _eventsHeldUntil) = (0, Instant.Zero); // an earlier demotion stopped the scheduled events
                 _nextLook = Instant.Later(_nextLook, now + timing.Probe);
                 break;
             case DemoteServer:
@@ -168,14 +168,16 @@ internal sealed class MysqldTracker(Timing timing)
         _underWay = effect;
     }
 
-    public void MarkerStarted(WriteMarker marker, ImmutableSortedDictionary<NodeId, ReportStamp> witnesses) => _markers[marker.Id] = (marker.Epoch, witnesses);
+    public void MarkerStarted(WriteMarker marker, ImmutableSortedDictionary<NodeId, ReportStamp> witnesses) =>
+        _markers[marker.Id] = (marker.Epoch, witnesses);
 
     /// <summary>Null: since mysqld started there was no marker with that number.</summary>
-    public (long Epoch, ImmutableSortedDictionary<NodeId, ReportStamp> Witnesses)? MarkerEnded(long id) => _markers.Remove(id, out var marker) ? marker : null;
+    public (long Epoch, ImmutableSortedDictionary<NodeId, ReportStamp> Witnesses)? MarkerEnded(long id) =>
+        _markers.Remove(id, out var marker) ? marker : null;
 
     public bool ManyMarkers => _markers.Count >= 4;
 
-    /// <summary>Each holds a connection.</summary>
+    /// <summary>Markers are limited, because each holds a connection.</summary>
     public bool TooManyMarkers => _markers.Count >= 16;
 
     /// <summary>Whether this is the result of <see cref="EnableEvents"/>. After a failure it is tried again a lease later.</summary>

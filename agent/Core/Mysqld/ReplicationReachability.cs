@@ -19,7 +19,7 @@ internal sealed class ReplicationReachability(NodeContext node)
     /// <summary>The nodes whose server answered; null: this node has no reason to measure.</summary>
     public ImmutableSortedSet<NodeId>? Reached { get; private set; }
 
-    /// <summary>On the controller.</summary>
+    /// <summary>On the controller: for two leases, another leader would have been better connected.</summary>
     public bool LeaderIsCutOffForLong => _cutOff is { } cut && cut.Epoch == node.State.Current?.Number
         && node.Now - Instant.Later(cut.Since, node.Controller.Since) > node.Timing.Lease * 2;
 
@@ -62,7 +62,7 @@ internal sealed class ReplicationReachability(NodeContext node)
         return done.Result.Reached is not null;
     }
 
-    /// <summary>On the controller.</summary>
+    /// <summary>On the controller: tracks since when another leader would have been better connected.</summary>
     public void WatchLeader()
     {
         var measured = node.Reports.AnyMeasuredReach && node.Reports.Fresh.Values.Any(r => r.Reaches is not null);

@@ -16,7 +16,8 @@ internal sealed class SettingsReconciler(NodeContext node)
     private Instant _unsettledSince = Instant.Never;
     private (ClusterSettings Of, SettingsTaken Taken) _wanted = (ClusterSettings.None, SettingsTaken.None);
 
-    public Instant NextDeadline => node.Mysqld.State == MysqldState.Running && _tracker.RetryAt > node.Now ? _tracker.RetryAt : Instant.Never;
+    public Instant NextDeadline =>
+        node.Mysqld.State == MysqldState.Running && _tracker.RetryAt > node.Now ? _tracker.RetryAt : Instant.Never;
 
     /// <summary>For this node's report; null: the cluster has no settings.</summary>
     public SettingsReport? Report => node.State.Settings.Version == 0 ? null : new SettingsReport(VersionHere)
@@ -34,7 +35,8 @@ internal sealed class SettingsReconciler(NodeContext node)
             if (!ReferenceEquals(_wanted.Of, node.State.Settings))
             {
                 var values = node.State.Settings.Values;
-                _wanted = (node.State.Settings, new SettingsTaken(node.State.Settings.Version, values.RemoveRange(node.Options.OwnSettings)));
+                _wanted = (
+                    node.State.Settings, new SettingsTaken(node.State.Settings.Version, values.RemoveRange(node.Options.OwnSettings)));
             }
 
             return _wanted.Taken;
@@ -81,7 +83,8 @@ internal sealed class SettingsReconciler(NodeContext node)
         {
             node.Out.Event(
                 "configuration-refused",
-                $"mysqld does not start with version {after.Refused} of the configuration and is started with version {after.Good.Version} again: "
+                $"mysqld does not start with version {after.Refused} of the configuration"
+                + $" and is started with version {after.Good.Version} again: "
                     + after.RefusedBecause);
             node.Reporter.ReportSoon();
         }
@@ -133,7 +136,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (_trials.Remove(done.Id, out var asked))
         {
             ImmutableArray<Reason> against = done.Result.Failure is { } why
-                ? [new Reason("not-tried", $"the leader could not try it: {why.Text}")]
+                ? [new Reason("not-tried", $"the leader could not try the settings: {why.Text}")]
                 : done.Result.NotTaken;
             node.Send(asked.From, new SettingsTrialResult(asked.Token, against, done.Result.AtStartOnly));
             return true;
@@ -165,7 +168,7 @@ internal sealed class SettingsReconciler(NodeContext node)
         if (node.Raft?.Leader != from || node.Mysqld is not { State: MysqldState.Running, Status: not null } || _trials.Count >= MostTrials)
         {
             node.Send(from, new SettingsTrialResult(
-                ask.Token, [new Reason("not-tried", "the leader's mysqld does not run, or is busy with other requests like this")], []));
+                ask.Token, [new Reason("not-tried", "the leader's mysqld does not run, or is checking other settings; try again")], []));
             return;
         }
 
@@ -197,7 +200,8 @@ internal sealed class SettingsReconciler(NodeContext node)
 
     private bool MayBeSet()
     {
-        var settled = node.Mysqld.Role is MysqldRole.Following or MysqldRole.Leading && node.State.Current is { Closed: false, Established: true };
+        var settled = node.Mysqld.Role is MysqldRole.Following or MysqldRole.Leading
+            && node.State.Current is { Closed: false, Established: true };
         _unsettledSince = settled ? Instant.Never : Instant.Earlier(_unsettledSince, node.Now);
         return node.Mysqld is { State: MysqldState.Running, Status: not null, Busy: false } && node.State.Switchover is null
             // If there is no leader for a long time, a changed setting may solve the problem.

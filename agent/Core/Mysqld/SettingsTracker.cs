@@ -65,7 +65,8 @@ internal sealed class SettingsTracker
         // A setting that mysqld reads only when it starts is pending if mysqld was started with another value.
         _done = ended.Wanted;
         PendingRestart =
-            [.. result.AtStartOnly.Where(k => ended.Wanted.Values.GetValueOrDefault(k) != begun.Values.GetValueOrDefault(k)).Order(StringComparer.Ordinal)];
+            [.. result.AtStartOnly.Where(k => ended.Wanted.Values.GetValueOrDefault(k) != begun.Values.GetValueOrDefault(k))
+                .Order(StringComparer.Ordinal)];
         (Problems, RetryAt) = (result.NotTaken, result.NotTaken.IsEmpty ? Instant.Never : retryAt);
         return true;
     }

@@ -20,7 +20,9 @@ internal sealed class AuditTrail(NodeContext node)
     /// <summary>Records how a request ended, together with the request itself if that is not in the log yet.</summary>
     public void ProposeAnswer(AuditEntry entry, OperatorAnswer answer)
     {
-        _ = IsKept(entry) ? node.Log.Propose(new NoteAnswer(entry.Via, entry.Call, entry.At, AuditEntry.Short(answer))) : Propose(entry.With(answer));
+        _ = IsKept(entry)
+            ? node.Log.Propose(new NoteAnswer(entry.Via, entry.Call, entry.At, AuditEntry.Short(answer)))
+            : Propose(entry.With(answer));
     }
 
     public bool IsKept(AuditEntry entry) => node.State.Audit.Any(e => e.Via == entry.Via && e.Call == entry.Call && e.At == entry.At);

@@ -76,11 +76,12 @@ internal sealed class DelegatedRequests(NodeContext node)
                 break;
             case RestartRequest restart when !node.Audit.Propose(entry):
                 Refuse(call with { Entry = null }, [new Reason(
-                    "not-controller", $"the controller is just changing; {node.NameOf(restart.Node)} was not restarted")]);
+                    "not-controller", $"the controller is changing, so {node.NameOf(restart.Node)} was not restarted; try again")]);
                 break;
             case RestartRequest restart:
                 _open[token] = call with { Deadline = node.Now + Timeout };
-                node.Out.Event("restart", $"an operator asked for a restart of the mysqld of {node.NameOf(restart.Node)}", restart.Node, epoch);
+                node.Out.Event(
+                    "restart", $"an operator asked for a restart of the mysqld of {node.NameOf(restart.Node)}", restart.Node, epoch);
                 node.Send(restart.Node, new RestartOrder(epoch, token, restart.InterruptWrites));
                 break;
         }
@@ -89,14 +90,17 @@ internal sealed class DelegatedRequests(NodeContext node)
     /// <summary>The leader's server has answered whether it accepts the values.</summary>
     public void Tried(SettingsTrialResult tried)
     {
-        if (!node.IsController || !_open.TryGetValue(tried.Token, out var call) || call is not { Request: ConfigRequest config, Proposed: null })
+        if (!node.IsController || !_open.TryGetValue(tried.Token, out var call)
+            || call is not { Request: ConfigRequest config, Proposed: null })
         {
             return;
         }
 
         _ = _open.Remove(tried.Token);
         // Another change may have been applied meanwhile.
-        var against = call.Against.AddRange(tried.Against) is { IsEmpty: false } known ? known : SettingsPolicy.Refusals(node.Observer.Observe(), config);
+        var against = call.Against.AddRange(tried.Against) is { IsEmpty: false } known
+            ? known
+            : SettingsPolicy.Refusals(node.Observer.Observe(), config);
         if (!against.IsEmpty)
         {
             Refuse(call, against);
@@ -105,7 +109,9 @@ internal sealed class DelegatedRequests(NodeContext node)
 
         var (set, unset) = (SettingValues.Ordered(config.Set ?? SettingValues.Empty), (ImmutableArray<string>)[.. config.Unset ?? []]);
         var what = $"version {node.State.Settings.Version + 1} of the configuration: {SettingValues.Describe(set, unset)}"
-            + (tried.AtStartOnly.IsEmpty ? "" : $"; {string.Join(", ", tried.AtStartOnly)}: mysqld applies that at its next start ('mysqlha restart --rolling')");
+            + (tried.AtStartOnly.IsEmpty
+                ? ""
+                : $"; {string.Join(", ", tried.AtStartOnly)}: mysqld applies that at its next start ('mysqlha restart --rolling')");
         if (config.DryRun)
         {
             Answer(call, OperatorRequestHandler.Done("can-be-set", $"nothing is in the way of {what}. Nothing was changed"));
@@ -116,7 +122,7 @@ internal sealed class DelegatedRequests(NodeContext node)
         if (!node.Audit.Propose(call.Entry) || !node.Log.Propose(command))
         {
             // The log contains at most the request, and no change.
-            Answer(call, OperatorRequestHandler.Refused("not-controller", "the controller is just changing; try again"));
+            Answer(call, OperatorRequestHandler.Refused("not-controller", "the controller is changing; try again"));
             return;
         }
 
@@ -188,10 +194,13 @@ internal sealed class DelegatedRequests(NodeContext node)
                 now.Version == proposed.Version + 1 && now.At == proposed.At && now.By == proposed.By
                     ? OperatorRequestHandler.Done("configuration", call.WhenDone)
                     : OperatorRequestHandler.Refused(
-                        "other-version", $"another change at the same moment made version {now.Version} of the configuration; read it and ask again"),
-            { Request: RestartRequest restart } when SettingsPolicy.IsBack(reports.GetValueOrDefault(restart.Node), node.State.Current, token) =>
+                        "other-version",
+                        $"another change at the same moment made version {now.Version} of the configuration; read it and try again"),
+            { Request: RestartRequest restart }
+                when SettingsPolicy.IsBack(reports.GetValueOrDefault(restart.Node), node.State.Current, token) =>
                 OperatorRequestHandler.Done(
-                    "restarted", $"the mysqld of {node.NameOf(restart.Node)} was restarted and {(restart.InterruptWrites ? "leads again" : "follows")}"
+                    "restarted",
+                    $"the mysqld of {node.NameOf(restart.Node)} was restarted and {(restart.InterruptWrites ? "leads again" : "follows")}"
                         + (reports[restart.Node].Settings?.Problems is [var first, ..] ? $"; but {first.Text}" : "") + call.Ended),
             { Request: ConfigRequest, Proposed: null } when node.Now >= call.Deadline =>
                 OperatorRequestHandler.Refused("not-tried", "no server has checked the values in time; nothing was changed"),
@@ -220,10 +229,10 @@ internal sealed class DelegatedRequests(NodeContext node)
         public ChangeSettings? Proposed { get; init; }
         public string WhenDone { get; init; } = "";
 
-        /// <summary>Of a restart: a sentence that names the busy sessions that it ended; empty: none.</summary>
+        /// <summary>For a restart: a sentence that names the busy sessions that it ended; empty: none.</summary>
         public string Ended { get; init; } = "";
 
-        /// <summary>The reasons against it that are known before a server checks the rest.</summary>
+        /// <summary>The reasons against the request that are known before a server checks the rest.</summary>
         public ImmutableArray<Reason> Against { get; init; } = [];
     }
 }

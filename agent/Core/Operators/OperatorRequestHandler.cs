@@ -23,7 +23,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
     public (long Epoch, string Reason, NodeId? Preferred, NodeId? LossAccepted)? Failover { get; private set; }
 
     /// <summary>Handles a request: returns an answer, or the command to propose (null: none), and then the answer follows later.</summary>
-    public (OperatorAnswer? AtOnce, ClusterCommand? Command) Take(Instant now, NodeId origin, long callId, OperatorRequest request, ControllerInput seen, AuditEntry? entry)
+    public (OperatorAnswer? AtOnce, ClusterCommand? Command) Take(
+        Instant now, NodeId origin, long callId, OperatorRequest request, ControllerInput seen, AuditEntry? entry)
     {
         var epoch = seen.State.Current?.Number ?? 0;
         if (request.SeenEpoch != 0 && request.SeenEpoch != epoch && rules.CheckSeenEpoch)
@@ -82,24 +83,22 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 var clients = seen.Reports.GetValueOrDefault(seen.State.Current!.Leader)?.Clients ?? [];
                 if (request is SwitchoverCheckRequest && clients.Any(c => c.KeepsWritable))
                 {
-                    return (Refused("clients-in-the-way", $"clients of the leader are at work: {Readers.Named(clients)}. A switchover waits for them for"
-                        + $" {Readers.StatementTimeout.TotalSeconds:0} s and is dropped then; --wait gives them longer, --force ends them"), null);
+                    return (Refused("clients-in-the-way", $"clients of the leader are busy: {Readers.Named(clients)}. A switchover"
+                        + $" waits for them for {Readers.StatementTimeout.TotalSeconds:0} s and is then dropped;"
+                        + " --wait gives them longer, --force ends them"), null);
                 }
 
                 if (request is SwitchoverCheckRequest)
                 {
                     var able = ControllerPolicy.SwitchoverTargets(seen).Where(n => target is null || n == target);
                     var names = string.Join(" or ", able.Select(n => Name(seen.State, n)));
-                    return (new OperatorAnswer(OperatorOutcome.Done, new Reason(
-                        "can-switch-over", $"nothing is in the way: {names} would lead epoch {epoch + 1}. Nothing was changed"
-                        + Readers.Fate(clients))), null);
+                    return (Done("can-switch-over", $"nothing is in the way: {names} would lead epoch {epoch + 1}. Nothing was changed"
+                        + Readers.Fate(clients)), null);
                 }
 
-                command = ControllerPolicy.SwitchoverTo(
-                    seen, seen.State.Current!, target, request is StepDownRequest ? "an operator asked the leader to step down" : "an operator asked for a switchover") with
-                {
-                    Clients = ClientGrace.Of(request),
-                };
+                var cause = request is StepDownRequest ? "an operator asked the leader to step down" : "an operator asked for a switchover";
+                var start = ControllerPolicy.SwitchoverTo(seen, seen.State.Current!, target, cause);
+                command = start with { Clients = ClientGrace.Of(request) };
                 break;
             case PauseRequest pause:
                 command = new SetPaused(pause.Paused);
@@ -122,17 +121,17 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 command = new BeginMaintenance(wish.Node, new Maintenance(seen.WallClock, seen.WallClock + time, wish.Reason ?? ""));
                 break;
             case FailoverRequest { AcceptDataLoss: true, To: null }:
-                return (Refused("no-target", "data loss can be accepted only for a named node: say which one is to lead"), null);
+                return (Refused("no-target", "data loss can be accepted only for a named node: name the node that should lead"), null);
             case FailoverRequest failover:
                 if (failover.To is { } to && !seen.Voters.Contains(to))
                 {
-                    return (Refused("not-a-voter", $"{to} is no voter of this cluster"), null);
+                    return (Refused("not-a-voter", $"{Name(seen.State, to)} is not a voter of this cluster; choose a voter"), null);
                 }
 
                 Failover = (epoch, "an operator asked for a failover", failover.To, failover.AcceptDataLoss ? failover.To : null);
                 break;
             case VotersRequest { Count: not (3 or 5 or 7) } voters:
-                return (Refused("bad-count", $"voters {voters.Count}: 3, 5 or 7 is allowed"), null);
+                return (Refused("bad-count", $"a cluster cannot have {voters.Count} voters; choose 3, 5 or 7"), null);
             case VotersRequest voters:
                 command = new SetVotersTarget(voters.Count);
                 break;
@@ -150,7 +149,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                             + (seen.Reports.GetValueOrDefault(remove.Node)?.Clients.RemoveAll(c => c.IsPrepared())
                                 is { IsEmpty: false } busy
                             ? $" and waits for clients: {Readers.Named(busy)}" : "");
-                    return (Done("can-remove", $"nothing is in the way: {Name(seen.State, remove.Node)} would be removed{first}. Nothing was changed"), null);
+                    return (Done("can-remove", $"nothing is in the way: {Name(seen.State, remove.Node)} would be removed{first}."
+                        + " Nothing was changed"), null);
                 }
 
                 command = new StartLeaving(new Departure(remove.Node, Stays: false, "an operator removed it"));
@@ -185,7 +185,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 return (Refused("unknown-verb", $"the controller does not know the request {request.GetType().Name}"), null);
         }
 
-        _open.Add(new Call(origin, callId, request, epoch, now + Timeout + WaitOf(request)) { Command = command, WhenDone = whenDone, Entry = entry });
+        var deadline = now + Timeout + WaitOf(request);
+        _open.Add(new Call(origin, callId, request, epoch, deadline) { Command = command, WhenDone = whenDone, Entry = entry });
         return (null, command);
     }
 
@@ -211,7 +212,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             return (Done("can-be-planned", $"nothing is in the way of {what} now. Nothing was changed"), null);
         }
 
-        var hint = now.IsEmpty ? "" : $". As it is now it could not begin: {string.Join("; ", now.Select(r => r.Text))}";
+        var hint = now.IsEmpty ? "" : $". At present it could not begin: {string.Join("; ", now.Select(r => r.Text))}";
         return (Done("planned", $"{what} is planned{hint}"), new PlanSwitchover(plan));
     }
 
@@ -246,12 +247,12 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
     private static OperatorAnswer TooLate() =>
         Refused("too-late", "too late: the leader has already handed over; 'mysqlha status' shows who leads next");
 
-    /// <summary>Nodes that are being added and are no members yet.</summary>
+    /// <summary>Nodes that are being added and are not members yet.</summary>
     public IEnumerable<AddRequest> Invitations => _open.Select(c => c.Request).OfType<AddRequest>();
 
     /// <summary>Returns the answers that are now due.</summary>
     /// <param name="leaderLeadsOn">The leader has applied the same state and has not released its epoch.</param>
-    /// <param name="invited">Tells how the addition of a node failed, given how long it has been under way; null: it has not.</param>
+    /// <param name="invited">Returns why the addition of a node failed, given how long it has been under way; null: it has not.</param>
     public ImmutableArray<(NodeId Origin, long CallId, OperatorAnswer Answer, AuditEntry? Entry)> Settle(
         Instant now, ClusterState state, bool leaderLeadsOn, Func<AddRequest, TimeSpan, OperatorAnswer?> invited)
     {
@@ -264,15 +265,18 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         foreach (var call in _open.ToList())
         {
             // Until the command is applied, a switchover in the state is an earlier one.
-            call.Begun |= call.Request is RemoveRequest { Node: var node } ? state.Leaving?.Node == node : state.Switchover?.Epoch == call.Epoch;
+            call.Begun |=
+                call.Request is RemoveRequest { Node: var node } ? state.Leaving?.Node == node : state.Switchover?.Epoch == call.Epoch;
             var answer = Outcome(call, state, leaderLeadsOn)
                 ?? (call.Request is AddRequest add ? invited(add, now - (call.Deadline - Timeout)) : null)
-                ?? (now >= call.Deadline ? new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", "still in progress after 30 s; see 'mysqlha status'")) : null);
+                ?? (now < call.Deadline ? null : new OperatorAnswer(
+                    OperatorOutcome.Unknown, new Reason("timed-out", "still in progress after 30 s; see 'mysqlha status'")));
             if (answer is not null)
             {
                 _ = _open.Remove(call);
                 // The audit trail records how a rolling restart ended, not that it began.
-                due.Add((call.Origin, call.CallId, answer, call.Request is RollingRequest && answer.Outcome == OperatorOutcome.Done ? null : call.Entry));
+                var started = call.Request is RollingRequest && answer.Outcome == OperatorOutcome.Done;
+                due.Add((call.Origin, call.CallId, answer, started ? null : call.Entry));
             }
         }
 
@@ -284,9 +288,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         return due.ToImmutable();
     }
 
-    /// <summary>
-    /// This node is no longer the controller. The node that forwarded a request sees its result in the state, or sends it again.
-    /// </summary>
+    /// <summary>This node is no longer the controller. A forwarding node sees the result in the state, or resends its request.</summary>
     public void Clear()
     {
         _open.Clear();
@@ -306,13 +308,16 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
     public static OperatorAnswer? DoneBy(OperatorRequest request, ClusterState state) => request switch
     {
         VotersRequest voters when state.VotersTarget == voters.Count =>
-            new OperatorAnswer(OperatorOutcome.Done, new Reason("voters", $"the cluster is to have {voters.Count} voters; 'mysqlha status' shows the progress")),
+            Done("voters", $"the cluster will have {voters.Count} voters; 'mysqlha status' shows the progress"),
         RemoveRequest { DryRun: false } remove when state.Removed.TryGetValue(remove.Node, out var removed) =>
-            new OperatorAnswer(OperatorOutcome.Done, new Reason("removed", $"{removed.Name} ({removed.Host}) is no member any more; its data is left alone")),
-        AddRequest add when state.Members.Values.FirstOrDefault(m => m.Address.Host == add.Host && m.Address.RingPort == add.Port) is { } member =>
-            Done("added", $"{member.Name} ({member.Address.Host}) is a member; it gets the data, then follows{(add.Votes == false ? " without a vote" : "")}"),
+            Done("removed", $"{removed.Name} ({removed.Host}) is no longer a member; its data is left alone"),
+        AddRequest add when state.Members.Values.FirstOrDefault(m => m.Address.Host == add.Host && m.Address.RingPort == add.Port)
+            is { } member =>
+            Done("added", $"{member.Name} ({member.Address.Host}) is a member; it gets the data, then follows"
+                + (add.Votes == false ? " without a vote" : "")),
         VotingRequest vote when state.Members.GetValueOrDefault(vote.Node)?.Votes == vote.Votes =>
-            Done("vote-wished", $"{Name(state, vote.Node)} {(vote.Votes ? "will vote as soon as it can" : "will stop voting as soon as it is not needed")}"),
+            Done("vote-wished", $"{Name(state, vote.Node)}"
+                + $" {(vote.Votes ? "will vote as soon as it can" : "will stop voting as soon as it is not needed")}"),
         _ => null,
     };
 
@@ -324,11 +329,12 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         switch (request)
         {
             case PauseRequest pause when state.Paused == pause.Paused:
-                return new OperatorAnswer(OperatorOutcome.Done, new Reason(pause.Paused ? "paused" : "resumed", pause.Paused ? "automatic failover is paused" : "automatic failover is on"));
+                return pause.Paused ? Done("paused", "automatic failover is paused") : Done("resumed", "automatic failover is on");
             case PauseRequest:
                 return null;
             case MaintenanceRequest { ForMilliseconds: null } over:
-                return state.Maintenance.ContainsKey(over.Node) ? null : Done("maintenance-over", $"the maintenance of {Name(state, over.Node)} is over");
+                return state.Maintenance.ContainsKey(over.Node) ? null
+                    : Done("maintenance-over", $"the maintenance of {Name(state, over.Node)} is over");
             case MaintenanceRequest wish when call.Command is BeginMaintenance { Maintenance: var maintenance }:
                 return state.Maintenance.GetValueOrDefault(wish.Node) != maintenance ? null
                     : current is not { Closed: false } || current.Leader != wish.Node
@@ -339,7 +345,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case PlanSwitchoverRequest when call.Command is PlanSwitchover { Plan: var plan }:
                 return state.Plan == plan ? call.WhenDone
                     : current is not { Closed: false } || current.Leader != plan.From || state.Plan is not null
-                        ? Refused("not-planned", "the leader changed, or another switchover was planned, at the same moment; see 'mysqlha status' and try again")
+                        ? Refused("not-planned", "the leader changed, or another switchover was planned, at the same moment;"
+                            + " see 'mysqlha status' and try again")
                     : null;
             case CancelSwitchoverRequest when call.Command is DropPlan { Plan: var plan }:
                 return current is { HandedOver: true } && current.Number > epoch ? TooLate()
@@ -349,7 +356,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             case RollingRequest or StopRollingRequest when call.Command is SetRolling { Next: var next }:
                 return !(state.Rolling?.Revision >= next.Revision) ? null
                     : state.Rolling.At == next.At && (state.Rolling.Stopping is null) == (next.Stopping is null) ? call.WhenDone
-                    : Refused("rolling-restart", "its next step, or another rolling restart, began at the same moment; see 'mysqlha status' and ask again");
+                    : Refused("rolling-restart", "the next step, or another rolling restart, began at the same moment;"
+                        + " see 'mysqlha status' and try again");
             case CancelSwitchoverRequest:
                 return current is not { Closed: false } || current.Number != epoch ? TooLate()
                     : state.Switchover is null && leaderLeadsOn ? call.WhenDone
@@ -369,7 +377,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             default:
                 var lossy = request is FailoverRequest { AcceptDataLoss: true };
                 return current is { Closed: false } && current.Number > epoch && (current.Established || lossy)
-                    ? new OperatorAnswer(OperatorOutcome.Done, new Reason("new-leader", $"{Name(state, current.Leader)} leads epoch {current.Number}"))
+                    ? Done("new-leader", $"{Name(state, current.Leader)} leads epoch {current.Number}")
                     : null;
         }
     }
@@ -379,9 +387,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
     {
         public bool Begun { get; set; }
 
-        /// <summary>
-        /// The command that was proposed for it, and the answer when that is applied; null: the answer is found in another way.
-        /// </summary>
+        /// <summary>The proposed command, and the answer once it is applied; null: the answer is determined in another way.</summary>
         public ClusterCommand? Command { get; init; }
         public OperatorAnswer? WhenDone { get; init; }
 

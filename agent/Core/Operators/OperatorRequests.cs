@@ -8,12 +8,12 @@ internal sealed class OperatorRequests(NodeContext node)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(35);
     private readonly OperatorRequestHandler _handler = new(node.Options.Rules);
-    private readonly Dictionary<long, (Instant Deadline, OperatorRequest Request)> _calls = []; // asked here and not answered yet
+    private readonly Dictionary<long, (Instant Deadline, OperatorRequest Request)> _calls = []; // received here, not answered yet
 
     /// <summary>On the controller: the failover that an operator requested; null: none.</summary>
     public (long Epoch, string Reason, NodeId? Preferred, NodeId? LossAccepted)? Failover => _handler.Failover;
 
-    /// <summary>On the controller: nodes that are being added and are no members yet.</summary>
+    /// <summary>On the controller: nodes that are being added and are not members yet.</summary>
     public IEnumerable<AddRequest> Invitations => _handler.Invitations;
 
     /// <summary>On the controller: when an answer is due at the latest.</summary>
@@ -50,7 +50,7 @@ internal sealed class OperatorRequests(NodeContext node)
         if (destination is not { } to || node.AddressOf(to) is null)
         {
             node.Out.Reply(call.CallId, OperatorRequestHandler.Refused("no-controller", call.Request is ReinitRequest
-                ? "no such member"
+                ? "no such member; 'mysqlha status' lists the members"
                 : "this node reaches no majority of the voters, so nothing can be decided; try again or ask another node"));
             return;
         }
@@ -149,10 +149,11 @@ internal sealed class OperatorRequests(NodeContext node)
         }
 
         // After a change of controller, this node can still tell from its applied state that a request is done.
-        foreach (var (callId, (_, request)) in _calls.Where(c => c.Value.Request is VotersRequest or RemoveRequest or VotingRequest).ToList())
+        foreach (var (callId, (_, request)) in
+            _calls.Where(c => c.Value.Request is VotersRequest or RemoveRequest or VotingRequest).ToList())
         {
             var done = request is RemoveRequest { Node: var removed } && removed == node.Self && node.Local.RemovedBecause.Length > 0
-                ? new OperatorAnswer(OperatorOutcome.Done, new Reason("removed", "this node is no member any more; its data is left alone"))
+                ? OperatorRequestHandler.Done("removed", "this node is no longer a member; its data is left alone")
                 : OperatorRequestHandler.DoneBy(request, node.State);
             if (done is not null)
             {
@@ -162,7 +163,8 @@ internal sealed class OperatorRequests(NodeContext node)
 
         foreach (var (callId, _) in _calls.Where(c => node.Now >= c.Value.Deadline).ToList())
         {
-            Answered(callId, new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", "no answer from the controller; see 'mysqlha status'")));
+            Answered(callId, new OperatorAnswer(
+                OperatorOutcome.Unknown, new Reason("timed-out", "no answer from the controller; see 'mysqlha status'")));
         }
     }
 
@@ -179,7 +181,7 @@ internal sealed class OperatorRequests(NodeContext node)
         }
         else if (!node.Audit.Propose(entry) || (command is not null && !node.Log.Propose(command)))
         {
-            answer = OperatorRequestHandler.Refused("not-controller", "the controller is just changing; try again");
+            answer = OperatorRequestHandler.Refused("not-controller", "the controller is changing; try again");
         }
 
         if (answer is not null)
@@ -189,7 +191,8 @@ internal sealed class OperatorRequests(NodeContext node)
         else if (ask.Request is DrillRequest)
         {
             var open = node.State.Current!;
-            node.Out.Event("drill", $"an operator asked for a drill: {node.NameOf(open.Leader)} is to kill its mysqld", open.Leader, open.Number);
+            node.Out.Event(
+                "drill", $"an operator asked for a drill: {node.NameOf(open.Leader)} will kill its mysqld", open.Leader, open.Number);
             node.Send(open.Leader, new DrillOrder(open.Number));
         }
     }
@@ -198,7 +201,7 @@ internal sealed class OperatorRequests(NodeContext node)
     {
         if (node.State.Current is not { Closed: false } current)
         {
-            return OperatorRequestHandler.Refused("no-leader", "there is no leader, and a clone needs one");
+            return OperatorRequestHandler.Refused("no-leader", "there is no leader, and a clone needs one; try again later");
         }
 
         if (current.Leader == node.Self)

@@ -18,8 +18,11 @@ internal static class RollingRequests
                 ? (OperatorRequestHandler.Refused("nothing-to-cancel", "no rolling restart is under way"), null)
                 : rolling.Stopping is { } already
                     // Each change of the rolling restart starts its time limits again.
-                    ? (OperatorRequestHandler.Done("cancelled", $"the rolling restart already ends after the current step: {already.Text}"), null)
-                : (OperatorRequestHandler.Done("cancelled", rolling.UnderWay is null ? "the rolling restart ends" : "the rolling restart ends after the current step"),
+                    ? (OperatorRequestHandler.Done(
+                        "cancelled", $"the rolling restart already ends after the current step: {already.Text}"), null)
+                : (OperatorRequestHandler.Done(
+                        "cancelled",
+                        rolling.UnderWay is null ? "the rolling restart ends" : "the rolling restart ends after the current step"),
                     new SetRolling(
                         rolling with { Revision = rolling.Revision + 1, Stopping = new Reason("cancelled", "an operator cancelled it") },
                         "an operator cancelled the rolling restart: it ends after the current step"));
@@ -40,7 +43,7 @@ internal static class RollingRequests
 
         var names = order.IsEmpty ? $"those that wait{known}" : $"in this order: {RollingPolicy.Names(seen, wish.All, order)}";
         var busy = string.Concat(order.Select(m =>
-            seen.Reports.GetValueOrDefault(m)?.AtWork is { } atWork ? $". At work on {seen.State.NameOf(m)}: {atWork}" : ""));
+            seen.Reports.GetValueOrDefault(m)?.AtWork is { } atWork ? $". Busy on {seen.State.NameOf(m)}: {atWork}" : ""));
         var grace = ClientGrace.Of(wish);
         return wish.DryRun ? (OperatorRequestHandler.Done("can-roll", $"would be restarted, {names}{busy}"), null)
             : (OperatorRequestHandler.Done("rolling-restart", $"a rolling restart begins, {names}"), new SetRolling(

@@ -63,7 +63,7 @@ internal sealed class ServerRequests(NodeContext node)
     private Reason? Obstacle(NodeId? destination, int needed) =>
         destination is not { } there
             ? new Reason("no-leader", "there is no leader, so no account can be made or changed; try again when there is one")
-        : !node.IsMember(there) ? new Reason("no-member", $"{there} is no member of this cluster")
+        : !node.IsMember(there) ? new Reason("no-member", $"{there} is not a member of this cluster; see 'mysqlha status'")
         : node.Reports.Of(there) is not { Understands: var known }
             ? new Reason("not-heard", $"{node.NameOf(there)} is not heard; start its agent, or see 'mysqlha status'")
         : known < needed ? new Reason("older-agent", $"the agent of {node.NameOf(there)} is too old for this request; upgrade it")
@@ -74,7 +74,8 @@ internal sealed class ServerRequests(NodeContext node)
         var epoch = node.CurrentEpoch;
         if (request.SeenEpoch != 0 && request.SeenEpoch != epoch)
         {
-            return OperatorRequestHandler.Refused("other-epoch", $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}");
+            return OperatorRequestHandler.Refused(
+                "other-epoch", $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}");
         }
 
         if (request is not UserRequest)
@@ -85,7 +86,7 @@ internal sealed class ServerRequests(NodeContext node)
 
         if (!node.State.IsOpenFor(node.Self, epoch) || node.Mysqld.Role != MysqldRole.Leading || node.Effects.MarkerAcknowledged != epoch)
         {
-            return OperatorRequestHandler.Refused("no-leader", "the leader is just changing; try again");
+            return OperatorRequestHandler.Refused("no-leader", "the leader is changing; try again");
         }
 
         if (request is not ListUsersRequest && node.AccountHold.IsOn)
@@ -96,9 +97,11 @@ internal sealed class ServerRequests(NodeContext node)
 
         // The servers of older agents store the replication password, and an account for backups could read it.
         var older = request is not AddUserRequest { For: UserRules.Backup } ? []
-            : node.State.Members.Keys.Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Users }).Select(node.NameOf).ToList();
+            : node.State.Members.Keys.Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Users })
+                .Select(node.NameOf).ToList();
         return older.Count == 0 ? null : OperatorRequestHandler.Refused(
-            "older-agent", $"an account for backups has to wait for members that are not heard or have an older agent: {string.Join(", ", older)}");
+            "older-agent",
+            $"an account for backups has to wait for members that are not heard or have an older agent: {string.Join(", ", older)}");
     }
 
     private void Answer(NodeId from, ForwardedRequest ask, OperatorAnswer answer)

@@ -22,8 +22,9 @@ internal sealed class AuditViews(NodeContext node)
     }
 
     private AuditView ViewOf(AuditEntry e) => new(
-        e.Number, ClusterViewBuilder.Time(e.At), e.Caller.Name, e.Caller.Role, e.Caller.From, NameOf(e.Via), PlainText.OneLine(e.Request), e.Answer?.Outcome,
-        e.Answer is { Reason: var why } ? why with { Text = MysqlWords.WithoutRows(why.Text) } : null); // of an early version, perhaps
+        e.Number, ClusterViewBuilder.Time(e.At), e.Caller.Name, e.Caller.Role, e.Caller.From, NameOf(e.Via),
+        PlainText.OneLine(e.Request), e.Answer?.Outcome,
+        e.Answer is { Reason: var why } ? why with { Text = MysqlWords.WithoutRows(why.Text) } : null); // early versions stored row data
 
     /// <summary>Works also for a node that is no longer a member.</summary>
     private string NameOf(NodeId member) =>

@@ -70,13 +70,13 @@ internal sealed class ClientRouting(NodeContext node)
         var unbounded = writer is null && node.Now - _writerSeen <= node.Options.MostLag;
         var readers = reports.Values.Where(r => node.IsMember(r.Node) && Serves(r) && MayBeRead(r, unbounded))
             .Select(r => Target(r.Node)).OfType<RouteTarget>().ToImmutableArray();
-        // A single node, or one that just got company, has no other copy yet, so clients read from the leader.
+        // A single node, or one that others have only just joined, has no other copy yet, so clients read from the leader.
         return readers.IsEmpty && writer is not null && open is { AcksNeeded: 0 } ? [writer] : readers;
     }
 
     /// <summary>
     /// Whether clients may keep reading from a member whose agent is silent. The agent may come back soon, and its mysqld serves meanwhile.
-    /// If gossip holds the member for dead, they may not.
+    /// If gossip considers the member dead, they may not.
     /// </summary>
     private bool KeepsItsReaders(NodeId member) => node.IsMember(member) && !node.State.Maintenance.ContainsKey(member)
         && Serves(node.Reports.Of(member)!) && node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;

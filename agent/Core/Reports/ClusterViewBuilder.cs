@@ -24,7 +24,9 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             ServiceGroup = node.Options.Group,
             Self = node.Self,
             ClusterId = node.Local.ClusterId,
-            Election = raft is null ? ElectionStatus.None : raft.Leader is null ? ElectionStatus.NoQuorum : open ? ElectionStatus.Finished : ElectionStatus.Running,
+            Election = raft is null ? ElectionStatus.None
+                : raft.Leader is null ? ElectionStatus.NoQuorum
+                : open ? ElectionStatus.Finished : ElectionStatus.Running,
             Term = raft?.Term ?? 0,
             Controller = raft?.Leader,
             CommitIndex = raft?.CommitIndex ?? 0,
@@ -69,7 +71,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         }
 
         var controllers = raft.Leader is not { } leader ? [NoQuorum()] : node.Reports.Of(leader)?.ControllerReasons ?? [];
-        var strangers = node.Gossip.Members.Where(node.Ring.IsOfAnotherCluster).Select(m => new Reason("other-cluster", node.Ring.DescribeStranger(m)));
+        var strangers = node.Gossip.Members.Where(node.Ring.IsOfAnotherCluster)
+            .Select(m => new Reason("other-cluster", node.Ring.DescribeStranger(m)));
         foreach (var reason in controllers.Concat(node.Removal.Distrusted).Concat(strangers))
         {
             yield return reason;
@@ -123,14 +126,15 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var silent = node.State.Members.Keys.Where(m => !alive.Contains(m)).Select(node.NameOf).ToList();
         return new Reason("waiting-for-quorum", $"{alive.Count} of {node.State.Members.Count}: waiting for a quorum"
             + (silent.Count == 0 ? ""
-                : $". Not heard: {string.Join(", ", silent)}. Start their machines or agents, or look at the network"));
+                : $". Not heard: {string.Join(", ", silent)}. Start their machines or agents, or check the network"));
     }
 
     private EpochView EpochViewOf(EpochRecord epoch) => new()
     {
         Number = epoch.Number,
         Leader = epoch.Leader,
-        LeaderAddress = node.State.Members.GetValueOrDefault(epoch.Leader)?.Address.Host ?? node.State.Removed.GetValueOrDefault(epoch.Leader)?.Host ?? "",
+        LeaderAddress = node.State.Members.GetValueOrDefault(epoch.Leader)?.Address.Host
+            ?? node.State.Removed.GetValueOrDefault(epoch.Leader)?.Host ?? "",
         ServerUuid = epoch.ServerUuid,
         FirstSet = epoch.FirstSet,
         Open = !epoch.Closed,
@@ -142,7 +146,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         Archived = epoch.Archived,
         Phases = epoch.Phases,
         PlansDropped = [.. epoch.PlansDropped.Select(d =>
-            new DroppedPlanView(Time(d.Plan.At), d.Plan.Target, Time(d.When), d.Reason, d.Cancelled, PlanPolicy.Describe(node.State, d.Plan)))],
+            new DroppedPlanView(
+                Time(d.Plan.At), d.Plan.Target, Time(d.When), d.Reason, d.Cancelled, PlanPolicy.Describe(node.State, d.Plan)))],
     };
 
     private RollingView? RollingRestart() => node.State.Rolling is not { } rolling ? null : new RollingView
@@ -169,7 +174,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
     private string BareName(NodeId member) =>
         node.State.Members.GetValueOrDefault(member)?.Name ?? node.State.Removed.GetValueOrDefault(member)?.Name ?? member.Short;
 
-    /// <summary>What gossip tells about each service group, by name. Computed when it is first read, perhaps on another thread.</summary>
+    /// <summary>The service groups known from gossip, by name. Computed when it is first read, perhaps on another thread.</summary>
     private Lazy<ImmutableArray<GroupView>> Groups()
     {
         var members = node.Gossip.Members;
@@ -185,7 +190,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
     {
         var living = members.Where(m => m.Status is MemberStatus.Alive or MemberStatus.Suspect).ToList();
         var leader = living.Where(m => m.Facts.Leads > 0).OrderByDescending(m => m.Facts.Leads).ThenBy(m => m.Id).FirstOrDefault();
-        var clusters = members.Select(m => m.Facts.ClusterId).Where(c => c.Length > 0).Distinct().Order(StringComparer.Ordinal).ToImmutableArray();
+        var clusters = members.Select(m => m.Facts.ClusterId).Where(c => c.Length > 0)
+            .Distinct().Order(StringComparer.Ordinal).ToImmutableArray();
         return new GroupView(
             group,
             clusters,
@@ -194,9 +200,11 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             leader?.Id,
             leader?.Facts.Leads ?? 0,
             [
-                .. members.OrderBy(m => MemberOrder.Key(m.Address.Host), StringComparer.Ordinal).ThenBy(m => m.Address.RingPort).ThenBy(m => m.Id)
+                .. members.OrderBy(m => MemberOrder.Key(m.Address.Host), StringComparer.Ordinal)
+                    .ThenBy(m => m.Address.RingPort).ThenBy(m => m.Id)
                     .Select(m => new GroupMemberView(
-                        m.Id, m.Facts.Name, m.Address, node.Ring.LivenessOf(m.Id, m), m.Facts.ClusterId, m.Facts.AgentVersion, m.Facts.Leads)),
+                        m.Id, m.Facts.Name, m.Address, node.Ring.LivenessOf(m.Id, m),
+                        m.Facts.ClusterId, m.Facts.AgentVersion, m.Facts.Leads)),
             ]);
     }
 }

@@ -77,7 +77,7 @@ internal sealed class HostConditions(NodeContext node)
         if (guard.Problem != _guard)
         {
             _guard = guard.Problem;
-            node.Out.Event("unguarded", _guard.Length > 0 ? _guard : "the guard is there again");
+            node.Out.Event("unguarded", _guard.Length > 0 ? _guard : "the guard is running again");
             node.Reporter.ReportSoon();
         }
     }
@@ -87,7 +87,7 @@ internal sealed class HostConditions(NodeContext node)
         if (access.Problem != _api)
         {
             _api = access.Problem;
-            node.Out.Event("api-access", _api.Length > 0 ? _api : "the API's tokens and certificate are in order again");
+            node.Out.Event("api-access", _api.Length > 0 ? _api : "the API's tokens and certificate are valid again");
             node.Reporter.ReportSoon();
         }
     }
@@ -95,10 +95,10 @@ internal sealed class HostConditions(NodeContext node)
     public void Noted(BackupsNoted backups)
     {
         var before = _backups;
-        _backups = backups; // the next report has what was seen
+        _backups = backups; // the next report includes the new status
         if (backups.Problem != before.Problem)
         {
-            node.Out.Event("backups", backups.Problem.Length > 0 ? backups.Problem : "backups are in order again");
+            node.Out.Event("backups", backups.Problem.Length > 0 ? backups.Problem : "backups work again");
             node.Reporter.ReportSoon();
         }
 
@@ -141,7 +141,8 @@ internal sealed class HostConditions(NodeContext node)
         if (noted.Problem.Length > 0 || !_ringKeys.Fingerprints.IsEmpty)
         {
             var others = noted.Fingerprints.Length > 1 ? $", and accepts {string.Join(" and ", noted.Fingerprints.Skip(1))} too" : "";
-            node.Out.Event("ring-key", noted.Problem.Length > 0 ? noted.Problem : $"this node uses ring key {noted.Fingerprints[0]}{others}");
+            node.Out.Event(
+                "ring-key", noted.Problem.Length > 0 ? noted.Problem : $"this node uses ring key {noted.Fingerprints[0]}{others}");
         }
 
         _ringKeys = noted;

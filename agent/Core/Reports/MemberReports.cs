@@ -9,7 +9,7 @@ internal sealed class MemberReports(NodeContext node)
 {
     private readonly Dictionary<NodeId, (MemberReport Report, Instant At)> _all = [];
     private ImmutableSortedDictionary<NodeId, MemberReport> _fresh = ImmutableSortedDictionary<NodeId, MemberReport>.Empty;
-    private Instant _freshUntil = Instant.Never; // none of the fresh reports expires before
+    private Instant _freshUntil = Instant.Never; // no fresh report expires before this instant
 
     /// <summary>The last report of each member, however old.</summary>
     public IReadOnlyDictionary<NodeId, (MemberReport Report, Instant At)> All => _all;
@@ -36,7 +36,9 @@ internal sealed class MemberReports(NodeContext node)
 
     /// <summary>The report of the node that leads the open epoch, once its mysqld does.</summary>
     public MemberReport? Leader => node.State.Current is { Closed: false } open
-        && Fresh.GetValueOrDefault(open.Leader) is { Leading: true, Status: not null } leader && leader.RoleEpoch == open.Number ? leader : null;
+        && Fresh.GetValueOrDefault(open.Leader) is { Leading: true, Status: not null } leader && leader.RoleEpoch == open.Number
+        ? leader
+        : null;
 
     /// <summary>
     /// Whether some member has measured which servers it reaches, however long ago. This is read in every step, and rarely true.

@@ -6,7 +6,7 @@ using MySqlHa.Gossip;
 
 namespace MySqlHa.Core;
 
-/// <summary>Builds the view of each member: what it reported, what gossip tells about it, and its health.</summary>
+/// <summary>Builds the view of each member: its report, its gossip record, and its health.</summary>
 internal sealed class MemberViewBuilder(NodeContext node)
 {
     public ImmutableArray<MemberView> Build(Instant now)
@@ -50,7 +50,8 @@ internal sealed class MemberViewBuilder(NodeContext node)
     {
         var current = node.State.Current;
         var known = node.Reports.All.TryGetValue(info.Id, out var entry) ? entry.Report : null;
-        var report = known is not null && (info.Id == node.Self || now - entry.At <= node.Timing.ReportFresh * 2) ? known : null; // recent enough to show
+        // Only a recent report is shown.
+        var report = known is not null && (info.Id == node.Self || now - entry.At <= node.Timing.ReportFresh * 2) ? known : null;
         var status = report?.Status;
         var inEpoch = report is not null && current is { Closed: false } && report.RoleEpoch == current.Number;
         var view = new MemberView
@@ -62,7 +63,9 @@ internal sealed class MemberViewBuilder(NodeContext node)
             Liveness = node.Ring.LivenessOf(info.Id, gossip),
             Voter = node.Raft?.Configuration.Voters.Contains(info.Id) ?? false,
             Standing = StandingOf(info.Id),
-            Role = !inEpoch ? MemberRole.None : report!.Leading ? MemberRole.Leader : status?.ReceiverRunning == true ? MemberRole.Follower : MemberRole.None,
+            Role = !inEpoch ? MemberRole.None
+                : report!.Leading ? MemberRole.Leader
+                : status?.ReceiverRunning == true ? MemberRole.Follower : MemberRole.None,
             ReportAgeSeconds = known is null ? null : (now - entry.At).TotalSeconds,
             Mysqld = report?.Mysqld ?? MysqldState.Unknown,
             ServerUuid = status?.ServerUuid ?? "",
@@ -84,13 +87,15 @@ internal sealed class MemberViewBuilder(NodeContext node)
             ApplierRunning = status?.ApplierRunning ?? false,
             Acker = current?.Ackers.Contains(info.Id) ?? false,
             Activity = report?.Activity ?? "",
-            Problems = [.. report?.Problems ?? [], .. report is null ? [] : LeaseProblem(report, current), .. StrangersProblem(info.Id, gossip)],
+            Problems =
+                [.. report?.Problems ?? [], .. report is null ? [] : LeaseProblem(report, current), .. StrangersProblem(info.Id, gossip)],
             Tags = [.. info.Tags.Words()],
             RingKeys = report?.RingKeys ?? [],
             Certificate = known?.Certificate ?? "",
             Maintenance = node.State.Maintenance.TryGetValue(info.Id, out var maintenance)
                 ? new MaintenanceView(
-                    ClusterViewBuilder.Time(maintenance.Since), ClusterViewBuilder.Time(maintenance.Until), PlainText.OneLine(maintenance.Reason))
+                    ClusterViewBuilder.Time(maintenance.Since), ClusterViewBuilder.Time(maintenance.Until),
+                    PlainText.OneLine(maintenance.Reason))
                 : null,
         };
         return view with { Health = known?.CatchingUp == true && view.Role == MemberRole.Follower ? MemberHealth.Warning : HealthOf(view) };

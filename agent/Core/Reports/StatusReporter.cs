@@ -165,7 +165,7 @@ internal sealed class StatusReporter(NodeContext node)
 
         if (node.Mysqld.Role == MysqldRole.Following && node.Effects.IsCatchingUp)
         {
-            yield return new Reason("catching-up", "it does not yet have everything that the leader had when it began to follow");
+            yield return new Reason("catching-up", "this node does not yet have everything that the leader had when it began to follow");
         }
 
         if (node.Mysqld.Problem is { } problem)
@@ -176,7 +176,8 @@ internal sealed class StatusReporter(NodeContext node)
         if (node.Mysqld.Status is { } status && status.Executed.ToString().Length is > MemberReport.LongestSet and var length)
         {
             yield return new Reason(
-                "too-many-gaps", $"gtid_executed has {length} characters; only {MemberReport.LongestSet} can always be sent to the other nodes");
+                "too-many-gaps",
+                $"gtid_executed has {length} characters; only {MemberReport.LongestSet} can always be sent to the other nodes");
         }
 
         if (!node.Applier.Sessions.IsEmpty)

@@ -43,7 +43,8 @@ public static class BinlogArchive
             }
 
             var manifest = new ArchiveManifest(now, uuid, extra, notFound, files.ToImmutable());
-            SecretFile.Write(Path.Combine(directory, "manifest.json"), JsonSerializer.Serialize(manifest, SupervisionJson.Default.ArchiveManifest));
+            SecretFile.Write(
+                Path.Combine(directory, "manifest.json"), JsonSerializer.Serialize(manifest, SupervisionJson.Default.ArchiveManifest));
             DurableDirectory.Sync(directory);
             DurableDirectory.Sync(destination);
             return (directory, manifest);
@@ -55,7 +56,9 @@ public static class BinlogArchive
         }
     }
 
-    /// <summary>Every log from the first that may hold one of them; relay logs only for what the binary logs lack.</summary>
+    /// <summary>
+    /// Chooses all binary logs from the first that may hold an extra transaction; relay logs only for those still missing.
+    /// </summary>
     private static (List<string> Paths, GtidSet NotFound) Choose(string dataDirectory, GtidSet extra)
     {
         var binlogs = Binlogs(dataDirectory, extra);
@@ -72,7 +75,7 @@ public static class BinlogArchive
         return ([.. chosen.Select(f => f.Path)], missing);
     }
 
-    /// <summary>For a name: what a damaged file gives for an id may be anything.</summary>
+    /// <summary>Shortens the uuid for a directory name. A uuid read from a damaged file may be any text.</summary>
     private static string Short(string? uuid) => Guid.TryParseExact(uuid, "D", out _) ? uuid[..8] : "unknown";
 
     private static bool MayHold(BinlogFile file, GtidSet extra) =>
@@ -86,7 +89,7 @@ public static class BinlogArchive
         Directory.EnumerateFiles(directory, $"{name}.*")
             .Select(f => (Path: f, Number: NumberOf(f))).Where(f => f.Number is not null).OrderBy(f => f.Number).Select(f => f.Path);
 
-    /// <summary>Null: it is no log ("binlog", "binlog.", "binlog.index").</summary>
+    /// <summary>Null: the file is not a log ("binlog", "binlog.", "binlog.index").</summary>
     private static int? NumberOf(string path) =>
         Path.GetExtension(path) is ['.', .. var text] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number

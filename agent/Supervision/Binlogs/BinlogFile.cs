@@ -6,10 +6,10 @@ namespace MySqlHa.Supervision;
 /// The transactions before and in a binary or relay log, read only from the events' headers and GTIDs. Null if the file is encrypted or has
 /// an unknown format: then it may contain anything.
 /// </summary>
-/// <param name="Torn">It ends within an event, or is damaged there: what follows was not read and may be anything too.</param>
+/// <param name="Torn">The log ends within an event, or is damaged there. The rest was not read, and may contain anything.</param>
 internal sealed record BinlogFile(string Path, GtidSet? Before, GtidSet? Inside, bool Torn)
 {
-    /// <summary>A set of more is none that a server writes; its length is damaged.</summary>
+    /// <summary>In bytes. No server writes a larger set, so a greater length means damage.</summary>
     public const int LargestSet = 1 << 26;
 
     public static BinlogFile Read(string path)
@@ -43,8 +43,7 @@ internal sealed record BinlogFile(string Path, GtidSet? Before, GtidSet? Inside,
     }
 
     /// <summary>
-    /// The transactions of all logs before this one, by its head alone, however long the log is. Null: the head is damaged, or has no
-    /// checksum that would tell.
+    /// Returns the transactions of all earlier logs, reading only this log's header. Null: the header is damaged, or has no checksum.
     /// </summary>
     public static GtidSet? ReadBefore(string path)
     {
@@ -56,8 +55,8 @@ internal sealed record BinlogFile(string Path, GtidSet? Before, GtidSet? Inside,
     }
 
     /// <summary>
-    /// The first binary log that holds some of these transactions: each log's head names all that stands before it. Null: no log that is
-    /// left has any.
+    /// Returns the first binary log that holds some of these transactions, using the headers, which list all earlier transactions. Null: no
+    /// remaining log has any.
     /// </summary>
     public static string? FirstWith(string dataDirectory, GtidSet missing)
     {

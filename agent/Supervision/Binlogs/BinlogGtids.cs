@@ -4,17 +4,17 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>Reads the identifiers in a log's events, with tags (since 8.3) and without.</summary>
+/// <summary>Reads the GTIDs in a log's events, with tags (since 8.3) and without.</summary>
 internal static class BinlogGtids
 {
     private const int UuidLength = 16;
     private const int ChecksumLength = 4;
     private const int LongestTag = 32;
 
-    /// <summary>More than any identifier takes, its tag included.</summary>
+    /// <summary>An upper bound for the bytes of a GTID, including its tag.</summary>
     private const int Longest = 256;
 
-    /// <summary>Of an event that begins a transaction: "uuid" or "uuid:tag", and the number. Null: written in an unknown way.</summary>
+    /// <summary>Reads the event that begins a transaction: "uuid" or "uuid:tag", and the number. Null: unknown format.</summary>
     public static (string Source, long Number)? Read(BinlogReader log) => log.Type switch
     {
         BinlogEvent.Gtid => ReadPlain(WithoutChecksum(log.Body(Longest))),
@@ -107,13 +107,13 @@ internal static class BinlogGtids
         return true;
     }
 
-    /// <summary>MySQL's encoding of a set: how many sources, then of each its intervals [from, to). Null for an unknown encoding.</summary>
+    /// <summary>Decodes a GTID set: the number of sources, then each source's intervals [from, to). Null: unknown encoding.</summary>
     public static GtidSet? ReadSet(ReadOnlySpan<byte> body)
     {
         try
         {
             var head = BinaryPrimitives.ReadUInt64LittleEndian(body);
-            // The highest byte tells the format: 1 has tags, and the count in the six bytes between.
+            // The highest byte gives the format: 1 has tags, and the count in the six bytes between.
             var tagged = head >> 56 == 1;
             var sources = tagged ? (head >> 8) & 0xffff_ffff_ffff : head;
             if (sources > 1_000_000)
@@ -153,18 +153,19 @@ internal static class BinlogGtids
         }
         catch (Exception e) when (e is ArgumentOutOfRangeException or IndexOutOfRangeException)
         {
-            return null; // it ends before it should, or holds what are no intervals
+            return null; // the set is truncated, or has invalid intervals
         }
     }
 
-    /// <summary>False where one is none.</summary>
+    /// <summary>Returns false if an interval is invalid.</summary>
     private static bool ReadIntervals(List<GtidInterval> intervals, ref ReadOnlySpan<byte> body)
     {
         var count = BinaryPrimitives.ReadUInt64LittleEndian(body);
         body = body[8..];
         for (var i = 0UL; i < count; i++)
         {
-            var (first, last) = (BinaryPrimitives.ReadInt64LittleEndian(body), unchecked(BinaryPrimitives.ReadInt64LittleEndian(body[8..]) - 1));
+            var (first, last) =
+                (BinaryPrimitives.ReadInt64LittleEndian(body), unchecked(BinaryPrimitives.ReadInt64LittleEndian(body[8..]) - 1));
             if (!GtidSet.IsInterval(first, last))
             {
                 return false;
@@ -177,19 +178,19 @@ internal static class BinlogGtids
         return true;
     }
 
-    /// <summary>Nor the last bytes where there is none: times and versions stand there, which do not matter here.</summary>
+    /// <summary>Drops the last bytes even if there is no checksum: they hold times and versions, which do not matter here.</summary>
     private static ReadOnlySpan<byte> WithoutChecksum(byte[] body) => body.AsSpan(0, Math.Max(0, body.Length - ChecksumLength));
 
-    /// <summary>Flags 1, uuid 16, number 8.</summary>
+    /// <summary>Layout in bytes: flags 1, uuid 16, number 8.</summary>
     private static (string, long)? ReadPlain(ReadOnlySpan<byte> body) =>
         body.Length < 1 + UuidLength + 8 ? null
         : Numbered(Uuid(body[1..]), BinaryPrimitives.ReadInt64LittleEndian(body[(1 + UuidLength)..]));
 
-    /// <summary>Null for a number that MySQL gives no transaction.</summary>
+    /// <summary>Null if the number is not a valid transaction number.</summary>
     private static (string, long)? Numbered(string source, long number) =>
         number is >= 1 and <= GtidSet.LastNumber ? (source, number) : null;
 
-    /// <summary>Letters, digits and _, no digit first, as MySQL keeps them. Null: no tag.</summary>
+    /// <summary>Letters, digits and _, no digit first, as MySQL stores tags. Null: the tag is invalid.</summary>
     private static string? Tag(ReadOnlySpan<byte> bytes)
     {
         foreach (var c in bytes)
@@ -204,7 +205,7 @@ internal static class BinlogGtids
     }
 
     /// <summary>
-    /// Written as numbers of variable length: version, size, the last field that must be known; then fields, each behind its own number:
+    /// Written as numbers of variable length: version, size, the last field that must be known; then fields, each after its own number:
     /// 0 flags, 1 uuid (byte by byte), 2 number (with a sign in its lowest bit), 3 tag, and others that do not matter here.
     /// </summary>
     private static (string, long)? ReadTagged(ReadOnlySpan<byte> body)
@@ -251,7 +252,7 @@ internal static class BinlogGtids
     }
 
     /// <summary>
-    /// Behind flags, uuid and number: the kind of logical clock 1, its two numbers 8 each, then the time of the commit on this server in 7
+    /// After flags, uuid and number: the kind of logical clock 1, its two numbers 8 each, then the time of the commit on this server in 7
     /// bytes. The highest bit says that the time on the first server follows.
     /// </summary>
     private static long? ReadPlainTime(ReadOnlySpan<byte> body)
@@ -273,7 +274,7 @@ internal static class BinlogGtids
         }
     }
 
-    /// <summary>Field 6 is the time of the commit on this server, 7 that on the first one, where it is another.</summary>
+    /// <summary>Field 6 is the time of the commit on this server, 7 the time on the original server, if it differs.</summary>
     private static long? ReadTaggedTime(ReadOnlySpan<byte> body)
     {
         try
@@ -307,7 +308,7 @@ internal static class BinlogGtids
         }
     }
 
-    /// <summary>As many low 1-bits in the first byte as bytes follow it; the rest, little-endian, is the number.</summary>
+    /// <summary>The low 1-bits of the first byte count the bytes that follow; the remaining bits are the number, little-endian.</summary>
     private static ulong ReadNumber(ref ReadOnlySpan<byte> body)
     {
         var more = System.Numerics.BitOperations.TrailingZeroCount(~(uint)body[0]);

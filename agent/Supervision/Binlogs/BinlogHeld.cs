@@ -7,10 +7,10 @@ namespace MySqlHa.Supervision;
 /// All transactions of a stopped server, by its last binary log: those before it and those in it. The next start of mysqld commits exactly
 /// these. mysqld itself cuts off an incomplete transaction at the end, so that does not count.
 /// </summary>
-/// <param name="Refusal">Why the log does not tell; null: it does.</param>
+/// <param name="Refusal">Why the transactions cannot be read from the log; null: they were read.</param>
 public sealed record BinlogHeld(GtidSet Transactions, string ServerUuid, string? Refusal)
 {
-    /// <summary>Throws <see cref="SupervisionException"/> where a server uses the data.</summary>
+    /// <summary>Throws <see cref="SupervisionException"/> if a server uses the data.</summary>
     public static BinlogHeld Read(string dataDirectory)
     {
         if (DataInUse.By(dataDirectory) is { } user)
@@ -42,7 +42,7 @@ public sealed record BinlogHeld(GtidSet Transactions, string ServerUuid, string?
                 return Damaged(path, log);
             }
 
-            // Transactions do not overlap: behind the next one's beginning each is whole.
+            // Transactions do not overlap: each is complete once the next one begins.
             var begins = log.Type is BinlogEvent.Gtid or BinlogEvent.TaggedGtid;
             if (last.Open is { } whole && (begins || last.EndsWith(log)))
             {
@@ -52,7 +52,8 @@ public sealed record BinlogHeld(GtidSet Transactions, string ServerUuid, string?
 
             if (begins && !last.BeginsWith(log))
             {
-                return Refuse(string.Create(CultureInfo.InvariantCulture, $"a GTID in {Path.GetFileName(path)} has an unknown format, at byte {log.Start}"));
+                return Refuse(string.Create(
+                    CultureInfo.InvariantCulture, $"a GTID in {Path.GetFileName(path)} has an unknown format, at byte {log.Start}"));
             }
         }
 
@@ -73,10 +74,10 @@ public sealed record BinlogHeld(GtidSet Transactions, string ServerUuid, string?
 
         public (string Source, long Number)? Open { get; set; }
 
-        /// <summary>A table was made: by a whole transaction, or by the first part of CREATE TABLE … SELECT.</summary>
+        /// <summary>A table was created, either by a whole transaction, or by the first part of CREATE TABLE … SELECT.</summary>
         public bool IsUnclear { get => field && Open is not null; private set; }
 
-        /// <summary>False where its identifier is written in an unknown way.</summary>
+        /// <summary>Returns false if the GTID has an unknown format.</summary>
         public bool BeginsWith(BinlogReader log)
         {
             (Open, _first, IsUnclear) = (BinlogGtids.Read(log), true, false);

@@ -1,6 +1,6 @@
 namespace MySqlHa.Supervision;
 
-/// <summary>A place in the binary logs of a running server, from which they are read on.</summary>
+/// <summary>The position in a running server's binary logs at which reading resumes.</summary>
 internal sealed class BinlogPosition(string dataDirectory)
 {
     private string _path = "";
@@ -11,8 +11,8 @@ internal sealed class BinlogPosition(string dataDirectory)
 
     public void Set(string path, long at) => (_path, _at) = (path, at);
 
-    /// <param name="read">Takes one log after the other, and returns where in it the next call goes on.</param>
-    /// <param name="cancellation">Between two logs.</param>
+    /// <param name="read">Called for each log in turn. Returns the offset at which the next call resumes.</param>
+    /// <param name="cancellation">Checked between two logs.</param>
     public void ReadOn(Func<BinlogReader, long> read, CancellationToken cancellation)
     {
         foreach (var path in BinlogArchive.LogFiles(dataDirectory, "binlog").SkipWhile(p => string.CompareOrdinal(p, _path) < 0).ToList())
@@ -28,7 +28,8 @@ internal sealed class BinlogPosition(string dataDirectory)
         }
     }
 
-    /// <summary>Throws <see cref="SupervisionException"/> where the log is encrypted.</summary>
+    /// <summary>Throws <see cref="SupervisionException"/> if the log is encrypted.</summary>
     public static BinlogReader Open(string path) => BinlogReader.Open(path)
-        ?? throw new SupervisionException(SupervisionError.ArchiveFailed, $"{Path.GetFileName(path)} is encrypted, so this agent cannot read what is in it.");
+        ?? throw new SupervisionException(
+            SupervisionError.ArchiveFailed, $"{Path.GetFileName(path)} is encrypted, so this agent cannot read it.");
 }

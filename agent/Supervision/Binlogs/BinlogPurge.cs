@@ -9,8 +9,8 @@ namespace MySqlHa.Supervision;
 /// </summary>
 internal static class BinlogPurge
 {
-    /// <summary>Throws <see cref="SupervisionException"/> where a server uses the data.</summary>
-    /// <param name="had">Only logs go whose transactions are all in this set.</param>
+    /// <summary>Throws <see cref="SupervisionException"/> if a server uses the data.</summary>
+    /// <param name="had">A log is deleted only if all its transactions are in this set.</param>
     /// <returns>The bytes that were freed.</returns>
     public static long Run(string directory, GtidSet had)
     {
@@ -27,7 +27,7 @@ internal static class BinlogPurge
         return gone.Sum(l => l.Bytes);
     }
 
-    /// <summary>The transactions before the last log, which the server has committed. Those that came by a clone are missing.</summary>
+    /// <summary>The transactions before the last log, which the server has committed. Those from a clone are missing.</summary>
     public static GtidSet Committed(string directory) =>
         Listed(directory).Logs.Select(l => l.Before).OfType<GtidSet>().LastOrDefault() ?? GtidSet.Empty;
 

@@ -4,27 +4,27 @@ using System.Text;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// A statement in a binary log. <paramref name="EngineCommits"/>: it was written with the number of an engine's transaction, as a change of
-/// the data dictionary that is atomic: without this event InnoDB undoes it at its next start.
+/// A statement in a binary log. <paramref name="EngineCommits"/>: it was logged with an engine's transaction id, as an atomic change of the
+/// data dictionary. Without this event InnoDB rolls it back at its next start.
 /// </summary>
 internal sealed record BinlogQuery(string Schema, string Text, bool EngineCommits)
 {
-    /// <summary>More of an event than this is its text alone, of which only the beginning tells something.</summary>
+    /// <summary>Beyond this length an event has only statement text, of which only the beginning matters.</summary>
     public const int LongestHead = FixedLength + ushort.MaxValue + byte.MaxValue + 1 + LongestText + ChecksumLength;
 
     private const int FixedLength = 13;
     private const int ChecksumLength = 4;
-    private const int LongestText = 320; // the end of an XA transaction with the longest names there are
+    private const int LongestText = 320; // fits the end of an XA transaction with the longest possible names
     private const byte UpdatedSchemas = 12;
     private const byte LoggedWithXid = 17;
     private const byte TooManySchemas = 254;
 
-    /// <summary>For a sentence.</summary>
+    /// <summary>The beginning of the text, for messages.</summary>
     public string Beginning => Text.Length <= 100 ? Text : Text[..100];
 
-    /// <param name="body">Of the event; what is missing at its end is missing in the text.</param>
-    /// <param name="longest">No more of the text than this.</param>
-    /// <returns>Null where it is written in a way this does not know.</returns>
+    /// <param name="body">The event's body. If it is truncated, so is the text.</param>
+    /// <param name="longest">The maximum length of the text.</param>
+    /// <returns>Null if the format is unknown.</returns>
     public static BinlogQuery? Read(ReadOnlySpan<byte> body, int longest = LongestText)
     {
         // thread 4, time 4, length of the schema's name 1, error 2, length of the variables 2
@@ -41,7 +41,7 @@ internal sealed record BinlogQuery(string Schema, string Text, bool EngineCommit
             HasXid(body.Slice(FixedLength, variables)));
     }
 
-    /// <summary>Goes from one status variable to the next: each is a number and a value of a length that the number tells.</summary>
+    /// <summary>Scans the status variables. Each is a code, followed by a value whose length depends on the code.</summary>
     private static bool HasXid(ReadOnlySpan<byte> variables)
     {
         try

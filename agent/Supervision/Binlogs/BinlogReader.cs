@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>What an event of a binary or relay log is; the numbers are MySQL's. Only those that matter here have a name.</summary>
+/// <summary>The type of a binary or relay log event; the numbers are MySQL's. Only those that matter here have a name.</summary>
 internal enum BinlogEvent : byte
 {
     Query = 2,
@@ -22,7 +22,7 @@ internal enum BinlogEvent : byte
 /// <summary>Walks over the events of one binary or relay log by their headers.</summary>
 internal sealed class BinlogReader : IDisposable
 {
-    /// <summary>In the format description: the log was not closed in order.</summary>
+    /// <summary>In the format description: the log was not closed cleanly.</summary>
     public const ushort InUse = 1;
 
     private const int HeaderLength = 19;
@@ -46,19 +46,20 @@ internal sealed class BinlogReader : IDisposable
 
     public long End { get; private set; } = Magic.Length;
 
-    /// <summary>The log ends within an event, or what stands there is none.</summary>
+    /// <summary>The log ends within an event, or the bytes there are not an event.</summary>
     public bool Torn { get; private set; }
 
     /// <summary>
-    /// The event says that it ends where it does: none is missing before it. In binary logs alone; what a relay log holds tells of places
-    /// at its source.
+    /// The end position in the event's header matches its actual end, so no earlier event is missing. Only for binary logs: the positions
+    /// in a relay log refer to the source's log.
     /// </summary>
     public bool InPlace => EndsAt(End);
 
     public static ReadOnlySpan<byte> Magic => [0xfe, (byte)'b', (byte)'i', (byte)'n'];
 
-    /// <summary>Null: it is encrypted, or no log.</summary>
-    public static BinlogReader? Open(string path) => Open(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16));
+    /// <summary>Null: the file is encrypted, or is not a log.</summary>
+    public static BinlogReader? Open(string path) =>
+        Open(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16));
 
     /// <summary>The same for a log that is not in a file; the reader disposes of the stream.</summary>
     public static BinlogReader? Open(Stream file)
@@ -73,7 +74,7 @@ internal sealed class BinlogReader : IDisposable
         return null;
     }
 
-    /// <summary>Goes on where an earlier reader of the same log ended.</summary>
+    /// <summary>Resumes where an earlier reader of the same log ended.</summary>
     public void GoOnAt(long end) => End = end;
 
     /// <summary>The next event; false at the end, torn or not.</summary>
@@ -94,8 +95,8 @@ internal sealed class BinlogReader : IDisposable
     }
 
     /// <summary>
-    /// Asked of a torn log: it ends as one that was being written, by part of an event that has its place there, or by zeros. Else
-    /// something is damaged, and what follows may be anything.
+    /// Whether a torn log ends like an interrupted write: with part of a correctly positioned event, or with zeros. Otherwise the log is
+    /// damaged, and the rest may contain anything.
     /// </summary>
     public bool EndedWhileWritten()
     {
@@ -116,7 +117,7 @@ internal sealed class BinlogReader : IDisposable
         return true;
     }
 
-    /// <summary>What is behind the header, checksum included; at most so many bytes of it: a length may be damaged.</summary>
+    /// <summary>Returns the bytes after the header, including the checksum, up to a limit, because the length may be damaged.</summary>
     public byte[] Body(int most)
     {
         var body = new byte[Math.Min(End - Start - HeaderLength, most)];
@@ -125,7 +126,7 @@ internal sealed class BinlogReader : IDisposable
         return body;
     }
 
-    /// <summary>The event as it is, header and checksum included, from <paramref name="from"/> on; at most so many bytes of it.</summary>
+    /// <summary>Copies the raw event, including header and checksum, starting at <paramref name="from"/> and up to a limit.</summary>
     public void CopyTo(Stream to, long from, long most)
     {
         _file.Position = Start + from;
@@ -139,7 +140,7 @@ internal sealed class BinlogReader : IDisposable
         }
     }
 
-    /// <summary>Whether the event is as it was written. Only in logs with checksums (<see cref="HasChecksums"/>).</summary>
+    /// <summary>Whether the event matches its checksum. Only in logs with checksums (<see cref="HasChecksums"/>).</summary>
     public bool IsIntact()
     {
         var left = End - Start - HeaderLength - ChecksumLength;
@@ -152,7 +153,7 @@ internal sealed class BinlogReader : IDisposable
         _header.CopyTo(header);
         if (Type == BinlogEvent.FormatDescription)
         {
-            header[FlagsAt] &= unchecked((byte)~InUse); // set and cleared in place, so it is summed up as cleared
+            header[FlagsAt] &= unchecked((byte)~InUse); // set and cleared in place, so the checksum treats it as cleared
         }
 
         var crc = Crc32.Append(Crc32.Start, header);
@@ -169,7 +170,7 @@ internal sealed class BinlogReader : IDisposable
         return ~crc == BinaryPrimitives.ReadUInt32LittleEndian(_part);
     }
 
-    /// <summary>Asked of the format description: the byte before its own checksum names the kind; 1 is CRC-32.</summary>
+    /// <summary>Call this at the format description: the byte before its checksum names the algorithm; 1 is CRC-32.</summary>
     public bool HasChecksums()
     {
         _file.Position = End - ChecksumLength - 1;
@@ -183,6 +184,6 @@ internal sealed class BinlogReader : IDisposable
     /// <summary>Reads the size again only if it seems too small: that is a system call, and a log has millions of events.</summary>
     private bool Reaches(long end) => end <= _size || end <= (_size = _file.Length);
 
-    /// <summary>Only the lower half is written.</summary>
+    /// <summary>The header has only the lower 32 bits of the position.</summary>
     private bool EndsAt(long end) => BinaryPrimitives.ReadUInt32LittleEndian(_header.AsSpan(NextAt)) == unchecked((uint)end);
 }

@@ -11,7 +11,7 @@ namespace MySqlHa.Supervision;
 /// <param name="Keep">The transactions with which the next epoch began. Everything else was never acknowledged.</param>
 public sealed record RewindOrder(long Epoch, string ServerUuid, GtidSet Began, GtidSet Keep);
 
-/// <summary>How a rewind ended. A closed family.</summary>
+/// <summary>How a rewind ended. All cases are defined here.</summary>
 public abstract record RewindOutcome
 {
     /// <summary>The transactions are in the archive, and no longer in the log.</summary>
@@ -33,7 +33,7 @@ public static class BinlogRewind
 {
     private const string Index = "binlog.index";
 
-    /// <summary>Throws <see cref="SupervisionException"/> where a server uses the data, or a file cannot be read or written.</summary>
+    /// <summary>Throws <see cref="SupervisionException"/> if a server uses the data, or a file cannot be read or written.</summary>
     public static async Task<RewindOutcome> RunAsync(
         string dataDirectory, RewindOrder order, string archives, DateTimeOffset now, CancellationToken cancellation)
     {
@@ -129,11 +129,11 @@ public static class BinlogRewind
             throw new SupervisionException(SupervisionError.DataInUse, $"The data directory '{dataDirectory}' is in use by {user}.");
         }
 
-        // An interrupted rewind may have taken the uuid away already: then there is its archive.
+        // An interrupted rewind may have removed the uuid already; in that case its archive exists.
         var uuid = DataDirectory.ServerUuid(dataDirectory);
         if (uuid != order.ServerUuid && (uuid is not null || made is null))
         {
-            return $"the data is not that of {order.ServerUuid}, which led epoch {order.Epoch}, but of {uuid ?? "nobody"}";
+            return $"the data is not that of {order.ServerUuid}, which led epoch {order.Epoch}, but of {uuid ?? "no known server"}";
         }
 
         var tables = ForeignData.OtherEngines(dataDirectory).ToList();
@@ -149,14 +149,14 @@ public static class BinlogRewind
         return new RewindOutcome.Cut(archive, tail.Transactions);
     }
 
-    /// <summary>An earlier rewind was interrupted when all was done but to say so.</summary>
+    /// <summary>An earlier rewind was interrupted after the cut, before it reported the result.</summary>
     private static RewindOutcome.Cut Done(string dataDirectory, string archive, ArchiveManifest made)
     {
         DataDirectory.ForgetServerUuid(dataDirectory);
         return new RewindOutcome.Cut(archive, made.Transactions);
     }
 
-    /// <summary>The log's head, then the tail. Returns the hash of what was read.</summary>
+    /// <summary>Copies the log's header, then the tail. Returns the hash of what was read.</summary>
     private static async Task<string> CopyAsync(string log, BinlogTail tail, string copy, CancellationToken cancellation)
     {
         using var sum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

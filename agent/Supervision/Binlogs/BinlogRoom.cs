@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>The binary logs of a data directory and the room that they take, oldest first, by their heads alone.</summary>
+/// <summary>The binary logs of a data directory and their sizes, oldest first. Only their headers are read.</summary>
 internal sealed record BinlogRoom(IReadOnlyList<(string Path, long Bytes, GtidSet? Before)> Logs)
 {
     public long Bytes => Logs.Sum(l => l.Bytes);
@@ -10,13 +10,14 @@ internal sealed record BinlogRoom(IReadOnlyList<(string Path, long Bytes, GtidSe
     public long LastBytes => Logs is [.., var last] ? last.Bytes : 0;
 
     public static BinlogRoom Read(string directory) =>
-        new([.. BinlogArchive.LogFiles(directory, "binlog").Select(path => (path, new FileInfo(path).Length, BinlogFile.ReadBefore(path)))]);
+        new([.. BinlogArchive.LogFiles(directory, "binlog")
+            .Select(path => (path, new FileInfo(path).Length, BinlogFile.ReadBefore(path)))]);
 
     /// <summary>The same as <see cref="LastBytes"/>, without reading any log.</summary>
     public static long LastBytesIn(string directory) =>
         BinlogArchive.LogFiles(directory, "binlog").LastOrDefault() is { } last ? new FileInfo(last).Length : 0;
 
-    /// <summary>The newest log before which nothing is that <paramref name="had"/> lacks. Null: each log is to be kept.</summary>
+    /// <summary>Returns the newest log whose preceding transactions are all in <paramref name="had"/>. Null: keep all logs.</summary>
     public string? FirstToKeep(GtidSet had) =>
         Logs.Skip(1).Where(l => l.Before is { } before && had.Contains(before)).Select(l => l.Path).LastOrDefault();
 }

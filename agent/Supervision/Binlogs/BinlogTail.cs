@@ -14,12 +14,12 @@ namespace MySqlHa.Supervision;
 /// <param name="Refusal">Why it must not be cut; null: it may be, or there is nothing to cut.</param>
 internal sealed record BinlogTail(GtidSet Transactions, long From, long HeadEnd, long Length, string? Refusal)
 {
-    /// <param name="keep">What the next epoch began with.</param>
-    /// <param name="began">What this server's own epoch began with: it was in the engine then.</param>
+    /// <param name="keep">The transactions that the next epoch began with.</param>
+    /// <param name="began">The transactions that this server's own epoch began with; the engine had committed them by then.</param>
     public static BinlogTail Find(string path, GtidSet keep, GtidSet began)
     {
         using var log = BinlogReader.Open(path);
-        return log is null ? Refuse("it is encrypted, or no log") : new Walk(log, keep, began).Find();
+        return log is null ? Refuse("it is encrypted, or is not a log") : new Walk(log, keep, began).Find();
     }
 
     private static BinlogTail Refuse(string why) => new(GtidSet.Empty, 0, 0, 0, why);
@@ -135,7 +135,7 @@ internal sealed record BinlogTail(GtidSet Transactions, long From, long HeadEnd,
             return null;
         }
 
-        /// <summary>An event behind the first that is not kept.</summary>
+        /// <summary>Handles an event after the first one that is not kept.</summary>
         private string? GoOn() => (_place, log.Type) switch
         {
             (Place.Begun or Place.Inside, BinlogEvent.Query) => BinlogQuery.Read(log.Body(BinlogQuery.LongestHead)) is { } query

@@ -4,7 +4,7 @@ namespace MySqlHa.Supervision;
 
 /// <summary>A transaction's place in a binary log.</summary>
 /// <param name="Source">'uuid' or 'uuid:tag'.</param>
-/// <param name="Number">Its own at that source.</param>
+/// <param name="Number">The transaction's number within that source.</param>
 /// <param name="Start">Where its first event begins, in bytes.</param>
 /// <param name="End">Where its last event ends.</param>
 /// <param name="Committed">
@@ -15,8 +15,8 @@ internal sealed record BinlogTransaction(string Source, long Number, long Start,
     public string Gtid => string.Create(CultureInfo.InvariantCulture, $"{Source}:{Number}");
 
     /// <summary>
-    /// The next one from where the reader stands, which then stands behind it; null: there is none. The last one of a log that is being
-    /// written may not be whole. Throws <see cref="SupervisionException"/> for an identifier that cannot be read.
+    /// Returns the next transaction, and moves the reader past it; null: there is none. The last one of a log that is being written may be
+    /// incomplete. Throws <see cref="SupervisionException"/> if a GTID cannot be read.
     /// </summary>
     public static BinlogTransaction? Next(BinlogReader log)
     {
@@ -28,7 +28,8 @@ internal sealed record BinlogTransaction(string Source, long Number, long Start,
             }
 
             var (source, number) = BinlogGtids.Read(log) ?? throw new SupervisionException(
-                SupervisionError.ArchiveFailed, string.Create(CultureInfo.InvariantCulture, $"a GTID in a binary log has an unknown format, at byte {log.Start}"));
+                SupervisionError.ArchiveFailed,
+                string.Create(CultureInfo.InvariantCulture, $"a GTID in a binary log has an unknown format, at byte {log.Start}"));
             var (start, committed, end) = (log.Start, BinlogGtids.ReadCommitTime(log), log.End);
             while (log.Next() && !Begins(log) && log.Type is not (BinlogEvent.Rotate or BinlogEvent.Stop))
             {

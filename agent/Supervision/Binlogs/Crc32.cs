@@ -2,14 +2,14 @@ using System.Buffers.Binary;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>The CRC-32 that MySQL ends its log events with (zlib's, IEEE 802.3). Eight bytes at a step: whole logs are summed up.</summary>
+/// <summary>The CRC-32 of MySQL's log events (zlib's, IEEE 802.3). Takes eight bytes per step, because whole logs are checked.</summary>
 internal static class Crc32
 {
     public const uint Start = uint.MaxValue;
     private const int Step = 8;
     private static readonly uint[][] Tables = MakeTables();
 
-    /// <summary>Goes on from <see cref="Start"/>, or from what an earlier call returned; the sum of all is its complement.</summary>
+    /// <summary>Continues from <see cref="Start"/> or an earlier result. The checksum is the complement of the last result.</summary>
     public static uint Append(uint crc, ReadOnlySpan<byte> bytes)
     {
         var t = Tables;
@@ -29,7 +29,7 @@ internal static class Crc32
         return crc;
     }
 
-    /// <summary>The first as everybody has it; each next one is what a byte does when one more zero follows.</summary>
+    /// <summary>The first table is the standard one. Each further table is for a byte followed by one more zero byte.</summary>
     private static uint[][] MakeTables()
     {
         var tables = new uint[Step][];

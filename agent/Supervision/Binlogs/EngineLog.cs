@@ -3,18 +3,18 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Supervision;
 
 /// <summary>A table that was created with InnoDB although another engine was requested.</summary>
-/// <param name="Table">With its schema.</param>
+/// <param name="Table">The table's name with its schema.</param>
 public sealed record ReplacedEngine(string Table, string Engine);
 
 /// <summary>Finds in the binary logs of a running leader the tables for which another engine than InnoDB was requested.</summary>
 public sealed partial class EngineLog(string dataDirectory)
 {
-    /// <summary>A definition is shorter, or it is not looked at.</summary>
+    /// <summary>No more of a statement than this is read.</summary>
     private const int LongestStatement = 1 << 20;
     private const string Name = "(?:`(?:[^`]|``)+`|[^\\s`.(]+)";
     private readonly BinlogPosition _position = new(dataDirectory);
 
-    /// <summary>What was written until now is not asked for.</summary>
+    /// <summary>Skips everything that was written so far.</summary>
     public void SkipToEnd()
     {
         if (BinlogArchive.LogFiles(dataDirectory, "binlog").LastOrDefault() is { } last)
@@ -23,7 +23,7 @@ public sealed partial class EngineLog(string dataDirectory)
         }
     }
 
-    /// <summary>What came since the last call. Throws <see cref="SupervisionException"/> where a log cannot be read.</summary>
+    /// <summary>Reads the events since the last call. Throws <see cref="SupervisionException"/> if a log cannot be read.</summary>
     public IReadOnlyList<ReplacedEngine> ReadOn(CancellationToken cancellation)
     {
         var found = new List<ReplacedEngine>();
@@ -54,9 +54,10 @@ public sealed partial class EngineLog(string dataDirectory)
             return null;
         }
 
-        // The last one: each partition may name the engine too. What is quoted is no option.
+        // The last match counts, because each partition may name the engine too. Quoted text is ignored.
         var engine = Engine().Matches(Quoted().Replace(statement, " ")).LastOrDefault()?.Groups["engine"].Value ?? "InnoDB";
-        var name = string.Join('.', Part().Matches(table.Groups["name"].Value).Select(p => p.Value.Trim('`').Replace("``", "`", StringComparison.Ordinal)));
+        var name = string.Join(
+            '.', Part().Matches(table.Groups["name"].Value).Select(p => p.Value.Trim('`').Replace("``", "`", StringComparison.Ordinal)));
         return engine.Equals("InnoDB", StringComparison.OrdinalIgnoreCase) ? null
             : new ReplacedEngine(name.Contains('.', StringComparison.Ordinal) ? name : $"{schema}.{name}", engine);
     }
@@ -68,10 +69,12 @@ public sealed partial class EngineLog(string dataDirectory)
     [GeneratedRegex(Name, RegexOptions.CultureInvariant)]
     private static partial Regex Part();
 
-    [GeneratedRegex(@"'(?:[^'\\]|\\.|'')*'|""(?:[^""\\]|\\.|"""")*""|`(?:[^`]|``)*`|/\*(?!!).*?\*/", RegexOptions.Singleline | RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"'(?:[^'\\]|\\.|'')*'|""(?:[^""\\]|\\.|"""")*""|`(?:[^`]|``)*`|/\*(?!!).*?\*/",
+        RegexOptions.Singleline | RegexOptions.CultureInvariant)]
     private static partial Regex Quoted();
 
-    [GeneratedRegex(@"\bENGINE\s*=\s*(?<engine>\w+)|\bENGINE\s+(?<engine>MyISAM|MRG_MYISAM|MERGE|MEMORY|HEAP|ARCHIVE|CSV|BLACKHOLE|FEDERATED|EXAMPLE)\b",
+    [GeneratedRegex(@"\bENGINE\s*=\s*(?<engine>\w+)|"
+        + @"\bENGINE\s+(?<engine>MyISAM|MRG_MYISAM|MERGE|MEMORY|HEAP|ARCHIVE|CSV|BLACKHOLE|FEDERATED|EXAMPLE)\b",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Engine();
 }

@@ -4,14 +4,14 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>What errant transactions did.</summary>
-/// <param name="Ends">Which ended an XA transaction.</param>
-/// <param name="Data">Which changed data: somebody wrote by hand.</param>
-/// <param name="NotFound">Which are in no log any more. All others changed nothing.</param>
+/// <param name="Ends">Transactions that ended an XA transaction.</param>
+/// <param name="Data">Transactions that changed data: manual writes.</param>
+/// <param name="NotFound">Transactions that are in no log any more. All others changed nothing.</param>
 public sealed record ErrantsRead(ImmutableArray<XaEnd> Ends, GtidSet Data, GtidSet NotFound);
 
 /// <summary>
-/// Reads in the binary logs of a running server what errant transactions did. What came since the last time is read alone, for reports
-/// may write some every second.
+/// Reads what errant transactions did from the binary logs of a running server. Only events since the last call are read, because reports
+/// may write errant transactions every second.
 /// </summary>
 public sealed class ErrantLog(string dataDirectory)
 {
@@ -22,7 +22,7 @@ public sealed class ErrantLog(string dataDirectory)
     private readonly Dictionary<string, long> _wanted = []; // by source: the first number
     private readonly BinlogPosition _position = new(dataDirectory);
 
-    /// <summary>Throws <see cref="SupervisionException"/> where a log cannot be read.</summary>
+    /// <summary>Throws <see cref="SupervisionException"/> if a log cannot be read.</summary>
     public ErrantsRead Read(GtidSet wanted, CancellationToken cancellation)
     {
         lock (_gate)
@@ -44,11 +44,12 @@ public sealed class ErrantLog(string dataDirectory)
                 _position.ReadOn(Walk, cancellation);
             }
 
-            return new ErrantsRead([.. _ends.Where(e => wanted.Contains(e.Source, e.Number))], _data.ToSet().Common(wanted), wanted.Minus(_seen.ToSet()));
+            return new ErrantsRead(
+                [.. _ends.Where(e => wanted.Contains(e.Source, e.Number))], _data.ToSet().Common(wanted), wanted.Minus(_seen.ToSet()));
         }
     }
 
-    /// <summary>How an XA transaction ended on this server last; null: no log that is left tells.</summary>
+    /// <summary>How an XA transaction ended on this server last; null: no remaining log records it.</summary>
     public static bool? EndOf(string dataDirectory, string branch, CancellationToken cancellation)
     {
         foreach (var path in BinlogArchive.LogFiles(dataDirectory, "binlog").Reverse())
@@ -78,7 +79,8 @@ public sealed class ErrantLog(string dataDirectory)
     /// Those of these XA transactions that are prepared and not ended, by the newest logs. The search stops when it has found enough, at
     /// an encrypted log, or when it is cancelled.
     /// </summary>
-    public static IReadOnlySet<string> Prepared(string dataDirectory, IReadOnlySet<string> branches, int enough, CancellationToken cancellation)
+    public static IReadOnlySet<string> Prepared(
+        string dataDirectory, IReadOnlySet<string> branches, int enough, CancellationToken cancellation)
     {
         const string Prepares = "XA END ";
         var isOpen = new Dictionary<string, bool>();
@@ -88,7 +90,7 @@ public sealed class ErrantLog(string dataDirectory)
             using var log = BinlogReader.Open(path);
             if (log is null)
             {
-                break; // it may end what older logs prepared
+                break; // this log may end transactions that older logs prepared
             }
 
             var inFile = new Dictionary<string, bool>();
@@ -117,7 +119,9 @@ public sealed class ErrantLog(string dataDirectory)
             if (log.Type is BinlogEvent.Gtid or BinlogEvent.TaggedGtid)
             {
                 from = log.Start;
-                current = BinlogGtids.Read(log) is { } gtid && _wanted.TryGetValue(gtid.Source, out var first) && gtid.Number >= first ? gtid : null;
+                current = BinlogGtids.Read(log) is { } gtid && _wanted.TryGetValue(gtid.Source, out var first) && gtid.Number >= first
+                    ? gtid
+                    : null;
                 if (current is { } own)
                 {
                     _seen.Add(own.Source, own.Number);
@@ -129,7 +133,7 @@ public sealed class ErrantLog(string dataDirectory)
             }
         }
 
-        // The last one may not be whole yet; it is read again.
+        // The last transaction may be incomplete, so it is read again.
         return from;
     }
 

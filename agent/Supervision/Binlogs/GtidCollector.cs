@@ -2,7 +2,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 
-/// <summary>Gathers identifiers one by one as they stand in a log: many, and nearly always the next number of the same source.</summary>
+/// <summary>Collects GTIDs in log order. There are many, and nearly always each is the next number of the same source.</summary>
 internal sealed class GtidCollector
 {
     private readonly SortedDictionary<string, List<GtidInterval>> _sources = new(StringComparer.Ordinal);

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace MySqlHa.Supervision;
 
 /// <summary>
-/// The event behind a log's format description that tells which transactions stand in earlier logs. mysqld opens no relay log without.
+/// The event after a log's format description that lists the transactions of earlier logs. mysqld opens no relay log without it.
 /// </summary>
 internal static class PreviousGtids
 {
@@ -11,7 +11,9 @@ internal static class PreviousGtids
     private const int ChecksumLength = 4;
     private const ushort Ignorable = 0x80;
 
-    /// <summary>"None", to be put behind <paramref name="head"/>: the magic bytes and the format description of a log.</summary>
+    /// <summary>
+    /// Returns an event with the empty set, to follow <paramref name="head"/>: a log's magic bytes and format description.
+    /// </summary>
     public static byte[] None(ReadOnlySpan<byte> head)
     {
         var hasChecksum = HasChecksums(head);

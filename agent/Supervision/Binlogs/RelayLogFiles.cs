@@ -7,10 +7,10 @@ namespace MySqlHa.Supervision;
 /// </summary>
 public static class RelayLogFiles
 {
-    /// <summary>A host loses what is young: older files are synced by then.</summary>
+    /// <summary>How many of the newest files are checked. A host loses only recent data; older files are already synced.</summary>
     private const int Young = 16;
 
-    /// <summary>Null: every file that the index names is there and begins as a log does. Else what is wrong, for people.</summary>
+    /// <summary>Describes what is wrong; null: every file in the index exists and begins like a log.</summary>
     public static string? Problem(string dataDirectory)
     {
         try
@@ -22,7 +22,7 @@ public static class RelayLogFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return null; // mysqld writes the index anew just now, or has none yet
+            return null; // mysqld is rewriting the index, or has none yet
         }
     }
 

@@ -6,13 +6,10 @@ using Pulumi;
 
 namespace MySqlHa.Infra.Build;
 
-/// <summary>
-/// The agent's package, with everything it needs to run: built from the sources when their version is not there yet, or one that was
-/// built before.
-/// </summary>
+/// <summary>The agent's self-contained package: either prebuilt, or built from the sources if their version is not cached.</summary>
 public sealed class AgentBuild
 {
-    // One that no run has taken for so long is made again if it is ever wanted.
+    // Packages unused for this long are deleted, and rebuilt on demand.
     private static readonly TimeSpan Kept = TimeSpan.FromDays(30);
 
     private readonly Func<Task<string>> _archive;
@@ -23,17 +20,19 @@ public sealed class AgentBuild
         _archive = archive;
     }
 
-    /// <summary>Of the sources, or of the archive: another version is rolled out.</summary>
+    /// <summary>Hash of the sources or of the archive. A change triggers a rollout.</summary>
     public string Version { get; }
 
-    /// <summary>Throws <see cref="RunException"/> where there is nothing to build from.</summary>
+    /// <summary>Throws <see cref="RunException"/> if there is nothing to build from.</summary>
     public static AgentBuild Of(Settings settings)
     {
         if (settings.AgentArchive is { } given)
         {
             return File.Exists(given)
                 ? new AgentBuild(VersionOf(given), () => Task.FromResult(Path.GetFullPath(given)))
-                : throw new RunException($"agentArchive '{given}': there is no such file; it counts from {Environment.CurrentDirectory}");
+                : throw new RunException(
+                    $"agentArchive '{given}': there is no such file; use an absolute path, or one relative to "
+                    + Environment.CurrentDirectory);
         }
 
         if (Packaged(settings.Architecture) is { } packaged)
@@ -43,20 +42,20 @@ public sealed class AgentBuild
 
         var sources = AgentSources.Find()
             ?? throw new RunException(
-                "the agent's sources (agent/agent.csproj) are not above this program: run it in the repository, or set agentArchive");
+                "the agent's sources (agent/agent.csproj) are in no parent folder: run Pulumi in the repository, or set agentArchive");
         var runtime = settings.Architecture.Runtime;
         var version = sources.Version(runtime);
         if (Environment.Version > System.Version.Parse(sources.Runtime))
         {
             Log.Info(
-                $"the agents get .NET {sources.Runtime}, and this machine has {Environment.Version}: its fixes reach them with a "
-                + "newer release of this repository, or with another RuntimeFrameworkVersion in agent/agent.csproj");
+                $"the agents get .NET {sources.Runtime}, and this machine has {Environment.Version}: to get its fixes, use a "
+                + "newer release of this repository, or change RuntimeFrameworkVersion in agent/agent.csproj");
         }
 
         return new AgentBuild(version, () => BuildAsync(sources, version, settings.Architecture));
     }
 
-    /// <summary>Path of the archive. Throws <see cref="RunException"/> with the compiler's words where it cannot be built.</summary>
+    /// <summary>Path of the archive. Throws <see cref="RunException"/> with the compiler's output if the build fails.</summary>
     public Task<string> ArchiveAsync() => _archive();
 
     private static string VersionOf(string archive)
@@ -65,7 +64,7 @@ public sealed class AgentBuild
         return Convert.ToHexStringLower(SHA256.HashData(stream))[..12];
     }
 
-    /// <summary>What the component's package lays beside a program that uses it; null: there is none.</summary>
+    /// <summary>The agent package that the component's package copies next to the user's program, or null.</summary>
     private static string? Packaged(Architecture architecture) =>
         new DirectoryInfo(Path.Combine(AppContext.BaseDirectory, "mysqlha")) is { Exists: true } folder
             ? folder.EnumerateFiles($"mysqlha_*_{architecture.Canonical}.deb").FirstOrDefault()?.FullName

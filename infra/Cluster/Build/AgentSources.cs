@@ -5,14 +5,14 @@ using System.Xml.Linq;
 namespace MySqlHa.Infra.Build;
 
 /// <summary>
-/// What the agent is built from, as git has it. The same commit gives the same version on every system, in a clone, in an unpacked archive
-/// and after any work in the folder: an agent of another version is rolled out to all nodes.
+/// The agent's sources, as stored in git. A new version is rolled out to all nodes, so one commit must give the same version on every
+/// system: in a clone, in an unpacked archive and in a used working folder.
 /// </summary>
 public sealed class AgentSources
 {
     private static readonly string[] Single = ["Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj"];
 
-    // Everything else below agent/ is no part of a build: notes, what editors and file managers leave, lists for analyzers.
+    // Other files in agent/ do not affect the build: notes, editor and file manager leftovers, analyzer lists.
     private static readonly string[] Endings = [".cs", ".css", ".html", ".js", ".pl", ".sh", ".sql"];
 
     private AgentSources(string root) => Root = root;
@@ -20,14 +20,14 @@ public sealed class AgentSources
     /// <summary>The repository.</summary>
     public string Root { get; }
 
-    /// <summary>The .NET that machines get with the agent: as declared, whichever the SDK of this machine brings.</summary>
+    /// <summary>The declared .NET version that ships with the agent, independent of the local SDK.</summary>
     public string Runtime => Value(Path.Combine(Root, "agent", "agent.csproj"), "RuntimeFrameworkVersion")
         ?? throw new InvalidDataException("agent/agent.csproj does not name its RuntimeFrameworkVersion");
 
-    /// <summary>The agent's version, as its releases have it.</summary>
+    /// <summary>The agent's release version.</summary>
     public string Release => Value(Path.Combine(Root, "agent", "agent.csproj"), "VersionPrefix") ?? "0.0.0";
 
-    /// <summary>Looks upwards from where the program runs and from where it lies. Null: there are none.</summary>
+    /// <summary>Searches upwards from the working directory and the program's directory. Null if not found.</summary>
     public static AgentSources? Find()
     {
         foreach (var start in new[] { Environment.CurrentDirectory, AppContext.BaseDirectory })
@@ -44,18 +44,18 @@ public sealed class AgentSources
         return null;
     }
 
-    /// <summary>Null: that folder is no repository of the agent's.</summary>
+    /// <summary>Null if the folder is not the agent's repository.</summary>
     public static AgentSources? At(string root) =>
         File.Exists(Path.Combine(root, "agent", "agent.csproj")) ? new AgentSources(root) : null;
 
-    /// <summary>Paths from the root, with '/', in an order that no system and no language changes.</summary>
+    /// <summary>Paths from the root, with '/', in an order independent of system and locale.</summary>
     public IReadOnlyList<string> Files()
     {
         var agent = new DirectoryInfo(Path.Combine(Root, "agent"));
         return [.. Below(agent, "agent").Concat(Single).OrderBy(Key, StringComparer.Ordinal)];
     }
 
-    /// <summary>12 hex digits of everything that goes into a build for this system.</summary>
+    /// <summary>A hash (12 hex digits) of all build inputs for this runtime.</summary>
     public string Version(string runtime)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -68,7 +68,7 @@ public sealed class AgentSources
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..12];
     }
 
-    /// <summary>Lays down what the version is made of, and nothing else: what is built there is what it says.</summary>
+    /// <summary>Copies exactly the hashed files, so that the build matches its version.</summary>
     public void CopyTo(string folder)
     {
         foreach (var file in Files())
@@ -98,7 +98,7 @@ public sealed class AgentSources
         }
     }
 
-    // Systems that do not tell capitals from small letters may have kept those of an earlier name.
+    // A case-insensitive file system may keep the old case after a rename.
     private static string Key(string file) => file.ToLowerInvariant();
 
     private static string? Value(string project, string property) =>
@@ -110,7 +110,7 @@ public sealed class AgentSources
         hash.AppendData(content);
     }
 
-    /// <summary>With git's line ends, whichever were written to this disk.</summary>
+    /// <summary>Reads a file and converts CRLF to LF.</summary>
     private byte[] Content(string file)
     {
         var bytes = File.ReadAllBytes(Path.Combine(Root, file));

@@ -2,12 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace MySqlHa.Infra.Build;
 
-/// <summary>
-/// Does something if the process ends before this is disposed; not where it is killed, see <see cref="WorkFolder"/>.
-/// </summary>
+/// <summary>Runs an action if the process exits before disposal, unless it is killed (see <see cref="WorkFolder"/>).</summary>
 internal sealed class EarlyEnd : IDisposable
 {
-    // These end a process without its ProcessExit.
+    // These signals end a process without raising ProcessExit.
     private static readonly PosixSignal[] Silent = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
 
     private readonly PosixSignalRegistration[] _signals;

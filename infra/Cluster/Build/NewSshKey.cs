@@ -6,7 +6,7 @@ using Org.BouncyCastle.Security;
 
 namespace MySqlHa.Infra.Build;
 
-/// <summary>Makes an ed25519 key pair, as a run of this very program: no shell and no ssh-keygen takes part.</summary>
+/// <summary>Generates an ed25519 key pair by running this assembly as a program, without a shell or ssh-keygen.</summary>
 public static class NewSshKey
 {
     /// <summary>The program's first argument; the second one is the key's comment.</summary>
@@ -14,12 +14,12 @@ public static class NewSshKey
 
     private const string Runtime = ".runtimeconfig.json";
 
-    /// <summary>What runs it, but for the comment.</summary>
+    /// <summary>The command line, without the key's comment.</summary>
     public static IReadOnlyList<string> Command { get; } = CommandOf(typeof(NewSshKey).Assembly.Location);
 
     /// <summary>
-    /// A build has the file that says which .NET runs this assembly beside it. A program that has it from a package does not, but one of
-    /// its own.
+    /// A local build has a runtimeconfig.json next to this assembly. A program that uses the package has only its own, so that is used
+    /// instead.
     /// </summary>
     private static string[] CommandOf(string program)
     {

@@ -31,7 +31,7 @@ internal sealed class Publisher : IDisposable
             "--artifacts-path", Path.Combine(work, "a"), "--output", _output, "--nologo", "--verbosity", "minimal",
             "-p:PublishReadyToRun=true", "-p:DebugType=none", "-p:IncludeSourceRevisionInInformationalVersion=false",
             $"-p:VersionSuffix=g{version}", "-p:UseSharedCompilation=false",
-            // For who changes the sources. A newer SDK may know more to say, and that is no reason to have no agent.
+            // Analyzers are for developers. New warnings from a newer SDK must not fail a deployment.
             "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false",
         ];
         foreach (var argument in arguments)
@@ -40,13 +40,13 @@ internal sealed class Publisher : IDisposable
         }
 
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        // Its words are read here.
+        // The output is parsed below.
         start.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
         _process = Process.Start(start)!;
     }
 
-    /// <summary>The folder with all that it made.</summary>
-    /// <param name="tell">Takes what it is doing, every few seconds.</param>
+    /// <summary>Waits for the build and returns the output folder.</summary>
+    /// <param name="tell">Receives the current phase every few seconds.</param>
     public async Task<string> RunAsync(Action<string> tell)
     {
         var lines = new List<string>();
@@ -68,7 +68,7 @@ internal sealed class Publisher : IDisposable
         return _output;
     }
 
-    /// <summary>Ends it, and all that it started, where it has not ended by itself.</summary>
+    /// <summary>Kills the process tree if it is still running.</summary>
     public void Dispose()
     {
         try
@@ -78,7 +78,7 @@ internal sealed class Publisher : IDisposable
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception or AggregateException)
         {
-            // It has ended.
+            // The process has already exited.
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class Publisher : IDisposable
             }
 
             // agent -> …/mysqlha.dll
-            _doing = line.Contains(" -> ", StringComparison.Ordinal) ? "making machine code"
+            _doing = line.Contains(" -> ", StringComparison.Ordinal) ? "generating machine code"
                 : line.Contains("Restored", StringComparison.Ordinal) ? "compiling"
                 : _doing;
         }

@@ -3,14 +3,14 @@ using System.Net.Sockets;
 namespace MySqlHa.Infra.Build;
 
 /// <summary>
-/// The ssh agent of whoever runs the stack. Pulumi's provider for commands connects to it before each command, though it has a private key,
-/// and a command fails where nobody answers.
+/// The operator's ssh agent. Pulumi's command provider connects to it before each command, even with a private key, and fails if the agent
+/// does not answer.
 /// </summary>
 internal static class SshAgent
 {
     public const string Variable = "SSH_AUTH_SOCK";
 
-    /// <summary>What is wrong, in one sentence; null: an agent answers, or none is named. On Windows the variable does not count.</summary>
+    /// <summary>An error message, or null if the agent answers or none is configured. Windows ignores the variable.</summary>
     public static string? Problem()
     {
         var path = Environment.GetEnvironmentVariable(Variable);

@@ -1,13 +1,13 @@
 namespace MySqlHa.Infra.Build;
 
-/// <summary>A folder for one piece of work, gone after it. What a process left that was killed is removed by the next one.</summary>
+/// <summary>A temporary folder. Folders left by a killed process are removed by the next process.</summary>
 internal sealed class WorkFolder : IDisposable
 {
     private const string LockEnding = ".lock";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    // Held as long as the folder is used: the system lets go of it with the process.
+    // Held while the folder is in use. The OS releases it when the process exits.
     private readonly FileStream _lock;
 
     private WorkFolder(string path, FileStream held)
@@ -29,7 +29,7 @@ internal sealed class WorkFolder : IDisposable
             }
         }
 
-        // A short name: Windows' paths have an end.
+        // A short name, because Windows limits path length.
         var path = System.IO.Path.Combine(parent, Guid.NewGuid().ToString("N")[..8]);
         var mine = TryHold(path) ?? throw new IOException($"{path}{LockEnding} cannot be locked");
         _ = Directory.CreateDirectory(path);
@@ -47,7 +47,7 @@ internal sealed class WorkFolder : IDisposable
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // Whoever wrote there is just ending. What stays is the next one's to remove.
+                // A writer is still exiting. The next run removes any leftovers.
                 if (DateTime.UtcNow > until)
                 {
                     break;

@@ -8,7 +8,7 @@ namespace MySqlHa.Infra.Census;
 
 /// <summary>
 /// Asks the nodes' agents over HTTP. <c>/leader</c> answers 200 on one node only: the one that is writable while its lease runs. The
-/// census of a node that is cut off may name a leader that is none any more.
+/// census of a node that is cut off may name a former leader.
 /// </summary>
 public sealed class HttpCensus : ICensus
 {
@@ -17,19 +17,19 @@ public sealed class HttpCensus : ICensus
     private readonly int _port;
     private readonly Func<HttpMessageHandler> _way;
 
-    /// <param name="port">Of the agents' API.</param>
+    /// <param name="port">The agents' API port.</param>
     public HttpCensus(int port = Ports.Http)
         : this(() => new SocketsHttpHandler { UseProxy = false }, port)
     {
     }
 
-    /// <param name="way">How the nodes are reached.</param>
+    /// <param name="way">Creates the handler that connects to the nodes.</param>
     internal HttpCensus(Func<HttpMessageHandler> way, int port = Ports.Http) => (_way, _port) = (way, port);
 
     public async Task<CensusNode> LeaderAsync(IReadOnlyList<CensusNode> nodes, TimeSpan timeout)
     {
         using var client = Client();
-        var last = "nobody was asked yet";
+        var last = "no answers yet";
         var pipeline = new ResiliencePipelineBuilder<CensusNode?>()
             .AddTimeout(timeout)
             .AddRetry(new RetryStrategyOptions<CensusNode?>
@@ -51,8 +51,8 @@ public sealed class HttpCensus : ICensus
         catch (TimeoutRejectedException)
         {
             throw new NoLeaderException(
-                $"No node leads after {timeout.TotalSeconds:0} s. The census said last: {last}. "
-                + "Mend what it names, and look that this machine is in censusFrom; then run pulumi up again.");
+                $"No node leads after {timeout.TotalSeconds:0} s. Last answers: {last}. "
+                + "Fix these problems and check that this machine is in censusFrom; then run pulumi up again.");
         }
     }
 
@@ -77,7 +77,7 @@ public sealed class HttpCensus : ICensus
     {
         if (string.IsNullOrEmpty(node.Address))
         {
-            return Silent(node, "has no public address: look at its machine in AWS");
+            return Silent(node, "has no public address: check its machine in AWS");
         }
 
         try
@@ -108,6 +108,6 @@ public sealed class HttpCensus : ICensus
         ? string.Join(", ", reasons.EnumerateArray().Select(r => r.GetProperty("text").GetString()))
         : "gives no reason";
 
-    /// <param name="Good">200: it leads, or is in order.</param>
+    /// <param name="Good">Status 200: the node leads, or is healthy.</param>
     private sealed record Answer(CensusNode Node, bool Good, long Epoch, string Text, bool IsAgents);
 }

@@ -1,24 +1,19 @@
 namespace MySqlHa.Infra.Census;
 
-/// <summary>Tells who leads.</summary>
+/// <summary>Queries the nodes for the leader and their health.</summary>
 public interface ICensus
 {
-    /// <summary>
-    /// The leader, once there is one that takes writes. Throws <see cref="NoLeaderException"/> with what each node said last where there
-    /// is none in time.
-    /// </summary>
+    /// <summary>Waits for a writable leader. On timeout, throws <see cref="NoLeaderException"/> with each node's last answer.</summary>
     /// <param name="nodes">Name and address of every node.</param>
     Task<CensusNode> LeaderAsync(IReadOnlyList<CensusNode> nodes, TimeSpan timeout);
 
-    /// <summary>
-    /// A node whose agent answers now: the leader where there is one, else who knows of the newest epoch. Null: none does.
-    /// </summary>
+    /// <summary>A node whose agent answers: the leader, or else the node with the newest epoch. Null if none answers.</summary>
     Task<CensusNode?> MemberAsync(IReadOnlyList<CensusNode> nodes);
 
-    /// <summary>Who is not in order now; nobody where no agent can be asked from here.</summary>
+    /// <summary>The unhealthy nodes; empty if no agent is reachable.</summary>
     Task<IReadOnlyList<CensusNode>> UnwellAsync(IReadOnlyList<CensusNode> nodes);
 }
 
 /// <summary>A node as the stack knows it.</summary>
-/// <param name="Address">Where its census answers.</param>
+/// <param name="Address">The address of its census.</param>
 public sealed record CensusNode(string Name, string Address, string PrivateIp);

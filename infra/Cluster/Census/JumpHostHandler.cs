@@ -5,7 +5,7 @@ using Renci.SshNet;
 
 namespace MySqlHa.Infra.Census;
 
-/// <summary>Asks machines that are reached through a jump host alone: each connection goes through a port that ssh forwards.</summary>
+/// <summary>Sends HTTP requests through a jump host, using ssh port forwarding.</summary>
 internal sealed class JumpHostHandler : DelegatingHandler
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -88,7 +88,7 @@ internal sealed class JumpHostHandler : DelegatingHandler
         }
         catch (Exception e) when (e is Renci.SshNet.Common.SshException or SocketException)
         {
-            throw new HttpRequestException($"the jump host does not let through: {e.Message}", e);
+            throw new HttpRequestException($"cannot connect through the jump host: {e.Message}", e);
         }
         finally
         {

@@ -2,5 +2,5 @@ using Pulumi;
 
 namespace MySqlHa.Infra.Census;
 
-/// <summary>Nobody leads; the message says what the nodes said last. Shown without a stack trace.</summary>
+/// <summary>No node leads. The message has the nodes' last answers and is shown without a stack trace.</summary>
 public sealed class NoLeaderException(string message) : RunException(message);

@@ -3,7 +3,7 @@ using Pulumi;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>The keys of the cluster's backups as the nodes have them now (<see cref="MemberSecret"/>).</summary>
+/// <summary>The nodes' current backup keys (<see cref="MemberSecret"/>).</summary>
 public sealed class BackupKey : ComponentResource
 {
     /// <param name="first">Secret: the key that the stack made.</param>

@@ -4,13 +4,13 @@ using Local = Pulumi.Command.Local;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// Notes that something else is asked for now, before anybody acts on it. A step that fails leaves in the state what it was last run with
-/// well, so to take the change back afterwards looks as if nothing had changed, and the step would not be run. This note cannot fail. It is
-/// replaced at each change, there and back, and whoever has its id among the triggers runs again.
+/// Records a change before any step acts on it. A failed step keeps its last successful inputs in the state, so reverting the change would
+/// not rerun the step. This resource cannot fail and is replaced on every change, including a revert. Steps that have its id as a trigger
+/// then run again.
 /// </summary>
 internal static class Change
 {
-    /// <param name="what">Each time one of these is another.</param>
+    /// <param name="what">A change to any of these values replaces the resource.</param>
     public static Local.Command Of(string name, Resource parent, params object[] what) => new(
         $"{name}-change",
         // No command: there is nothing to run.

@@ -8,12 +8,12 @@ using Pulumi.Utilities;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>All resources of one cluster: machines in different zones, an agent on each, and who leads them now.</summary>
+/// <summary>All resources of one cluster: machines in different zones, an agent on each, and the current leader.</summary>
 internal sealed class Cluster
 {
-    /// <param name="survey">What was found out before anything is registered.</param>
-    /// <param name="census">Whom to ask who leads.</param>
-    /// <param name="parent">Of its resources; null: the stack.</param>
+    /// <param name="survey">The results of the AWS queries that ran before any resource was registered.</param>
+    /// <param name="census">Finds the leader.</param>
+    /// <param name="parent">The resources' parent; null: the stack.</param>
     public Cluster(ClusterConfiguration configuration, AwsSurvey survey, ICensus census, ComponentResource? parent)
     {
         var (plan, image, warnings) = survey;
@@ -60,8 +60,8 @@ internal sealed class Cluster
             backups?.Keep(backupKey.Now);
             Log.Info(
                 backups is null
-                    ? "no backup opens without its key, and `pulumi destroy` deletes it: keep the secret output backupKey somewhere else"
-                    : "the key of the backups is kept outside of the cluster: in AWS Secrets Manager, as mysqlha/ and the bucket's name",
+                    ? "a restore needs the backup key, and `pulumi destroy` deletes it: keep the secret output backupKey somewhere else"
+                    : "the backup key is stored outside the cluster: in AWS Secrets Manager, as mysqlha/ followed by the bucket's name",
                 parent);
         }
 
@@ -131,7 +131,7 @@ internal sealed class Cluster
 
     private static CensusNode Nobody { get; } = new("", "", "");
 
-    /// <summary>In a preview too, where the outputs are not shown.</summary>
+    /// <summary>Logs the text as a warning, because a preview does not show outputs.</summary>
     private static string Told(string text)
     {
         if (text.Length > 0)
@@ -142,7 +142,7 @@ internal sealed class Cluster
         return text;
     }
 
-    /// <summary>Who leads now: asked at every up, never in a preview, and whoever it is changes nothing.</summary>
+    /// <summary>Queries the leader on every up, but not in a preview. No resource depends on the result.</summary>
     private static Output<CensusNode> Leader(ICensus census, ClusterPlan plan, IReadOnlyList<NodeMachine> machines, Rollout rollout)
     {
         if (Deployment.Instance.IsDryRun)
@@ -162,12 +162,12 @@ internal sealed class Cluster
                 return (Node: Nobody, Why: (NoLeaderException?)e);
             }
         });
-        // Fails for itself: an output that fails is told once more by each that is made of it.
+        // Throw in a separate output: every output derived from a failed one would report the error again.
         _ = asked.Apply(answer => answer.Why is null ? 0 : throw answer.Why);
         return asked.Apply(answer => answer.Node);
     }
 
-    /// <summary>Index of a machine in the ring; of the first where none says so. Asked at every up, never in a preview.</summary>
+    /// <summary>Index of a machine in the ring, or 0 if none answers. Queried on every up, but not in a preview.</summary>
     private static Output<int> Member(ICensus census, IReadOnlyList<NodeMachine> machines) => Deployment.Instance.IsDryRun
         ? OutputUtilities.CreateUnknown(0)
         : Nodes(machines).Apply(async nodes => await census.MemberAsync(nodes) is { } member ? nodes.IndexOf(member) : 0);

@@ -4,10 +4,7 @@ using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>
-/// What may reach the nodes, and the load balancer. The rules are part of the groups themselves, so that one that was added by hand is
-/// taken out at the next up.
-/// </summary>
+/// <summary>The security groups of the nodes and the load balancer. Rules are inline, so the next up removes manually added ones.</summary>
 public sealed class ClusterFirewall : ComponentResource
 {
     private readonly ClusterPlan _plan;
@@ -30,10 +27,10 @@ public sealed class ClusterFirewall : ComponentResource
         RegisterOutputs();
     }
 
-    /// <summary>Of the nodes.</summary>
+    /// <summary>The nodes' security group.</summary>
     public Output<string> GroupId { get; }
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Null without a load balancer.</summary>
     public Output<string>? LoadBalancerGroupId { get; }
 
     private Output<string> Group(
@@ -63,7 +60,7 @@ public sealed class ClusterFirewall : ComponentResource
 
             if (opening.Balancer)
             {
-                // Also of clients: theirs is the address that a node sees, and the group is what lets them in.
+                // This also covers clients: a node sees the client's address, but the balancer's group grants the access.
                 var balancer = Rule(opening, $"{opening.Description} through the load balancer");
                 balancer.SecurityGroups = new[] { LoadBalancerGroupId! };
                 yield return balancer;
@@ -93,7 +90,7 @@ public sealed class ClusterFirewall : ComponentResource
         ToPort = opening.Port,
     };
 
-    /// <summary>To their network: two groups that name each other could not be made.</summary>
+    /// <summary>Egress to the nodes' address ranges: two groups that refer to each other could not be created.</summary>
     private Aws.Ec2.Inputs.SecurityGroupEgressArgs ToNodes(Opening opening) => new()
     {
         Description = $"{opening.Description} of the nodes",

@@ -4,7 +4,7 @@ using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>One subnet in each zone: of a network of its own with a way out, or in one that exists.</summary>
+/// <summary>One subnet per zone, in a new VPC with an internet gateway or in an existing VPC.</summary>
 public sealed class ClusterNetwork : ComponentResource
 {
     private readonly Dictionary<string, Output<string>> _subnets = [];
@@ -19,7 +19,7 @@ public sealed class ClusterNetwork : ComponentResource
         }
         else if (plan.Settings.Existing.VpcId is { } given)
         {
-            // Of the main route table, as all subnets of that network that nobody gives another.
+            // Subnets without an association use the VPC's main route table.
             VpcId = Output.Create(given);
             MakeSubnets(name, plan, routes: null);
         }
@@ -36,7 +36,7 @@ public sealed class ClusterNetwork : ComponentResource
 
     public Output<string> SubnetIn(string zone) => _subnets[zone];
 
-    /// <summary>A network with a way out.</summary>
+    /// <summary>Creates a VPC with an internet gateway.</summary>
     private (Output<string> Vpc, Output<string> Routes) Make(string name, ClusterPlan plan)
     {
         var child = new CustomResourceOptions { Parent = this };

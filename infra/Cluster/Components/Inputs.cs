@@ -2,7 +2,7 @@ using Pulumi;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>Arguments that are left out where nothing is asked for: what is there then stays as it is.</summary>
+/// <summary>Omits unset arguments, so that a resource keeps its current values.</summary>
 internal static class Inputs
 {
     public static Input<int>? OrNothing(this int? value) => value is { } given ? given : null;

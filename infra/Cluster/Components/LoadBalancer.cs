@@ -5,18 +5,18 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// One address with a port for writers and one for readers: a network load balancer before the proxies of the agents. It asks them only
-/// whether their node is in order; who leads is known to each of them long before a check could tell.
+/// A network load balancer in front of the agents' proxies, with one port for writers and one for readers. It checks only node health: the
+/// proxies learn of a new leader long before a health check could.
 /// </summary>
 public sealed class LoadBalancer : ComponentResource
 {
-    /// <summary>Seconds, 5 to 300: AWS's least. Two answers in a row decide.</summary>
+    /// <summary>Seconds; the minimum of AWS's range (5 to 300). Two consecutive results decide.</summary>
     private const int CheckEvery = 5;
 
     private const int CheckTimeout = 3;
     private const int ChecksToDecide = 2;
 
-    /// <summary>Seconds that a connection may say nothing, 60 to 6000: AWS's most, since idle connections of a pool are no fault.</summary>
+    /// <summary>Idle timeout in seconds; the maximum of AWS's range (60 to 6000), because pooled connections are often idle.</summary>
     private const int Idle = 6000;
 
     private readonly ClusterPlan _plan;
@@ -44,7 +44,7 @@ public sealed class LoadBalancer : ComponentResource
         {
             Parent = this,
             DependsOn = { network },
-            // A group of targets belongs to one balancer at a time: with the old one its listeners go, and the next one's can be made.
+            // A target group belongs to one balancer at a time, so the old balancer and its listeners must be deleted first.
             DeleteBeforeReplace = true,
         });
         Listen(balancer, "writers", Ports.Writers);
@@ -57,7 +57,7 @@ public sealed class LoadBalancer : ComponentResource
 
     public Output<string> Host { get; }
 
-    /// <summary>host:port of the leader, whoever it is.</summary>
+    /// <summary>host:port of the current leader.</summary>
     public Output<string> WriterEndpoint { get; }
 
     /// <summary>host:port of the followers.</summary>
@@ -89,7 +89,7 @@ public sealed class LoadBalancer : ComponentResource
             {
                 new Aws.LB.Inputs.TargetGroupTargetHealthStateArgs { EnableUnhealthyConnectionTermination = true },
             },
-            // A machine that goes has left the cluster before: there is nothing to wait for.
+            // A machine leaves the cluster before it is removed, so there is nothing to drain.
             DeregistrationDelay = 0,
             ConnectionTermination = true,
             Tags = Tags.Of(_plan, $"{_name}-{what}"),

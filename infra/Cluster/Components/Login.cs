@@ -5,10 +5,10 @@ using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>Who logs in to the machines: with the operator's key pair, or one that the stack makes.</summary>
+/// <summary>The ssh login for the machines, with the operator's key pair or a generated one.</summary>
 public sealed class Login : ComponentResource
 {
-    // About a minute where connections are refused at once, ten where packets are dropped.
+    // About a minute if connections are refused at once, ten if packets are dropped.
     private const int DialErrors = 40;
 
     private readonly JumpHost? _jumpHost;
@@ -18,7 +18,7 @@ public sealed class Login : ComponentResource
         : base("mysqlha:infra:Login", plan.Resource(name), options)
     {
         (_jumpHost, _jumpHostKey) = (plan.Settings.JumpHost, configuration.JumpHostPrivateKey);
-        // It stays when another one is given: in a stack for production it cannot be deleted, nor in the run that ends the protection.
+        // Kept even if the operator supplies a key: it cannot be deleted in a production stack, nor in the run that unprotects it.
         var made = new SshKeyPair($"{name}-ssh-key", plan, plan.Settings.ProtectData, new ComponentResourceOptions { Parent = this });
         var (publicKey, privateKey) = plan.Settings.SshPublicKey is { } given && configuration.SshPrivateKey is { } givenKey
             ? (Output.Create(given), Output.CreateSecret(givenKey))
@@ -41,7 +41,7 @@ public sealed class Login : ComponentResource
     public Output<string> PrivateKey { get; }
 
     /// <summary>How commands reach a machine.</summary>
-    /// <param name="hostKey">An authorized_keys line: another machine there is not spoken to.</param>
+    /// <param name="hostKey">An authorized_keys line. A host with a different key is rejected.</param>
     public ConnectionArgs To(Input<string> host, Input<string> hostKey)
     {
         var connection = new ConnectionArgs

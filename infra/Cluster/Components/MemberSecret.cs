@@ -5,13 +5,13 @@ using Remote = Pulumi.Command.Remote;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// A secret as the cluster has it now. The stack makes the first one; people may give the nodes another while they run. So it is read anew,
-/// from a member, whenever there is another machine that needs it.
+/// The current value of a cluster secret. The stack generates the first value, but operators may rotate it. So it is reread from a member
+/// whenever a new machine needs it.
 /// </summary>
 internal static class MemberSecret
 {
-    /// <param name="command">Prints it.</param>
-    /// <param name="first">Secret: what the stack made.</param>
+    /// <param name="command">Prints the secret.</param>
+    /// <param name="first">Secret: the value that the stack generated.</param>
     /// <param name="member">Index of the machine that is asked.</param>
     public static Output<string> Read(
         string name, string command, Output<string> first, Login login, IReadOnlyList<NodeMachine> machines, Output<int> member,
@@ -34,7 +34,7 @@ internal static class MemberSecret
             {
                 Parent = parent,
                 AdditionalSecretOutputs = { "stdout" },
-                // Whom it was read from, and by which words, is of no matter: only another machine has it read again.
+                // Only a change of machines rereads the secret; a different member or command does not.
                 IgnoreChanges = { "connection", "create", "stdin", "logging", "addPreviousOutputInEnv" },
             });
         return Output.CreateSecret(read.Stdout);

@@ -6,7 +6,7 @@ using Remote = Pulumi.Command.Remote;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>One machine, with its data on a volume of its own that the next machine of this node takes over.</summary>
+/// <summary>One machine, with a separate data volume that a replacement machine takes over.</summary>
 public sealed class NodeMachine : ComponentResource
 {
     private readonly ClusterPlan _plan;
@@ -16,7 +16,7 @@ public sealed class NodeMachine : ComponentResource
     private readonly Remote.Command _reached;
 
     /// <param name="profile">Instance profile; null: none.</param>
-    /// <param name="previous">The machine that must be in order before this one is touched; null: none.</param>
+    /// <param name="previous">The machine that must be healthy before this one is touched; null: none.</param>
     public NodeMachine(
         PlannedNode node, ClusterPlan plan, ClusterNetwork network, ClusterFirewall firewall, Login login, string image,
         Input<string>? profile, NodeMachine? previous, ComponentResourceOptions? options = null)
@@ -48,15 +48,14 @@ public sealed class NodeMachine : ComponentResource
         {
             Parent = this,
             Protect = settings.ProtectData,
-            // The subnet of its zone is there: a zone that cannot be had must not leave a volume behind.
+            // Wait for the zone's subnet, so that an unavailable zone leaves no volume behind.
             DependsOn = { network },
-            // A volume in another zone, or with another key, would be an empty one. The plan never asks for that; should it ever, the data
-            // stays all the same.
+            // Changing the zone or key would replace the volume with an empty one. The plan never does that; this is a safeguard.
             IgnoreChanges = { "availabilityZone", "kmsKeyId" },
-            // Of which the last snapshot takes most.
+            // The final snapshot takes most of this time.
             CustomTimeouts = new CustomTimeouts { Delete = TimeSpan.FromHours(6) },
         });
-        // Noted before the machine is touched: whatever becomes of that, the next one waits until this one is back.
+        // Recorded before the machine is modified, so that the next machine waits for this one even if the modification fails.
         var type = node.KeepsType ?? settings.InstanceType;
         var change = Change.Of(plan.Resource($"{node.Name}-machine"), this, type, settings.RootGb);
         _instance = new Aws.Ec2.Instance(plan.Resource($"{node.Name}-machine"), new Aws.Ec2.InstanceArgs
@@ -67,7 +66,7 @@ public sealed class NodeMachine : ComponentResource
             PrivateIp = node.PrivateIp,
             VpcSecurityGroupIds = new[] { (Input<string>)firewall.GroupId }
                 .Concat(settings.Existing.SecurityGroupIds.Select(id => (Input<string>)id)).ToArray(),
-            // Without a word the subnet decides.
+            // If unset, the subnet decides.
             AssociatePublicIpAddress = settings.PublicAddresses ? null : false,
             IamInstanceProfile = profile,
             PlacementGroup = settings.Existing.PlacementGroup.OrNothing(),
@@ -92,12 +91,12 @@ public sealed class NodeMachine : ComponentResource
         }, new CustomResourceOptions
         {
             Parent = this,
-            // Its address can only be had once.
+            // Two machines cannot have the same address.
             DeleteBeforeReplace = true,
-            // A machine keeps what it was made with: a newer image or another key must not replace all machines of a cluster at once. The
-            // provider takes an Elastic IP address for one that the machine was made with, and would replace it when that goes.
+            // A newer image or another key must not replace all machines at once. The provider also mistakes an Elastic IP for an address
+            // assigned at launch, and would replace the machine when that is removed.
             IgnoreChanges = { "ami", "userData", "keyName", "placementGroup", "tenancy", "associatePublicIpAddress" },
-            // No machine without data: by its volume a later run knows of it.
+            // Create the volume first: later runs find a node by its volume.
             DependsOn = new Resource?[] { network, volume, change, previous?._reached }.OfType<Resource>().ToArray(),
         });
         Scratch = ScratchVolume.Of(plan, node, _instance, this);
@@ -106,23 +105,23 @@ public sealed class NodeMachine : ComponentResource
             DeviceName = "/dev/sdf",
             InstanceId = _instance.Id,
             VolumeId = volume.Id,
-            // A volume is only taken from a machine that has stopped, which ends mysqld and unmounts first.
+            // Stopping the machine ends mysqld and unmounts the volume before it is detached.
             StopInstanceBeforeDetaching = true,
         }, new CustomResourceOptions
         {
             Parent = this,
             DeleteBeforeReplace = true,
-            // For the order in which they go with their machine: this one stops it, and then the scratch volume is no longer mounted.
+            // Orders the deletion: removing this attachment stops the machine, which unmounts the scratch volume.
             DependsOn = new Resource?[] { Scratch?.Attachment }.OfType<Resource>().ToArray(),
         });
-        // Taking a volume stops the machine, and so does a change of its type that AWS refuses. Here it is started again, also at the next
-        // up, which first looks at what is. The id is the attachment's, so that another attachment means another start.
+        // Detaching a volume stops the machine, as does a type change that AWS rejects. This resource restarts it, also on the next up,
+        // which refreshes first. It uses the attachment's instance id, so a new attachment causes a new start.
         var running = new Aws.Ec2TransitGateway.InstanceState(
             plan.Resource($"{node.Name}-running"),
             new Aws.Ec2TransitGateway.InstanceStateArgs { InstanceId = attachment.InstanceId, State = "running" },
             new CustomResourceOptions { Parent = this, DependsOn = { attachment } });
         Address = settings.PublicAddresses
-            // Stays when the machine is stopped, started or replaced. One that AWS gives a machine is somebody else's the next day.
+            // An Elastic IP survives a stop, start or replacement. AWS may give an auto-assigned address to someone else.
             ? new Aws.Ec2.Eip(
                 plan.Resource($"{node.Name}-address"),
                 new Aws.Ec2.EipArgs { Domain = "vpc", Instance = _instance.Id, Tags = Tags.Of(plan, node.Name) },
@@ -141,8 +140,8 @@ public sealed class NodeMachine : ComponentResource
         {
             Parent = this,
             DependsOn = { attachment, running, network },
-            // Only after something was done to the machine. A node that a bad setting keeps out of the cluster must not be waited for
-            // before it can get a better one.
+            // Rerun only after the machine changed. Waiting for a node that a bad setting keeps out of the cluster would block the
+            // corrected setting.
             IgnoreChanges = { "connection", "create", "stdin" },
         });
         RegisterOutputs();
@@ -152,30 +151,30 @@ public sealed class NodeMachine : ComponentResource
 
     public Output<string> VolumeId { get; }
 
-    /// <summary>Null: it has none.</summary>
+    /// <summary>Null without a scratch volume.</summary>
     internal ScratchVolume? Scratch { get; }
 
-    /// <summary>Of the machine that plays this node now.</summary>
+    /// <summary>The id of this node's current machine.</summary>
     public Output<string> InstanceId => _instance.Id;
 
-    /// <summary>By which it is reached: public where it has such a one. Its own for as long as the node is in the plan.</summary>
+    /// <summary>The public address, or else the private one. Stable for as long as the node is in the plan.</summary>
     public Output<string> Address { get; }
 
-    /// <summary>An authorized_keys line: by it the machine is known.</summary>
+    /// <summary>The machine's host key, as an authorized_keys line.</summary>
     public Output<string> HostKey => _hostKey.PublicKey;
 
-    /// <summary>A step on this machine, once it is reached. It runs again on another machine, and at each change.</summary>
-    /// <param name="change">Ids of what was noted before (<see cref="Change"/>), or of what it depends on besides the machine.</param>
+    /// <summary>Runs a step once the machine is reachable. Reruns on a replacement machine and on each change.</summary>
+    /// <param name="change">Ids of recorded changes (<see cref="Change"/>), or of other resources that the step depends on.</param>
     public Remote.Command Step(string name, Input<string> text, Resource parent, IEnumerable<Resource> after, params object[] change) =>
         Run(name, Shell.Runner, text, parent, after, change, []);
 
-    /// <summary>A command that reads something, once on each machine, whatever there is to read later. What is secret stays so.</summary>
+    /// <summary>Runs a command once per machine, even if its input changes later. Secret input stays secret.</summary>
     public Remote.Command Once(string name, string command, Input<string> stdin, Resource parent, IEnumerable<Resource> after) =>
         Run(name, command, stdin, parent, after, [], ["stdin"]);
 
-    /// <summary>A secret that a command prints. It is asked for once: no other words and no other address ask for it again.</summary>
+    /// <summary>Reads a secret from a command's output, once. Changing the command or the address does not rerun it.</summary>
     /// <param name="stdin">What the command reads; null: nothing.</param>
-    /// <param name="of">Ids of what it is the secret of: it is asked for again when they are others.</param>
+    /// <param name="of">Ids of the resources that the secret belongs to. It is reread if they change.</param>
     public Output<string> Secret(
         string name, string command, string? stdin, Resource parent, IEnumerable<Resource> after, bool protect = false,
         IEnumerable<Output<string>>? of = null)
@@ -208,7 +207,7 @@ public sealed class NodeMachine : ComponentResource
         return Output.CreateSecret(made.Stdout);
     }
 
-    /// <summary>A file on this machine. It is copied again when the version changes, and to another machine.</summary>
+    /// <summary>Copies a file to the machine, and again if the version changes or the machine is replaced.</summary>
     public Remote.CopyToRemote Copy(
         string name, Input<AssetOrArchive> source, string version, string path, Resource parent, IEnumerable<Resource> after) =>
         new(_plan.Resource($"{Node.Name}-{name}"), new Remote.CopyToRemoteArgs

@@ -6,12 +6,12 @@ using Local = Pulumi.Command.Local;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// A bucket for the cluster's backups, and the right to use it for the machines. Bucket and key stay when the stack is destroyed: that is
-/// when somebody may need them.
+/// A bucket for the cluster's backups, and the machines' permissions on it. Bucket and key are retained when the stack is destroyed,
+/// because they may be needed then.
 /// </summary>
 internal sealed class OwnBackups : ComponentResource
 {
-    /// <summary>Days for which a deleted object can be had back.</summary>
+    /// <summary>Days for which a deleted object can be recovered.</summary>
     private const int Recoverable = 14;
 
     private readonly ClusterPlan _plan;
@@ -22,7 +22,7 @@ internal sealed class OwnBackups : ComponentResource
         : base("mysqlha:infra:OwnBackups", plan.Resource(name), options)
     {
         (_plan, _name) = (plan, name);
-        // Another one for each bucket: one that was kept has its name for good.
+        // Unique per bucket, because a retained bucket keeps its name.
         var id = Change.Of(plan.Resource(name), this).Id;
         _bucket = new Aws.S3.Bucket(plan.Resource($"{name}-bucket"), new Aws.S3.BucketArgs
         {
@@ -34,7 +34,7 @@ internal sealed class OwnBackups : ComponentResource
             .Apply(ids => $"s3://{ids[^1]}");
         _ = new Local.Command(plan.Resource($"{name}-kept"), new Local.CommandArgs
         {
-            // By the shell of whichever system: no sign of it means anything to one of them.
+            // Runs in any system's shell, so the text contains no shell metacharacters.
             Delete = _bucket.Id.Apply(bucket =>
                 $"echo The backups stay in s3://{bucket} and their key in the secret {SecretOf(bucket)} of AWS Secrets Manager. "
                 + "Delete both in AWS when nobody needs them any more."),
@@ -44,13 +44,13 @@ internal sealed class OwnBackups : ComponentResource
         RegisterOutputs();
     }
 
-    /// <summary>Known once the machines may use it.</summary>
+    /// <summary>The bucket's address. Resolves once the machines have access.</summary>
     public Output<string> Address { get; }
 
-    /// <summary>Instance profile for the machines; null: they have another one.</summary>
+    /// <summary>Instance profile for the machines; null: they use an existing one.</summary>
     public Input<string>? Profile { get; private set; }
 
-    /// <summary>Outside of the stack's state too, which is gone with the stack.</summary>
+    /// <summary>Stores the key in Secrets Manager, because the stack's state is deleted with the stack.</summary>
     /// <param name="key">Secret.</param>
     public void Keep(Output<string> key)
     {
@@ -124,7 +124,7 @@ internal sealed class OwnBackups : ComponentResource
             {
                 new Aws.S3.Inputs.BucketLifecycleConfigurationRuleArgs
                 {
-                    // Never what is current: the agents delete that, and know what is needed.
+                    // Never expires current objects: only the agents know which are still needed.
                     Id = "old-versions-and-unfinished-uploads",
                     Status = "Enabled",
                     Filter = new Aws.S3.Inputs.BucketLifecycleConfigurationRuleFilterArgs { Prefix = "" },

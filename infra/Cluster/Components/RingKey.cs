@@ -3,7 +3,7 @@ using Pulumi;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>The ring's key as the ring has it now (<see cref="MemberSecret"/>).</summary>
+/// <summary>The current ring key (<see cref="MemberSecret"/>).</summary>
 public sealed class RingKey : ComponentResource
 {
     /// <param name="first">Secret: the key that the stack made.</param>
@@ -17,6 +17,6 @@ public sealed class RingKey : ComponentResource
         RegisterOutputs();
     }
 
-    /// <summary>Secret. While the key is being replaced, all that the member accepts.</summary>
+    /// <summary>Secret. During a rotation, all keys that the member accepts.</summary>
     public Output<string> Now { get; }
 }

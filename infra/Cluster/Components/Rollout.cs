@@ -5,9 +5,9 @@ using Remote = Pulumi.Command.Remote;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// Brings all nodes to their releases, one at a time. A first round starts each node's release unless the node leads; a second round does
-/// what is left, by switchover, and waits for every node. Who leads is only known when it runs, hence two rounds of all. A step that
-/// fails stops what comes after it; the next up goes on there. A first installation is the same with nobody to hand over.
+/// Activates each node's release, one node at a time. The first round skips the leader. The second round updates the remaining nodes, with
+/// a switchover, and waits for every node. Both rounds cover all nodes because the leader is known only at run time. A failed step stops
+/// the rollout, and the next up resumes there. A first installation works the same way, without a switchover.
 /// </summary>
 public sealed class Rollout : ComponentResource
 {
@@ -43,9 +43,9 @@ public sealed class Rollout : ComponentResource
     /// <summary>The last step: as many nodes vote as planned, and only planned ones are members.</summary>
     public Remote.Command Members { get; }
 
-    /// <summary>Which newer MySQL there is for the cluster, and how to take it; empty: none.</summary>
+    /// <summary>Describes an available MySQL update and how to apply it; empty if there is none.</summary>
     public Output<string> NewerMysql { get; }
 
-    /// <summary>Secret: of the account for people and applications.</summary>
+    /// <summary>Secret: the password of the client account.</summary>
     public Output<string> Password { get; }
 }

@@ -6,12 +6,12 @@ using Local = Pulumi.Command.Local;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// An ed25519 key pair that is made once, on the machine that runs the stack, and lives in the stack's encrypted state. Nothing that
-/// changes in how it is made makes another.
+/// An ed25519 key pair, generated once on the machine that runs Pulumi and stored in the stack's encrypted state. Changing the command
+/// never replaces the key.
 /// </summary>
 public sealed class SshKeyPair : ComponentResource
 {
-    /// <param name="protect">Whether it refuses to be deleted: nothing else would let anybody in.</param>
+    /// <param name="protect">Protects the key from deletion, because it is the only way to log in.</param>
     public SshKeyPair(string name, ClusterPlan plan, bool protect, ComponentResourceOptions? options = null)
         : base("mysqlha:infra:SshKeyPair", plan.Resource(name), options)
     {
@@ -19,7 +19,7 @@ public sealed class SshKeyPair : ComponentResource
             plan.Resource(name),
             new Local.CommandArgs
             {
-                // Not by a shell: each system has another one.
+                // Avoids the shell, which differs between systems.
                 Interpreter = NewSshKey.Command.ToList(),
                 Create = $"{plan.ServiceGroup}-{name}",
                 Logging = Local.Logging.None,

@@ -3,25 +3,25 @@ using Pulumi;
 
 namespace MySqlHa.Infra.Components;
 
-/// <summary>How the parts of a stack are found in AWS's console and bills.</summary>
+/// <summary>Tags that identify a stack's resources in the AWS console and in bills.</summary>
 internal static class Tags
 {
     public const string Stack = "mysqlha:stack";
 
-    /// <summary>The part of a short name that says that it is the load balancer's.</summary>
+    /// <summary>The load balancer's part of a short name.</summary>
     public const string Balancer = "nlb";
 
     /// <summary>
-    /// Two people may each have a stack of one name in one account: the full name is theirs alone. A cluster in somebody's program has its
-    /// own name at the end, for there may be others.
+    /// The stack's full name, because two stacks in one account may share a short name. A component appends its own name, because a program
+    /// may have several clusters.
     /// </summary>
     public static string Owner(Settings settings) =>
         (settings.Owner ?? $"{Deployment.Instance.OrganizationName}/{Deployment.Instance.ProjectName}/{Deployment.Instance.StackName}")
         + (settings.ResourcePrefix.Length > 0 ? $"/{settings.ResourcePrefix.TrimEnd('-')}" : "");
 
     /// <summary>
-    /// For what may have 32 letters and digits in AWS, and would get a longer name from Pulumi. Null: the stack's own resources, whose
-    /// names are short enough.
+    /// A name for resources that AWS limits to 32 characters, which Pulumi's generated name would exceed. Null for this repository's stack,
+    /// whose names are short enough.
     /// </summary>
     /// <param name="part">At most seven letters.</param>
     public static Input<string>? ShortName(ClusterPlan plan, string part)
@@ -34,7 +34,7 @@ internal static class Tags
         }
 
         var name = $"{prefix[..Math.Min(prefix.Length, Most)].Trim('-')}-{part}-{Release.Hash(Owner(plan.Settings), part)[..6]}";
-        // AWS keeps such names of load balancers for itself.
+        // AWS reserves load balancer names with this prefix.
         return part == Balancer && name.StartsWith("internal-", StringComparison.Ordinal) ? $"db-{name}" : name;
     }
 

@@ -6,18 +6,17 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// What of an agent's configuration is handed on as it is given: keys that neither the stack writes itself nor its own way in depends on
-/// (it asks port 9631 what needs neither token nor TLS, ever). The agent's own check reads the values on each machine, before anything of
-/// it runs.
+/// The agent.yaml keys that are passed through unchanged. The stack neither sets them nor depends on them: its requests to port 9631 never
+/// need a token or TLS. The agent validates the values on each machine before they take effect.
 /// </summary>
 internal static partial class AgentKeys
 {
     private const string Allowed =
-        "hooks, log-level, proxy (max-connections, threads, max-lag), telemetry, webhooks and api (read, tls, tokens) are allowed";
+        "use hooks, log-level, proxy (max-connections, threads, max-lag), telemetry, webhooks or api (read, tls, tokens)";
 
     private static readonly string[] Handed = ["api", "hooks", "log-level", "proxy", "telemetry", "webhooks"];
 
-    // Whose other keys the stack sets, or name files that it does not bring.
+    // The allowed subkeys. The others are set by the stack, or refer to files that it does not install.
     private static readonly Dictionary<string, string[]> Parts = new()
     {
         ["proxy"] = ["max-connections", "threads", "max-lag"], ["api"] = ["read", "tls", "tokens"],
@@ -27,12 +26,12 @@ internal static partial class AgentKeys
     private static readonly string[] Switches = ["nofailover", "nosync", "clonefrom", "noload"];
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Lines of YAML (of which JSON is a part), by key.</summary>
+    /// <summary>Lines of YAML (a superset of JSON), by key.</summary>
     public static IReadOnlyDictionary<string, string> Agent(ValueReader read)
     {
         const string Key = "agent";
         var lines = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        if (!read.Has(Key) || read.Mapping(Key, "a mapping of keys of agent.yaml to their values is allowed") is not { } map)
+        if (!read.Has(Key) || read.Mapping(Key, "use a mapping of keys of agent.yaml to their values") is not { } map)
         {
             return lines;
         }
@@ -45,11 +44,11 @@ internal static partial class AgentKeys
                 : null;
             if (!Handed.Contains(property.Name) || (parts is not null && property.Value.ValueKind != JsonValueKind.Object))
             {
-                read.Refuse($"{Key}.{property.Name}", "is not passed on", Allowed);
+                read.Refuse($"{Key}.{property.Name}", "is not supported", Allowed);
             }
             else if (of is not null)
             {
-                read.Refuse($"{Key}.{property.Name}.{of}", "is not passed on", Allowed);
+                read.Refuse($"{Key}.{property.Name}.{of}", "is not supported", Allowed);
             }
             else if (property.Name != "api" || property.Value.EnumerateObject().All(one => IsOfApi(read, one)))
             {
@@ -66,7 +65,7 @@ internal static partial class AgentKeys
     {
         const string Key = "tags";
         var lines = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        if (!read.Has(Key) || read.Mapping(Key, "a mapping of nodes to their tags, like {\"node3\": {\"nofailover\": true}}, is allowed")
+        if (!read.Has(Key) || read.Mapping(Key, "use a mapping of nodes to their tags, like {\"node3\": {\"nofailover\": true}}")
             is not { } map)
         {
             return lines;
@@ -77,11 +76,11 @@ internal static partial class AgentKeys
             var name = $"{Key}.{node.Name}";
             if (!Enumerable.Range(1, nodes).Any(n => node.Name == $"node{n.ToString(CultureInfo.InvariantCulture)}"))
             {
-                read.Refuse(name, "is no node", $"node1 to node{nodes} are allowed");
+                read.Refuse(name, "is not a node", $"use node1 to node{nodes}");
             }
             else if (node.Value.ValueKind != JsonValueKind.Object)
             {
-                read.Refuse(name, $"'{node.Value.GetRawText()}'", "a mapping of tags, like {\"nofailover\": true}, is allowed");
+                read.Refuse(name, $"'{node.Value.GetRawText()}'", "use a mapping of tags, like {\"nofailover\": true}");
             }
             else if (node.Value.EnumerateObject().Count(tag => IsGood(read, name, tag)) is var good && good > 0)
             {
@@ -100,7 +99,7 @@ internal static partial class AgentKeys
             ? string.Concat(tokens.EnumerateArray().Select(t => t.GetString() + "\n"))
             : "";
 
-    /// <summary>The agent wants the name of a file.</summary>
+    /// <summary>Replaces the token list with the file path that the agent expects.</summary>
     private static string WithTokensPath(JsonElement api) => JsonSerializer.Serialize(
         api.EnumerateObject().ToDictionary(p => p.Name, p => p.Name == "tokens" ? Paths.Tokens : p.Value.GetString()!), Plain);
 
@@ -112,9 +111,9 @@ internal static partial class AgentKeys
 
     private static bool IsOfApi(ValueReader read, JsonProperty one) => one.Name == "tokens"
         ? AreTokens(one.Value) || Refused(
-            read, "agent.api.tokens", "is set otherwise", "a list of the lines that 'mysqlha token new' prints is allowed")
+            read, "agent.api.tokens", "is invalid", "use a list of the lines that 'mysqlha token new' prints")
         : (one.Value.ValueKind == JsonValueKind.String && OfApi[one.Name].Contains(one.Value.GetString()))
-        || Refused(read, $"agent.api.{one.Name}", "is set otherwise", $"{string.Join(" or ", OfApi[one.Name])} is allowed");
+        || Refused(read, $"agent.api.{one.Name}", "is invalid", $"use {string.Join(" or ", OfApi[one.Name])}");
 
     private static bool IsGood(ValueReader read, string node, JsonProperty tag)
     {
@@ -122,13 +121,13 @@ internal static partial class AgentKeys
         if (tag.Name == "priority")
         {
             return (value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out var number) && number is >= 0 and <= 1000)
-                || Refused(read, name, $"'{value.GetRawText()}'", "a whole number from 0 to 1000 is allowed");
+                || Refused(read, name, $"'{value.GetRawText()}'", "use a whole number from 0 to 1000");
         }
 
         return Switches.Contains(tag.Name)
             ? value.ValueKind is JsonValueKind.True or JsonValueKind.False
-                || Refused(read, name, $"'{value.GetRawText()}'", "true or false is allowed")
-            : Refused(read, name, "is no tag", $"{string.Join(", ", Switches)} and priority are allowed");
+                || Refused(read, name, $"'{value.GetRawText()}'", "use true or false")
+            : Refused(read, name, "is not a tag", $"use {string.Join(", ", Switches)} or priority");
     }
 
     private static bool Refused(ValueReader read, string key, string value, string allowed)

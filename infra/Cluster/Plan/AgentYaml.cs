@@ -2,12 +2,12 @@ using System.Text;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>What an agent is told: <c>/etc/mysqlha/agent.yaml</c>.</summary>
+/// <summary>Renders the agent's configuration: <c>/etc/mysqlha/agent.yaml</c>.</summary>
 public static class AgentYaml
 {
     /// <summary>
-    /// Without <c>voters</c>, which only says how many found a cluster: it is not part of what a rollout compares, or a change of their
-    /// number would restart every agent.
+    /// The text that a rollout compares. It omits <c>voters</c>, which matters only when a cluster is founded, so that changing the number
+    /// does not restart every agent.
     /// </summary>
     public static string WithoutVoters(ClusterPlan plan, PlannedNode node)
     {
@@ -62,7 +62,7 @@ public static class AgentYaml
     public static string Render(ClusterPlan plan, PlannedNode node) =>
         plan.IsAlone ? WithoutVoters(plan, node) : $"{WithoutVoters(plan, node)}voters: {plan.Voters}\n";
 
-    /// <summary>What a mysqld only takes over when it starts.</summary>
+    /// <summary>The settings that mysqld reads only at startup.</summary>
     public static string MysqldPart(Settings settings) =>
         $"timing: {settings.Timing}\ndurability: {settings.Durability}\n{MysqlSettings(settings)}\n";
 

@@ -1,6 +1,6 @@
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>A processor architecture, by the names that others have for it.</summary>
+/// <summary>A processor architecture and its names in different tools.</summary>
 /// <param name="Name">In the configuration: arm64 or x64.</param>
 /// <param name="Canonical">In the names of Ubuntu's images.</param>
 /// <param name="Kernel">What <c>uname -m</c> says.</param>

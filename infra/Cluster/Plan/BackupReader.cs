@@ -6,27 +6,26 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// Reads where the cluster's backups go. How often, how long and how fast is checked on each machine by the agent, before anything of it
-/// runs.
+/// Reads the backup destination. The agent validates schedule, retention and rate on each machine before they take effect.
 /// </summary>
 internal static partial class BackupReader
 {
     private const string Key = "backup";
     private const string New = "new";
     private const string None = "none";
-    private const string Places = "new (a bucket that the stack creates), none, or a bucket that exists, like s3://my-backups/mysql,";
+    private const string Places = "new (a bucket that the stack creates), none, or an existing bucket, like s3://my-backups/mysql";
     private const string Scratch = "scratchGb";
     private const int LeastScratchGb = 10;
     private const string Allowed =
-        "a mapping with keys of to, every, keep, keep-weekly, keep-monthly, rate, scratchGb, region, endpoint, credentials is allowed";
+        "use a mapping with the keys to, every, keep, keep-weekly, keep-monthly, rate, scratchGb, region, endpoint or credentials";
 
     private static readonly string[] Known = ["to", "every", "keep", "keep-weekly", "keep-monthly", "rate", Scratch, .. OfBucket];
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>What only somebody's own bucket has.</summary>
+    /// <summary>Keys that apply only to an existing bucket.</summary>
     private static string[] OfBucket => ["region", "endpoint", "credentials"];
 
-    /// <summary>The settings with what this key says.</summary>
+    /// <summary>Adds the backup configuration to the settings.</summary>
     public static Settings Read(ValueReader read, Settings settings)
     {
         var own = Own(settings.Region, new Dictionary<string, string>());
@@ -44,7 +43,7 @@ internal static partial class BackupReader
             case New:
                 foreach (var key in OfBucket.Where(values.ContainsKey))
                 {
-                    read.Refuse($"{Key}.{key}", "belongs to a bucket that exists", "it is allowed with that bucket's address as backup.to");
+                    read.Refuse($"{Key}.{key}", "needs an existing bucket", "set backup.to to that bucket's address, or remove this key");
                 }
 
                 return settings with { Backup = Own(settings.Region, values) with { ScratchGb = scratch } };
@@ -66,7 +65,7 @@ internal static partial class BackupReader
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size)
             || size is < LeastScratchGb or > SettingsReader.MostDataGb)
         {
-            read.Refuse($"{Key}.{Scratch}", $"'{text}'", $"a whole number from {LeastScratchGb} to {SettingsReader.MostDataGb} is allowed");
+            read.Refuse($"{Key}.{Scratch}", $"'{text}'", $"use a whole number from {LeastScratchGb} to {SettingsReader.MostDataGb}");
         }
 
         values["scratch"] = Paths.Scratch;
@@ -77,13 +76,13 @@ internal static partial class BackupReader
     {
         if (!BucketPattern().IsMatch(to))
         {
-            read.Refuse($"{Key}.to", $"'{to}'", $"{Places} is allowed");
+            read.Refuse($"{Key}.to", $"'{to}'", $"use {Places}");
         }
         else if (instanceProfile is null && !values.ContainsKey("credentials"))
         {
             read.Refuse(
                 $"{Key}.to", $"'{to}' without instanceProfile",
-                "the profile that lets the machines use the bucket is needed (docs/aws.md, Backups); or new as backup.to");
+                "set instanceProfile to a profile with access to the bucket (docs/aws.md, Backups), or set backup.to to new");
         }
     }
 
@@ -100,11 +99,11 @@ internal static partial class BackupReader
             };
             if (!Known.Contains(property.Name))
             {
-                read.Refuse($"{Key}.{property.Name}", "is no key", Allowed);
+                read.Refuse($"{Key}.{property.Name}", "is unknown", Allowed);
             }
             else if (value is null || value.Any(char.IsControl))
             {
-                read.Refuse($"{Key}.{property.Name}", $"'{property.Value.GetRawText()}'", "one line of text or a number is allowed");
+                read.Refuse($"{Key}.{property.Name}", $"'{property.Value.GetRawText()}'", "use one line of text or a number");
             }
             else
             {

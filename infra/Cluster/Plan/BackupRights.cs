@@ -9,14 +9,14 @@ public static class BackupRights
 {
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Machines may have the role.</summary>
+    /// <summary>Lets EC2 assume the role.</summary>
     public const string Machines = """
         {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"Service":"ec2.amazonaws.com"},"Action":"sts:AssumeRole"}]}
         """;
 
-    /// <summary>What the machines' role may do.</summary>
-    /// <param name="bucket">Its ARN.</param>
-    /// <param name="restored">Name of a bucket that the cluster's data come from; null: none.</param>
+    /// <summary>The permissions of the machines' role.</summary>
+    /// <param name="bucket">The bucket's ARN.</param>
+    /// <param name="restored">Name of the bucket to restore from, or null.</param>
     public static string OfRole(string bucket, string? restored)
     {
         var other = $"{bucket[..(bucket.LastIndexOf(':') + 1)]}{restored}";
@@ -33,8 +33,8 @@ public static class BackupRights
         return Policy([.. Use(bucket), .. read]);
     }
 
-    /// <summary>Nobody comes without TLS.</summary>
-    /// <param name="role">ARN of a role that nobody here changes: the bucket lets it in. Null: none.</param>
+    /// <summary>Denies requests without TLS.</summary>
+    /// <param name="role">ARN of an existing role, or null. The stack does not modify the role, so the bucket grants it access.</param>
     public static string OfBucket(string bucket, string? role)
     {
         var guard = new JsonObject

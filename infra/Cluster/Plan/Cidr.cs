@@ -27,7 +27,7 @@ public readonly record struct Cidr
 
     /// <summary>Null: not of the form 10.20.0.0/16, or with bits set beyond the length.</summary>
     public static Cidr? Parse(string text) =>
-        // Parsing drops bits beyond the length without a word, hence the comparison.
+        // Parsing silently drops host bits, hence the comparison.
         IPNetwork.TryParse(text, out var network)
         && network.BaseAddress.AddressFamily == AddressFamily.InterNetwork
         && network.ToString() == text

@@ -1,15 +1,16 @@
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// The whole deployment as values, before anything is made. Pure: the same settings and the same that is there already give the same
-/// plan. No plan of more than one node exists that could lose its majority with one zone.
+/// The whole deployment as values, before anything is created. A pure function of the settings and the existing resources. Every plan with
+/// more than one node keeps its majority if one zone is lost.
 /// </summary>
 public sealed record ClusterPlan
 {
     public const int SubnetBits = 24;
 
     /// <summary>
-    /// Every cluster has them, so every node can ask them, and a further node changes nobody's configuration. (One node alone has none.)
+    /// The first three nodes are the seeds. Every cluster has them, so adding a node changes no other node's configuration. A single node
+    /// has no seeds.
     /// </summary>
     private const int Seeds = 3;
 
@@ -24,12 +25,12 @@ public sealed record ClusterPlan
 
     public IReadOnlyList<PlannedNode> Nodes { get; }
 
-    /// <summary>What a part of it is called in Pulumi: two clusters in one program must not share a name.</summary>
+    /// <summary>A resource's Pulumi name: two clusters in one program must not share a name.</summary>
     public string Resource(string part) => Settings.ResourcePrefix + part;
 
     public string ServiceGroup => $"mysql.{Settings.Group}";
 
-    /// <summary>What a part of it is called in AWS: its tag <c>Name</c>.</summary>
+    /// <summary>A resource's <c>Name</c> tag in AWS.</summary>
     public string NameOf(string part) => $"{Settings.NamePrefix}{ServiceGroup}-{part}";
 
     /// <summary>The subnet of each zone, in the zones' order.</summary>
@@ -42,9 +43,9 @@ public sealed record ClusterPlan
     /// <summary>One node, whose agent expects no other.</summary>
     public bool IsAlone => Nodes.Count == 1;
 
-    /// <summary>What an operator should know of it before anything is made; null: nothing.</summary>
+    /// <summary>A warning to show before anything is created, or null.</summary>
     public string? Warning => IsAlone
-        ? "nodes is 1: no failover is possible, and what its disk loses is lost; for development. Three by `pulumi config set nodes 3`"
+        ? "nodes is 1: no failover is possible, and a disk failure loses data; except for development, run `pulumi config set nodes 3`"
         : null;
 
     public int Voters => Nodes.Count(node => node.Voter);
@@ -52,11 +53,11 @@ public sealed record ClusterPlan
     /// <summary>Voters that must agree.</summary>
     public int Quorum => (Voters / 2) + 1;
 
-    /// <summary>Followers that must hold a commit before a client hears of it.</summary>
+    /// <summary>Followers that must hold a commit before it is confirmed to the client.</summary>
     public int AcksPerCommit => Voters / 2;
 
-    /// <summary>Throws <see cref="PlanException"/> where what is there leaves no room.</summary>
-    /// <param name="found">What AWS has of it already; null: nothing.</param>
+    /// <summary>Throws <see cref="PlanException"/> if no subnet or address is free.</summary>
+    /// <param name="found">The stack's existing AWS resources, or null.</param>
     public static ClusterPlan Of(Settings settings, Found? found = null)
     {
         var voters = settings.Nodes switch { >= 7 => 7, >= 5 => 5, >= 3 => 3, _ => 1 };
@@ -64,15 +65,15 @@ public sealed record ClusterPlan
         return new ClusterPlan(settings, subnets, Placement.Nodes(settings, found ?? Found.Nothing, subnets, voters));
     }
 
-    /// <summary>The same, with machines of these types in place of the configuration's.</summary>
+    /// <summary>A copy of the plan in which the machines keep these instance types.</summary>
     /// <param name="types">By the machines' names in AWS.</param>
     public ClusterPlan Keeping(IReadOnlyDictionary<string, string> types) =>
         new(Settings, Subnets, [.. Nodes.Select(node => node with { KeepsType = TypeOf(node, types) })]);
 
-    /// <summary>Whatever begins the names now.</summary>
+    /// <summary>Matches by suffix, because the name prefix may have changed.</summary>
     private static string? TypeOf(PlannedNode node, IReadOnlyDictionary<string, string> types) =>
         types.FirstOrDefault(type => type.Key.EndsWith($"-{node.Name}", StringComparison.Ordinal)).Value;
 
-    /// <summary>Whom a node greets first; the rest it hears by gossip.</summary>
+    /// <summary>The peers that a node contacts first. It discovers the rest by gossip.</summary>
     public IEnumerable<PlannedNode> SeedsOf(PlannedNode node) => Nodes.Take(Seeds).Where(other => other != node);
 }

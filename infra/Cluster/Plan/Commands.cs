@@ -12,12 +12,13 @@ public static class Commands
         return $"ssh -i mysqlha.key {way}{settings.LoginUser}@{address}";
     }
 
-    /// <summary>How a browser asks an agent.</summary>
+    /// <summary>The URL scheme of the agents' page.</summary>
     public static string Scheme(Settings settings) =>
         settings.Agent.GetValueOrDefault("api")?.Contains("\"tls\":\"required\"", StringComparison.Ordinal) == true ? "https" : "http";
 
     /// <summary>
-    /// Directly where clients are let in, else on the leader's own machine. The password is asked for, or is in a file there.
+    /// Connects directly if clients have access, and prompts for the password. Otherwise runs on the leader's machine, with the password
+    /// file there.
     /// </summary>
     public static string Mysql(Settings settings, CensusNode leader) => settings.HasClients
         ? $"mysql --host={leader.Address} --user={settings.ClientUser} --password --ssl-mode=REQUIRED"

@@ -1,6 +1,6 @@
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>What a team has already in AWS, and gives to the cluster. Nothing of it is changed or deleted.</summary>
+/// <summary>Existing AWS resources that the cluster uses. The stack never changes or deletes them.</summary>
 public sealed record Existing
 {
     public static Existing Nothing { get; } = new();
@@ -11,7 +11,7 @@ public sealed record Existing
     /// <summary>One in each zone; empty: they are made.</summary>
     public IReadOnlyList<string> SubnetIds { get; init; } = [];
 
-    /// <summary>Of the machines, besides the cluster's own.</summary>
+    /// <summary>Additional security groups for the machines.</summary>
     public IReadOnlyList<string> SecurityGroupIds { get; init; } = [];
 
     /// <summary>By name.</summary>
@@ -26,6 +26,6 @@ public sealed record Existing
     /// <summary>Id, alias or ARN of the key of all volumes; the ARN once AWS was asked.</summary>
     public string? KmsKeyId { get; init; }
 
-    /// <summary>Whether the cluster comes into a network of others.</summary>
+    /// <summary>Whether the cluster uses an existing VPC.</summary>
     public bool HasNetwork => VpcId is not null || SubnetIds.Count > 0;
 }

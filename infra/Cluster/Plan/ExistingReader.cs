@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>Reads what a team gives of its own: network, keys, groups, names. What only AWS can tell of it is asked later.</summary>
+/// <summary>Reads the settings for existing resources: network, keys, groups, names. Checks that need AWS run later.</summary>
 internal static partial class ExistingReader
 {
     public static IReadOnlyList<string> Keys { get; } =
@@ -14,17 +14,17 @@ internal static partial class ExistingReader
     private static readonly string[] OfJumpHost = ["jumpHostKey", "jumpHostPrivateKey"];
     private static readonly string[] SaidBySubnets = ["network", "zones"];
 
-    /// <summary>The settings with all that these keys say.</summary>
+    /// <summary>Adds the values of these keys to the settings.</summary>
     public static Settings Read(ValueReader read, Settings settings)
     {
         settings = settings with
         {
             Existing = new Existing
             {
-                VpcId = read.Optional("vpcId", VpcPattern(), "the id of a VPC, like vpc-0123456789abcdef0,"),
+                VpcId = read.Optional("vpcId", VpcPattern(), "the id of a VPC, like vpc-0123456789abcdef0"),
                 SubnetIds = Ids(read, "subnetIds", SubnetPattern(), "subnet-0123456789abcdef0"),
                 SecurityGroupIds = Ids(read, "securityGroupIds", GroupPattern(), "sg-0123456789abcdef0"),
-                InstanceProfile = read.Optional("instanceProfile", ProfilePattern(), "the name of an instance profile, not its ARN,"),
+                InstanceProfile = read.Optional("instanceProfile", ProfilePattern(), "the name of an instance profile, not its ARN"),
                 PlacementGroup = read.Optional("placementGroup", PlacementPattern(), "the name of a placement group"),
                 KmsKeyId = read.Optional(
                     "kmsKeyId", KeyPattern(), "the id, the ARN or the alias (alias/NAME) of a KMS key"),
@@ -35,7 +35,7 @@ internal static partial class ExistingReader
             Throughput = read.Has("throughput") ? read.Number("throughput", 125, 2000, 125) : null,
             NamePrefix = read.Text(
                 "namePrefix", PrefixPattern(), "1 to 64 letters, digits and '-', '_', '.', '/', '+', '=', ':' and '@'", ""),
-            Owner = read.Optional("owner", OwnerPattern(), "the full name of a stack, ORGANIZATION/PROJECT/STACK,"),
+            Owner = read.Optional("owner", OwnerPattern(), "the full name of a stack, ORGANIZATION/PROJECT/STACK"),
             ResourceTags = TagsOf(read),
         };
         settings = settings with { PublicAddresses = read.Switch("publicAddresses", !settings.Existing.HasNetwork) };
@@ -49,24 +49,24 @@ internal static partial class ExistingReader
         JumpHost? host = null;
         if (read.Raw("jumpHost") is { } text && (host = JumpHost.Parse(text)) is null)
         {
-            read.Refuse("jumpHost", $"'{text}'", "user@host or user@host:port is allowed");
+            read.Refuse("jumpHost", $"'{text}'", "use user@host or user@host:port");
         }
 
-        var key = read.Optional("jumpHostKey", HostKeyPattern(), "a public key like ssh-ed25519 AAAA…, without a name before it,");
+        var key = read.Optional("jumpHostKey", HostKeyPattern(), "a public key like ssh-ed25519 AAAA…, without a leading host name");
         foreach (var part in OfJumpHost.Where(part => read.Has(part) && !read.Has("jumpHost")))
         {
-            read.Refuse(part, "is given without jumpHost", "both or none are allowed");
+            read.Refuse(part, "is given without jumpHost", "set both or neither");
         }
 
         if (read.Raw("jumpHostPrivateKey") is { } secret && !secret.Contains("PRIVATE KEY-----", StringComparison.Ordinal))
         {
-            read.Refuse("jumpHostPrivateKey", "(not shown)", "the text of a private key file, from -----BEGIN to the end, is allowed");
+            read.Refuse("jumpHostPrivateKey", "(not shown)", "use the text of a private key file, from -----BEGIN to the end");
         }
 
         if (host is not null && !read.Has("jumpHostPrivateKey") && !read.Has("sshPrivateKey"))
         {
             read.Refuse(
-                "jumpHost", $"'{host}'", "a key for it is needed: `pulumi config set --secret jumpHostPrivateKey < FILE`");
+                "jumpHost", $"'{host}'", "its key is missing: run `pulumi config set --secret jumpHostPrivateKey < FILE`");
         }
 
         return host is null ? null : host with { Key = key };
@@ -79,24 +79,24 @@ internal static partial class ExistingReader
         {
             foreach (var key in SaidBySubnets.Where(read.Has))
             {
-                read.Refuse(key, $"'{read.Raw(key)}'", "subnetIds say that already: one of both is allowed");
+                read.Refuse(key, $"'{read.Raw(key)}'", "subnetIds already determines this: remove one of the two keys");
             }
         }
         else if (existing.VpcId is { } vpc && !read.Has("network"))
         {
-            read.Refuse("vpcId", $"'{vpc}'", "subnetIds are needed too; or network, a free range of it in which subnets are created");
+            read.Refuse("vpcId", $"'{vpc}'", "also set subnetIds, or set network to a free range of this VPC for new subnets");
         }
 
         if (!settings.PublicAddresses && !existing.HasNetwork)
         {
             read.Refuse(
                 "publicAddresses", "'false'",
-                "a network that is created has no other way to MySQL's packages: it is allowed with vpcId or subnetIds");
+                "machines in a new VPC need public addresses to download MySQL: set publicAddresses to true, or set vpcId or subnetIds");
         }
 
         if (settings is { PublicAddresses: true, JumpHost: { } host })
         {
-            read.Refuse("jumpHost", $"'{host}'", "it is allowed where machines have no public addresses (publicAddresses: false)");
+            read.Refuse("jumpHost", $"'{host}'", "the machines have public addresses: remove jumpHost, or set publicAddresses to false");
         }
     }
 
@@ -108,21 +108,21 @@ internal static partial class ExistingReader
         if (settings.Existing.KmsKeyId is { } key && KeyPattern().Match(key).Groups["region"] is { Success: true, Value: var region }
             && region != settings.Region)
         {
-            read.Refuse("kmsKeyId", $"'{key}'", $"it is a key of {region}, and volumes of {settings.Region} need one of {settings.Region}");
+            read.Refuse("kmsKeyId", $"'{key}'", $"the key is in {region}: use a key in {settings.Region}, the region of the volumes");
         }
 
         if (settings.Iops > settings.DataGb * IopsOfGigabyte)
         {
             read.Refuse(
-                "iops", $"'{iops}'", $"a volume of {settings.DataGb} GiB has at most {settings.DataGb * IopsOfGigabyte}: less, or a larger "
-                + "dataGb, is allowed");
+                "iops", $"'{iops}'",
+                $"a volume of {settings.DataGb} GiB has at most {settings.DataGb * IopsOfGigabyte}: lower iops, or raise dataGb");
         }
 
         if (settings.Throughput * IopsOfThroughput > iops)
         {
             read.Refuse(
                 "throughput", $"'{settings.Throughput}'",
-                $"{iops} iops carry at most {iops / IopsOfThroughput} MiB/s: less, or more iops, is allowed");
+                $"{iops} iops carry at most {iops / IopsOfThroughput} MiB/s: lower throughput, or raise iops");
         }
     }
 
@@ -132,24 +132,24 @@ internal static partial class ExistingReader
         var ids = read.List(key, text => text, allowed, []);
         foreach (var id in ids.Where(id => !pattern.IsMatch(id)))
         {
-            read.Refuse(key, $"'{id}'", $"{allowed}, is allowed");
+            read.Refuse(key, $"'{id}'", $"use {allowed}");
         }
 
         foreach (var id in ids.GroupBy(id => id).Where(id => id.Count() > 1))
         {
-            read.Refuse(key, $"'{id.Key}' {id.Count()} times", "each once is allowed");
+            read.Refuse(key, $"'{id.Key}' {id.Count()} times", "list each id once");
         }
 
         return ids;
     }
 
-    /// <summary>By AWS' rules for tags, and without those by which the stack finds what is its own.</summary>
+    /// <summary>Validates tags against AWS's rules, and rejects those that the stack uses to find its resources.</summary>
     private static IReadOnlyDictionary<string, string> TagsOf(ValueReader read)
     {
         const string Key = "resourceTags";
         const int Most = 40;
         var tags = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        if (!read.Has(Key) || read.Mapping(Key, "a mapping of tags to texts, like {\"CostCenter\": \"42\"}, is allowed") is not { } map)
+        if (!read.Has(Key) || read.Mapping(Key, "use a mapping of tags to strings, like {\"CostCenter\": \"42\"}") is not { } map)
         {
             return tags;
         }
@@ -160,17 +160,17 @@ internal static partial class ExistingReader
             var value = tag.Value.ValueKind == System.Text.Json.JsonValueKind.String ? tag.Value.GetString()! : tag.Value.GetRawText();
             if (tag.Name == "Name" || tag.Name.StartsWith("mysqlha:", StringComparison.Ordinal))
             {
-                read.Refuse(name, "is set by the cluster itself", "other tags are allowed; for names there is namePrefix");
+                read.Refuse(name, "is set by the cluster itself", "remove this tag; to change names, set namePrefix");
             }
             else if (!TagPattern().IsMatch(tag.Name) || tag.Name.StartsWith("aws:", StringComparison.OrdinalIgnoreCase))
             {
                 read.Refuse(
-                    name, "is no name of a tag", "1 to 128 letters, digits, spaces and _.:/=+-@, not beginning with aws:, are allowed");
+                    name, "is not a valid tag name", "use 1 to 128 letters, digits, spaces and _.:/=+-@, not beginning with aws:");
             }
             else if (!TagValuePattern().IsMatch(value) || tag.Value.ValueKind is System.Text.Json.JsonValueKind.Object
                 or System.Text.Json.JsonValueKind.Array or System.Text.Json.JsonValueKind.Null)
             {
-                read.Refuse(name, $"'{value}'", "up to 256 letters, digits, spaces and _.:/=+-@ are allowed");
+                read.Refuse(name, $"'{value}'", "use up to 256 letters, digits, spaces and _.:/=+-@");
             }
             else
             {
@@ -180,7 +180,7 @@ internal static partial class ExistingReader
 
         if (tags.Count > Most)
         {
-            read.Refuse(Key, $"has {tags.Count} tags", $"at most {Most} are allowed: AWS takes 50, and some are the cluster's own");
+            read.Refuse(Key, $"has {tags.Count} tags", $"AWS allows 50, including the cluster's own: use at most {Most}");
         }
 
         return tags;

@@ -1,6 +1,6 @@
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>What of this stack AWS has already. It stays where it is, whatever the configuration says later.</summary>
+/// <summary>The stack's existing AWS resources. Configuration changes never move them.</summary>
 /// <param name="Volumes">One for each node that has data.</param>
 public sealed record Found(IReadOnlyList<MadeVolume> Volumes, IReadOnlyList<PlannedSubnet> Subnets)
 {
@@ -9,6 +9,6 @@ public sealed record Found(IReadOnlyList<MadeVolume> Volumes, IReadOnlyList<Plan
 
     public static Found Nothing { get; } = new([], []);
 
-    /// <summary>Null: it has no data yet.</summary>
+    /// <summary>Null: the node has no data yet.</summary>
     public MadeVolume? VolumeOf(string node) => Volumes.FirstOrDefault(volume => volume.Node == node);
 }

@@ -3,20 +3,20 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>What the name of an EC2 instance type tells: <c>m7g.large</c> is family m, generation 7, on Graviton (g), 8 GiB.</summary>
+/// <summary>Parses an EC2 instance type: <c>m7g.large</c> is family m, generation 7, on Graviton (g), 8 GiB.</summary>
 public static partial class InstanceTypeName
 {
-    /// <summary>Null: no name of an instance type.</summary>
+    /// <summary>Null if the name is not an instance type.</summary>
     public static Architecture? ArchitectureOf(string name)
     {
         var match = Pattern().Match(name);
-        // Graviton is a 'g' among the letters behind the generation; a1 was there before that rule. A 'g' before it means a GPU.
+        // Graviton is a 'g' among the letters after the generation; a1 predates that rule. A 'g' before it means a GPU.
         return !match.Success ? null
             : name.StartsWith("a1.", StringComparison.Ordinal) || match.Groups["attributes"].ValueSpan.Contains('g') ? Architecture.Arm64
             : Architecture.X64;
     }
 
-    /// <summary>Of the families for general use; null: not known. AWS publishes these sizes on its page of instance types.</summary>
+    /// <summary>Memory of the common families; null: not known. AWS publishes these sizes on its page of instance types.</summary>
     public static double? MemoryGb(string name)
     {
         // GiB of a 'large'.
@@ -24,7 +24,7 @@ public static partial class InstanceTypeName
         return SizeIn(name, out _) * large;
     }
 
-    /// <summary>Its memory, and its price, as a multiple of a 'large' of its family; null: not known.</summary>
+    /// <summary>The type's memory and price as a multiple of a 'large' of its family; null: not known.</summary>
     /// <param name="family">With its generation: m7g.</param>
     public static double? SizeIn(string name, out string family)
     {

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>The ssh server through which the machines are reached.</summary>
-/// <param name="Key">As an authorized_keys line; null: whoever answers there is taken for it.</param>
+/// <param name="Key">The host key as an authorized_keys line; null: any key is accepted.</param>
 public sealed partial record JumpHost(string User, string Host, int Port, string? Key = null)
 {
     /// <summary>Null: not of the form user@host or user@host:port.</summary>

@@ -3,15 +3,15 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>A volume that AWS has already.</summary>
+/// <summary>An existing EBS volume.</summary>
 /// <param name="Name">Its tag <c>Name</c>, as <see cref="MadeVolumes.NameOf"/> makes it.</param>
 /// <param name="Gb">GiB.</param>
 public sealed partial record MadeVolume(string Id, string Name, int Gb)
 {
-    /// <summary>Whose data it holds; null: no node's.</summary>
+    /// <summary>The node whose data the volume holds, or null.</summary>
     public string? Node { get; } = DataPattern().Match(Name) is { Success: true } match ? match.Groups[1].Value : null;
 
-    /// <summary>It is a node's volume for copies and proofs of backups.</summary>
+    /// <summary>Whether this is a node's volume for copies and proofs of backups.</summary>
     public bool IsScratch => ScratchPattern().IsMatch(Name);
 
     public string Zone { get; init; } = "";
@@ -19,10 +19,10 @@ public sealed partial record MadeVolume(string Id, string Name, int Gb)
     /// <summary>ARN of the key that it is encrypted with; empty: not known.</summary>
     public string Key { get; init; } = "";
 
-    /// <summary>What was written on it when it was made (<see cref="MadeVolumes.TagsOf"/>).</summary>
+    /// <summary>The tags set at creation (<see cref="MadeVolumes.TagsOf"/>).</summary>
     public IReadOnlyDictionary<string, string> Tags { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Of the node's machine, in its network; null: not known.</summary>
+    /// <summary>The node's private address; null if unknown.</summary>
     public string? Address => Tags.GetValueOrDefault(MadeVolumes.AddressTag);
 
     [GeneratedRegex(@"-(node\d+)-data\z")]
@@ -32,7 +32,7 @@ public sealed partial record MadeVolume(string Id, string Name, int Gb)
     private static partial Regex ScratchPattern();
 }
 
-/// <summary>What the data volumes that are there do not let a plan be: known before anything is changed, in a preview too.</summary>
+/// <summary>Checks the settings against the existing data volumes before anything is changed, also in a preview.</summary>
 public static class MadeVolumes
 {
     public const string AddressTag = "mysqlha:address";
@@ -42,7 +42,7 @@ public static class MadeVolumes
     private const string ClientUserTag = "mysqlha:client-user";
     private const string RootTag = "mysqlha:root-gb";
 
-    /// <summary>Which defaults a stack was created with. Those of before had no such tag, and no backups.</summary>
+    /// <summary>The version of the defaults that a stack was created with. Stacks without this tag have no backups by default.</summary>
     private const string DefaultsTag = "mysqlha:defaults";
 
     private const string Defaults = "2";
@@ -52,7 +52,7 @@ public static class MadeVolumes
 
     public static string NameOf(ClusterPlan plan, string node) => plan.NameOf(PartOf(node));
 
-    /// <summary>What a cluster keeps for as long as it lives. It is written on its data, so that a later run can tell.</summary>
+    /// <summary>Values that a cluster keeps for life, stored as volume tags so that later runs can check them.</summary>
     public static IReadOnlyDictionary<string, string> TagsOf(ClusterPlan plan, PlannedNode node)
     {
         var tags = new Dictionary<string, string>
@@ -72,45 +72,45 @@ public static class MadeVolumes
     }
 
     /// <summary>
-    /// The settings with the defaults of this stack. One without data is new. One with data is asked, so that a newer version of this
-    /// program adds nothing to what there is.
+    /// Applies this stack's defaults. A stack without data is new. Otherwise its volume tags decide, so that upgrading this program adds no
+    /// resources.
     /// </summary>
-    /// <param name="made">Of this stack.</param>
+    /// <param name="made">This stack's volumes.</param>
     public static Settings WithDefaults(Settings settings, IReadOnlyList<MadeVolume> made)
     {
         var isNew = made.Count == 0 || made.Any(volume => volume.Tags.ContainsKey(DefaultsTag));
         return settings with { HasNewDefaults = isNew, Backup = settings.Backup ?? (isNew ? settings.BackupByDefault : null) };
     }
 
-    /// <summary>One sentence each; none: the settings can be had.</summary>
-    /// <param name="made">Of this stack.</param>
+    /// <summary>Returns one sentence per conflict between the settings and the volumes.</summary>
+    /// <param name="made">This stack's volumes.</param>
     public static IReadOnlyList<string> Against(Settings settings, IReadOnlyList<MadeVolume> made)
     {
         var data = made.Where(volume => volume.Node is not null).OrderBy(volume => volume.Node, StringComparer.Ordinal).ToList();
         var planned = data.Where(volume => int.Parse(volume.Node![4..], CultureInfo.InvariantCulture) <= settings.Nodes).ToList();
         return
         [
-            .. Kept(data, GroupTag, $"mysql.{settings.Group}", "group", "a cluster keeps its name"),
+            .. Kept(data, GroupTag, $"mysql.{settings.Group}", "group", "a cluster cannot be renamed"),
             .. Kept(
                 data, NetworkTag, NetworkOf(settings).Value, NetworkOf(settings).Key, "machines cannot move to another network"),
             .. Keys(settings, planned),
             .. Kept(
                 data, ArchitectureTag, settings.Architecture.Name, "architecture",
                 "its machines cannot be changed one by one to another architecture"),
-            .. Kept(data, ClientUserTag, settings.ClientUser, "clientUser", "that account is made once, with the cluster"),
+            .. Kept(data, ClientUserTag, settings.ClientUser, "clientUser", "that account is created once, with the cluster"),
             .. Zones(settings, planned),
             .. Sizes(settings, planned),
             .. One(settings, [.. data.Except(planned)]),
         ];
     }
 
-    /// <summary>The same of its scratch volumes.</summary>
+    /// <summary>The same check for scratch volumes.</summary>
     public static IEnumerable<string> AgainstScratch(Settings settings, IEnumerable<MadeVolume> scratch) => scratch
         .Where(volume => volume.Gb > settings.Backup?.ScratchGb).OrderByDescending(volume => volume.Gb).Take(1).Select(volume =>
             $"backup.scratchGb '{settings.Backup!.ScratchGb}': {volume.Name} ({volume.Id}) has {volume.Gb} GiB, and an EBS volume can "
-            + $"grow, not shrink: a whole number from {volume.Gb} to {SettingsReader.MostDataGb} is allowed; or one run without the key");
+            + $"grow, not shrink: use a whole number from {volume.Gb} to {SettingsReader.MostDataGb}, or first deploy without the key");
 
-    /// <summary>What says in which network the machines are, with its key.</summary>
+    /// <summary>The configuration key and value that identify the machines' network.</summary>
     private static (string Key, string Value) NetworkOf(Settings settings) => settings.Existing switch
     {
         { SubnetIds.Count: > 0, VpcId: { } vpc } => ("subnetIds", vpc),
@@ -122,15 +122,15 @@ public static class MadeVolumes
         .Where(volume => settings.Existing.KmsKeyId is { } key && volume.Key.Length > 0 && volume.Key != key)
         .Take(1).Select(volume =>
             $"kmsKeyId '{settings.Existing.KmsKeyId}': the data of {volume.Node} ({volume.Id}) is encrypted with {volume.Key}, and a "
-            + "volume keeps its key: that one is allowed; for another key create a second stack");
+            + "volume keeps its key: set kmsKeyId to it; for another key create a second stack");
 
-    /// <param name="value">What the configuration says now.</param>
+    /// <param name="value">The configured value.</param>
     private static IEnumerable<string> Kept(IReadOnlyList<MadeVolume> data, string tag, string value, string key, string why)
     {
         string Short(string text) => key == "group" && text.StartsWith("mysql.", StringComparison.Ordinal) ? text["mysql.".Length..] : text;
         return data.Where(volume => volume.Tags.TryGetValue(tag, out var made) && made != value).Take(1).Select(volume =>
             $"{key} '{Short(value)}': the cluster of this stack was created with {Short(volume.Tags[tag])} ({volume.Id}), and {why}: "
-            + $"{Short(volume.Tags[tag])} is allowed; or another stack, or `pulumi destroy` first if there is no data yet");
+            + $"use {Short(volume.Tags[tag])}, or create another stack, or run `pulumi destroy` first if there is no data yet");
     }
 
     private static IEnumerable<string> Zones(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
@@ -141,8 +141,8 @@ public static class MadeVolumes
             var nodes = string.Join(" and ", zone.Select(volume => volume.Node));
             var volumes = string.Join(" and ", zone.Select(volume => volume.Id));
             return $"zones [{string.Join(", ", settings.Zones)}]: the data of {nodes} is in {zone.Key} ({volumes}), and a volume cannot "
-                + $"leave its zone: keep {zone.Key} in the list, where further zones can be added. To give {zone.Key} up, delete the "
-                + $"machine and then the volume of {nodes} in AWS, one node at a time: it is created again in another zone,"
+                + $"leave its zone: keep {zone.Key} in the list; you can add more zones. To stop using {zone.Key}, delete the "
+                + $"machine and then the volume of {nodes} in AWS, one node at a time: the node is recreated in another zone,"
                 + " with a copy of the others' data";
         });
 
@@ -152,7 +152,7 @@ public static class MadeVolumes
         if (largest is not null && largest.Gb > settings.DataGb)
         {
             yield return $"dataGb '{settings.DataGb}': {largest.Name} ({largest.Id}) has {largest.Gb} GiB, and an EBS volume "
-                + $"can grow, not shrink: a whole number from {largest.Gb} to {SettingsReader.MostDataGb} is allowed";
+                + $"can grow, not shrink: use a whole number from {largest.Gb} to {SettingsReader.MostDataGb}";
         }
 
         var root = planned.Select(v => int.TryParse(v.Tags.GetValueOrDefault(RootTag), CultureInfo.InvariantCulture, out var gb) ? gb : 0)
@@ -160,7 +160,7 @@ public static class MadeVolumes
         if (root > settings.RootGb)
         {
             yield return $"rootGb '{settings.RootGb}': the machines' disks have {root} GiB, and can grow, not shrink: "
-                + $"a whole number from {root} to {SettingsReader.MostRootGb} is allowed";
+                + $"use a whole number from {root} to {SettingsReader.MostRootGb}";
         }
     }
 
@@ -169,8 +169,8 @@ public static class MadeVolumes
         if (settings.Nodes == 1 && others.Count > 0)
         {
             var volumes = others.Select(volume => $"{volume.Name} ({volume.Id})");
-            yield return $"nodes '1': there is {string.Join(" and ", volumes)} of this stack, and a cluster does not shrink to one node: "
-                + "a whole number from 3 to 9 is allowed; or 1 in another stack";
+            yield return $"nodes '1': this stack has {string.Join(" and ", volumes)}, and a cluster does not shrink to one node: "
+                + "use a whole number from 3 to 9, or create another stack with 1";
         }
     }
 }

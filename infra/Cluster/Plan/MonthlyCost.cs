@@ -3,8 +3,8 @@ using System.Globalization;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// What a plan costs in a month that it runs through. List prices of one region on one day, for the order of magnitude: AWS' own calculator
-/// has those of today. Who brings them up to date changes all of them, and <see cref="Day"/>.
+/// Estimates a plan's cost for a full month, from the list prices of one region on one date. AWS's calculator has current prices. Update
+/// all prices together with <see cref="Day"/>.
 /// </summary>
 internal static class MonthlyCost
 {
@@ -12,7 +12,7 @@ internal static class MonthlyCost
     private const string Day = "June 2026";
     private const double Hours = 730;
 
-    /// <summary>USD for a GiB of gp3 and a month, with the throughput that every volume has.</summary>
+    /// <summary>USD per GiB-month of gp3 at baseline throughput.</summary>
     private const double Gigabyte = 0.08;
 
     /// <summary>USD an hour, like the following ones.</summary>
@@ -29,7 +29,7 @@ internal static class MonthlyCost
         ["r6i"] = 0.126, ["r6g"] = 0.1008, ["r7i"] = 0.1323, ["r7g"] = 0.1071,
     };
 
-    /// <summary>A line for people.</summary>
+    /// <summary>The estimate as one line of text.</summary>
     public static string Of(ClusterPlan plan)
     {
         var (settings, nodes) = (plan.Settings, plan.Nodes.Count);

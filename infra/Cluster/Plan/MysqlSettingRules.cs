@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// Which settings of mysqld may be asked for. The agent refuses those its promises rest on, but it would do so on the machines, one
-/// after another; so they are refused here as well. A test holds that both refuse the same.
+/// Which mysqld settings users may set. The agent rejects those that its guarantees depend on, but only during the rollout, so they are
+/// also rejected here. A test checks that both reject the same settings.
 /// </summary>
 public static partial class MysqlSettingRules
 {
@@ -28,7 +28,7 @@ public static partial class MysqlSettingRules
 
     public static string Normal(string name) => name.Replace('-', '_').ToLowerInvariant();
 
-    /// <summary>Whether the agent sets this itself, however it is spelled: mysqld takes prefixes, and beginnings of names.</summary>
+    /// <summary>Whether the agent sets this itself, however it is spelled: mysqld accepts prefixes and abbreviations.</summary>
     public static bool IsOwned(string name)
     {
         var bare = Prefix().Replace(Normal(name), "");
@@ -37,8 +37,8 @@ public static partial class MysqlSettingRules
     }
 
     /// <summary>
-    /// The values that are allowed where this one leaves out syncs, so that an acknowledged commit would not be on the disk; null: it does
-    /// not. mysqld takes names of values in any case, and their numbers; beginnings of them, which it takes as well, are refused.
+    /// Returns the allowed values if this value skips syncs, so that an acknowledged commit might not be on disk; otherwise null. Like
+    /// mysqld, accepts names in any case and their numbers. Unlike mysqld, rejects abbreviations.
     /// </summary>
     public static string? Unsafe(string name, string value)
     {

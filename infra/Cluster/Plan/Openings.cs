@@ -1,15 +1,15 @@
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>One thing that may come in.</summary>
+/// <summary>One ingress rule.</summary>
 /// <param name="Protocol">tcp or udp.</param>
-/// <param name="From">Who else may.</param>
-/// <param name="Groups">Security groups whose machines may.</param>
-/// <param name="Members">Whether the nodes themselves may.</param>
-/// <param name="Balancer">Whether the load balancer may, and who comes through it.</param>
+/// <param name="From">Address ranges with access.</param>
+/// <param name="Groups">Security groups with access.</param>
+/// <param name="Members">Whether the nodes have access.</param>
+/// <param name="Balancer">Whether the load balancer and its clients have access.</param>
 public sealed record Opening(
     string Description, string Protocol, int Port, IReadOnlyList<Cidr> From, IReadOnlyList<string> Groups, bool Members, bool Balancer);
 
-/// <summary>All that is open, to whom.</summary>
+/// <summary>All ingress rules.</summary>
 public static class Openings
 {
     public static IReadOnlyList<Opening> Of(Settings settings)
@@ -27,14 +27,14 @@ public static class Openings
         ];
     }
 
-    /// <summary>The same of the load balancer.</summary>
+    /// <summary>The load balancer's ingress rules.</summary>
     public static IReadOnlyList<Opening> OfLoadBalancer(Settings settings) =>
     [
         ForClients(settings, "writers", Ports.Writers, members: false, balancer: false),
         ForClients(settings, "readers", Ports.Readers, members: false, balancer: false),
     ];
 
-    /// <summary>What an operator should know before the first machine is there.</summary>
+    /// <summary>Warnings about ports that are open to the internet.</summary>
     public static IEnumerable<string> Warnings(Settings settings)
     {
         if (settings.SshFrom.Contains(Cidr.Everywhere))

@@ -3,12 +3,12 @@ using System.Globalization;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// Which zone and which address a node has. A volume cannot leave its zone, and a subnet keeps its range, so what is there stays as it
-/// is: the order of the zones, and how many there are, only counts for what is still to be made. A new node goes where the fewest are.
+/// Assigns each node a zone and an address. Existing volumes and subnets cannot move, so the order and number of zones affect only new
+/// ones. A new node goes to the zone with the fewest nodes.
 /// </summary>
 internal static class Placement
 {
-    // AWS keeps the first four addresses of a subnet; the rest up to here is left for what is not a node.
+    // AWS reserves the first four addresses of a subnet; the rest below this one are left for other uses.
     private const int FirstHost = 11;
 
     /// <summary>The subnet of each zone, in the zones' order.</summary>
@@ -22,7 +22,7 @@ internal static class Placement
         var count = 1 << (ClusterPlan.SubnetBits - settings.Network.Bits);
         List<string> ranges =
             [.. Enumerable.Range(0, count).Select(number => settings.Network.Subnet(ClusterPlan.SubnetBits, number).ToString())];
-        // Also of zones that are given up now: their subnets go last.
+        // Also excludes the ranges of zones being removed: their subnets are deleted last.
         var free = ranges.Except(found.Subnets.Select(subnet => subnet.Range)).ToList();
         var subnets = new List<PlannedSubnet>();
         foreach (var (index, zone) in settings.Zones.Index())
@@ -31,8 +31,8 @@ internal static class Placement
                 ?? (free.Contains(ranges[index]) ? ranges[index] : free.FirstOrDefault())
                 ?? throw new PlanException(
                 [
-                    $"network '{settings.Network}': all its {count} subnets are there, and {zone} needs one: run pulumi up without {zone} "
-                    + "in zones first, which frees those of other zones that are given up",
+                    $"network '{settings.Network}': all its {count} subnets are taken, and {zone} needs one: run pulumi up without {zone} "
+                    + "in zones first, to free the subnets of removed zones",
                 ]);
             _ = free.Remove(range);
             subnets.Add(new PlannedSubnet(zone, range));
@@ -52,7 +52,7 @@ internal static class Placement
             if (subnet.Id is not null)
             {
                 return subnet.Free.FirstOrDefault(taken.Add)
-                    ?? throw new PlanException([$"subnetIds '{subnet.Id}': it has no free address for another node"]);
+                    ?? throw new PlanException([$"subnetIds '{subnet.Id}': it has no free address for another node: release one"]);
             }
 
             var range = Cidr.Parse(subnet.Range)!.Value;

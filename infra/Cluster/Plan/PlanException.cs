@@ -1,8 +1,6 @@
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>
-/// Everything that is wrong with a configuration, one sentence each: nobody should have to deploy twice to hear of two mistakes.
-/// </summary>
+/// <summary>All problems of a configuration, one sentence each, so that one run reports every mistake.</summary>
 public sealed class PlanException(IReadOnlyList<string> problems)
     : Exception($"The configuration cannot be used ({problems.Count} to fix):\n  " + string.Join("\n  ", problems))
 {

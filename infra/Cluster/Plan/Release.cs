@@ -5,13 +5,13 @@ namespace MySqlHa.Infra.Plan;
 
 /// <summary>What one node is to run: an agent, its configuration, its units. A node runs one release at a time.</summary>
 /// <param name="Id">12 hex digits; the same content gives the same id.</param>
-/// <param name="MysqldId">The same of the part that mysqld only takes over when it starts.</param>
+/// <param name="MysqldId">The hash of the settings that mysqld reads only at startup.</param>
 public sealed record Release(
     string Id, string MysqldId, string Version, string AgentYaml, string AgentUnit, string GuardUnit, string FenceUnit)
 {
     public static Release Of(ClusterPlan plan, PlannedNode node, string version)
     {
-        // As these sources are written on whichever disk: Linux reads them.
+        // The sources may be checked out with CRLF, but Linux needs LF.
         var (unit, guard, fence) =
             (Units.Agent(plan).ReplaceLineEndings("\n"), Units.Guard.ReplaceLineEndings("\n"), Units.Fence.ReplaceLineEndings("\n"));
         string[] tokens = plan.Settings.Tokens.Length > 0 ? [plan.Settings.Tokens] : [];

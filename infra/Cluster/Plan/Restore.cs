@@ -14,10 +14,10 @@ public sealed partial record Restore(string From, string To, string Key)
 
     public static IReadOnlyList<string> Keys { get; } = [FromKey, ToKey, KeyKey];
 
-    /// <summary>Its name.</summary>
+    /// <summary>The bucket's name.</summary>
     public string Bucket => From["s3://".Length..].Split('/')[0];
 
-    /// <summary>Null: it begins without data.</summary>
+    /// <summary>Null if the cluster starts empty.</summary>
     internal static Restore? Read(ValueReader read, Settings settings)
     {
         var to = read.Text(
@@ -25,27 +25,27 @@ public sealed partial record Restore(string From, string To, string Key)
         var key = read.Raw(KeyKey);
         if (key?.Contains("MYSQLHA-BACKUP-KEY-", StringComparison.Ordinal) == false)
         {
-            read.Refuse(KeyKey, "(not shown)", "the text of the file with the backup key is allowed");
+            read.Refuse(KeyKey, "(not shown)", "use the text of the file with the backup key");
         }
 
         if (!read.Has(FromKey))
         {
             foreach (var other in Keys.Where(read.Has))
             {
-                read.Refuse(other, $"is given without {FromKey}", "both or none are allowed");
+                read.Refuse(other, $"is given without {FromKey}", "set both or neither");
             }
 
             return null;
         }
 
-        var from = read.Optional(FromKey, BackupReader.BucketPattern(), "a bucket with backups, like s3://my-backups/mysql,") ?? "";
+        var from = read.Optional(FromKey, BackupReader.BucketPattern(), "a bucket with backups, like s3://my-backups/mysql") ?? "";
         if (key is null)
         {
-            read.Refuse(FromKey, $"'{from}'", $"the backup key is needed: `pulumi config set --secret {KeyKey} < FILE`");
+            read.Refuse(FromKey, $"'{from}'", $"the backup key is missing: run `pulumi config set --secret {KeyKey} < FILE`");
         }
         else if (from.Length > 0 && settings is { Backup: null, BackupByDefault: null, Existing.InstanceProfile: null })
         {
-            read.Refuse(FromKey, $"'{from}'", "without backups of its own the cluster needs an instanceProfile that may read this bucket");
+            read.Refuse(FromKey, $"'{from}'", "without backups of its own the cluster cannot read this bucket: set instanceProfile");
         }
 
         return from.Length > 0 && key is not null ? new Restore(from, to, key) : null;

@@ -3,16 +3,16 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>What of the ring's key is for everybody: the certificate of its authority, by which clients know the servers.</summary>
+/// <summary>The public part of the ring key: the CA certificate that clients use to verify the servers.</summary>
 public static class RingAuthority
 {
     private const string FirstLine = "MYSQLHA-RING-KEY-1";
 
-    /// <summary>Of the key's lines that are not empty, the first among them.</summary>
+    /// <summary>Zero-based index among the key's non-empty lines.</summary>
     private const int LineOfCertificate = 4;
 
     /// <summary>
-    /// PEM, of each key in the text; nothing that is no certificate comes out. Empty where there is none, as in a key of a later release.
+    /// Returns each key's certificate as PEM, and never anything else. Empty if none is found, as with a key of a later release.
     /// </summary>
     /// <param name="keys">The file of the ring's keys.</param>
     public static string Of(string keys)

@@ -15,7 +15,7 @@ public static partial class SettingsReader
         .. Restore.Keys,
     ];
 
-    /// <summary>GiB: as large as a volume can be that is gp3.</summary>
+    /// <summary>The maximum size of a gp3 volume, in GiB.</summary>
     public const int MostDataGb = 16384;
 
     public const int MostRootGb = 1024;
@@ -39,10 +39,10 @@ public static partial class SettingsReader
         var hidden = (secret ?? []).ToHashSet();
         var read = new ValueReader(values.ToDictionary(v => v.Key, v => SavedText.Clean(v.Value).Trim()), hidden);
         read.CheckKeys(Keys);
-        // In a key's remark it does no harm.
+        // Invalid characters are harmless in a public key's comment.
         foreach (var key in Keys.Where(key => key != "sshPublicKey" && read.Raw(key)?.Contains(SavedText.Lost) == true))
         {
-            read.Refuse(key, "contains characters that are not UTF-8", "the same text is allowed, saved as UTF-8");
+            read.Refuse(key, "contains characters that are not UTF-8", "save the text as UTF-8");
         }
 
         var given = Given(read, stackName, read.Required("aws:region", region, RegionPattern(), "a region like eu-central-1"));
@@ -51,17 +51,15 @@ public static partial class SettingsReader
         return read.Problems.Count == 0 ? given : throw new PlanException(read.Problems);
     }
 
-    /// <summary>
-    /// The same for one of several clusters in a program: what is named after a stack is named after the component there.
-    /// </summary>
-    /// <param name="name">The component's.</param>
+    /// <summary>Reads the settings of a component. Resource names and the default group derive from the component's name.</summary>
+    /// <param name="name">The component's name.</param>
     public static Settings ReadComponent(
         string name, string stackName, string region, IReadOnlyDictionary<string, string> values, IEnumerable<string> secret)
     {
         if (!ComponentPattern().IsMatch(name))
         {
             throw new PlanException(
-                [$"name '{name}': 1 to 40 letters, digits, '-', '_' and '.', a letter first, are allowed: names in AWS begin with it"]);
+                [$"name '{name}': AWS resource names begin with it: use 1 to 40 letters, digits, '-', '_' and '.', a letter first"]);
         }
 
         var given = new Dictionary<string, string>(values);
@@ -78,7 +76,7 @@ public static partial class SettingsReader
 
     private static Settings Given(ValueReader read, string stackName, string region)
     {
-        var nodes = int.Parse(read.Text("nodes", NodesPattern(), "1, or a whole number from 3 to 9,", "3"), CultureInfo.InvariantCulture);
+        var nodes = int.Parse(read.Text("nodes", NodesPattern(), "1, or a whole number from 3 to 9", "3"), CultureInfo.InvariantCulture);
         var architecture = read.Named("architecture", Architecture.Named, "arm64 or x64", Architecture.Arm64);
         var settings = new Settings
         {
@@ -103,7 +101,7 @@ public static partial class SettingsReader
             ClientsFrom = read.Ranges("clientsFrom", []),
             LoadBalancer = read.Word("loadBalancer", ["none", "internal", "internet-facing"], "none"),
             SshPublicKey = read.Optional(
-                "sshPublicKey", PublicKeyPattern(), "one line that begins with ssh-ed25519 or ssh-rsa (EC2 takes no other)"),
+                "sshPublicKey", PublicKeyPattern(), "one line that begins with ssh-ed25519 or ssh-rsa (EC2 accepts no other type)"),
             Timing = read.Word("timing", ["fast", "lan", "balanced", "wan"], "lan"),
             Durability = read.Word("durability", ["commit", "power"], "commit"),
             MysqlSettings = read.MysqlSettings("mysqlSettings"),
@@ -115,8 +113,8 @@ public static partial class SettingsReader
                 UserPattern(),
                 "letters, digits and _, at most 32, a letter first; not root, and not beginning with mysql",
                 "admin"),
-            Ubuntu = read.Text("ubuntu", UbuntuPattern(), "a release with long-term support, 26.04 or later,", "26.04"),
-            MysqlVersion = read.Optional("mysqlVersion", MysqlVersionPattern(), "a version like 8.4.10, or 8.4.10-0ubuntu0.26.04.1,"),
+            Ubuntu = read.Text("ubuntu", UbuntuPattern(), "a release with long-term support, 26.04 or later", "26.04"),
+            MysqlVersion = read.Optional("mysqlVersion", MysqlVersionPattern(), "a version like 8.4.10, or 8.4.10-0ubuntu0.26.04.1"),
             Image = read.Optional("image", ImagePattern(), "the id of an image, like ami-0123456789abcdef0"),
             LoginUser = read.Text("loginUser", LoginPattern(), "a user of the image, root or one with sudo", "ubuntu"),
             ProtectData = read.Switch("protectData", IsProduction(stackName)),
@@ -130,7 +128,7 @@ public static partial class SettingsReader
 
     private static void CheckRelations(ValueReader read, Settings settings)
     {
-        // Of subnets that exist AWS tells the zones.
+        // AWS reports the zones of existing subnets.
         if (settings.Existing.SubnetIds.Count == 0)
         {
             CheckZones(read, settings);
@@ -149,19 +147,19 @@ public static partial class SettingsReader
                 "zones",
                 $"[{string.Join(", ", zones)}]",
                 settings.Nodes == 1
-                    ? "at least one is needed"
-                    : "at least three different ones are needed, or the loss of one can take the majority");
+                    ? "list at least one zone"
+                    : "list at least three different zones, so that a majority survives the loss of one");
         }
 
         foreach (var zone in zones.GroupBy(zone => zone).Where(zone => zone.Count() > 1))
         {
-            read.Refuse("zones", $"'{zone.Key}' {zone.Count()} times", "each zone once is allowed");
+            read.Refuse("zones", $"'{zone.Key}' {zone.Count()} times", "list each zone once");
         }
 
         bool IsElsewhere(string zone) => settings.Region.Length > 0 && !zone.StartsWith(settings.Region, StringComparison.Ordinal);
         foreach (var zone in zones.Distinct().Where(IsElsewhere))
         {
-            read.Refuse("zones", $"'{zone}'", $"zones of {settings.Region}, the region of aws:region, are allowed");
+            read.Refuse("zones", $"'{zone}'", $"use zones of {settings.Region}, the value of aws:region");
         }
 
         var subnets = 1 << (ClusterPlan.SubnetBits - settings.Network.Bits);
@@ -170,7 +168,7 @@ public static partial class SettingsReader
             read.Refuse(
                 "network",
                 $"'{settings.Network}'",
-                $"it has {subnets} subnets of /{ClusterPlan.SubnetBits}, and {zones.Count} zones need one each");
+                $"it has {subnets} subnets of /{ClusterPlan.SubnetBits}, and {zones.Count} zones need one each: use a larger network");
         }
     }
 
@@ -183,12 +181,12 @@ public static partial class SettingsReader
             read.Refuse(
                 "instanceType",
                 $"'{settings.InstanceType}'",
-                $"it is {fits.Name}, and architecture is {name}: an {name} type like {example} is allowed");
+                $"it is {fits.Name}, and architecture is {name}: use an {name} type like {example}");
         }
 
         if (settings is { Ubuntu: "24.04", Image: null })
         {
-            read.Refuse("ubuntu", "'24.04'", "its archive has MySQL 8.0 only, and 8.4 is needed: 26.04 or later is allowed");
+            read.Refuse("ubuntu", "'24.04'", "its archive has MySQL 8.0 only, and 8.4 is needed: use 26.04 or later");
         }
     }
 
@@ -198,7 +196,7 @@ public static partial class SettingsReader
         {
             if (ranges.Count == 0 && !settings.GroupsFrom.ContainsKey(key))
             {
-                read.Refuse(key, "[]", "at least one range is needed, this machine's among them: the stack itself comes in there");
+                read.Refuse(key, "[]", "the stack itself needs this access: add a range that includes this machine");
             }
         }
 
@@ -207,7 +205,7 @@ public static partial class SettingsReader
             read.Refuse(
                 "loadBalancer",
                 $"'{settings.LoadBalancer}'",
-                "clientsFrom needs at least one range then, or no client reaches the load balancer");
+                "no client could reach it: add at least one range to clientsFrom");
         }
 
         if (read.Has("sshPublicKey") != read.Has("sshPrivateKey"))
@@ -215,11 +213,11 @@ public static partial class SettingsReader
             var (there, missing) = read.Has("sshPublicKey") ? ("sshPublicKey", "sshPrivateKey") : ("sshPrivateKey", "sshPublicKey");
             var secret = missing == "sshPrivateKey" ? "--secret " : "";
             read.Refuse(
-                there, "given without the other half", $"both halves of a key pair or none: `pulumi config set {secret}{missing}`");
+                there, "given without the other half", $"remove it, or run `pulumi config set {secret}{missing}`");
         }
         else if (read.Raw("sshPrivateKey") is { } key && !key.Contains("PRIVATE KEY-----", StringComparison.Ordinal))
         {
-            read.Refuse("sshPrivateKey", "(not shown)", "the text of a private key file, from -----BEGIN to the end, is allowed");
+            read.Refuse("sshPrivateKey", "(not shown)", "use the text of a private key file, from -----BEGIN to the end");
         }
     }
 
@@ -282,6 +280,6 @@ public static partial class SettingsReader
     [GeneratedRegex(@"\A[^\0\r\n]+\.(deb|tar\.gz)\z")]
     private static partial Regex ArchivePattern();
 
-    // Named takes reference types; a range is none.
+    // Named needs a reference type, and Cidr is a struct.
     private sealed record Box(Cidr Value);
 }

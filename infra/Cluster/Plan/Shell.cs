@@ -4,23 +4,23 @@ using System.Text;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// Texts for a shell on a machine. A step is one of the scripts beside this file with its variables set in front of it. It goes by
-/// standard input, so that the message of a step that fails shows what it said and not all that it is. It is read whole before its
-/// first line runs: what it starts could otherwise read the rest of it as input.
+/// Builds shell input for the machines. A step is an embedded script preceded by its variables. It is sent over standard input, so that a
+/// failure shows its output and not the whole script. The shell reads all of it before running it, or a child process could consume the
+/// rest as input.
 /// </summary>
 public static class Shell
 {
-    /// <summary>Runs a step as root, whoever logs in.</summary>
+    /// <summary>Runs a step as root, for any login user.</summary>
     public const string Runner = $"{AsRoot} bash -s";
 
     private const string AsRoot =
         "root=; [ \"$(id -u)\" = 0 ] || root='sudo -n'; $root true || "
         + "{ echo \"$(hostname): $(id -un) may not use sudo without a password: set loginUser to one who may\" >&2; exit 1; }; $root";
 
-    /// <summary>What <see cref="Runner"/> is to read.</summary>
+    /// <summary>Builds the input for <see cref="Runner"/>.</summary>
     public static string Step(string script, params (string Name, string Value)[] variables) => Step([script], variables);
 
-    /// <summary>The same of several, of which the last has the step and the others what it calls.</summary>
+    /// <summary>Joins several scripts. The last defines the step, and the others define functions that it calls.</summary>
     public static string Step(IEnumerable<string> scripts, params (string Name, string Value)[] variables)
     {
         var text = new StringBuilder();
@@ -46,6 +46,6 @@ public static class Shell
         return reader.ReadToEnd().ReplaceLineEndings("\n");
     }
 
-    /// <summary>One word of a shell, whatever is in it.</summary>
+    /// <summary>Quotes any value as one shell word.</summary>
     public static string Quoted(string value) => $"'{value.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

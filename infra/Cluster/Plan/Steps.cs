@@ -3,13 +3,13 @@ using System.Globalization;
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// What is run on the machines, as text: for <see cref="Shell.Runner"/> where nothing else is said. Each can be run again at any time.
+/// The scripts that run on the machines, as input for <see cref="Shell.Runner"/> unless noted. Each can be rerun at any time.
 /// </summary>
 public static class Steps
 {
     /// <summary>
-    /// The machine can be reached and is one that fits; if it is a node of a running cluster already, it is back in it. The next machine
-    /// is touched only then.
+    /// Checks that the machine is reachable and suitable. If it belongs to a running cluster, waits until it has rejoined. Only then is the
+    /// next machine modified.
     /// </summary>
     public static string Reach(ClusterPlan plan, PlannedNode node) => Shell.Step(
         "reach",
@@ -21,27 +21,27 @@ public static class Steps
             ("DATA", Paths.Data),
         ]);
 
-    /// <summary>User, folders, data volume and the whole of it as file system, MySQL's programs.</summary>
+    /// <summary>Creates the user and folders, mounts and grows the data volume's file system, and installs MySQL.</summary>
     /// <param name="volume">Id of the data volume.</param>
     public static string Prepare(ClusterPlan plan, PlannedNode node, string volume) =>
         Shell.Step(
             ["mysql", "prepare"],
             [.. Common(plan, node), .. Mysql(plan), ("VOLUME", volume), ("GB", Number(plan.Settings.DataGb))]);
 
-    /// <summary>The scratch volume is mounted, with the whole of it as file system.</summary>
-    /// <param name="volume">Its id; empty: none is mounted any more.</param>
+    /// <summary>Mounts the scratch volume and grows its file system to fill it.</summary>
+    /// <param name="volume">The volume's id; empty to unmount.</param>
     public static string Scratch(ClusterPlan plan, PlannedNode node, string volume) => Shell.Step(
         "scratch",
         [.. Common(plan, node), ("SCRATCH", Paths.Scratch), ("VOLUME", volume), ("GB", Number(plan.Settings.Backup?.ScratchGb ?? 0))]);
 
-    /// <summary>Of all that is run on a node for a release, but the id of its volume.</summary>
+    /// <summary>A hash of all scripts that run on a node for a release, excluding the volume id.</summary>
     public static string Fingerprint(ClusterPlan plan, PlannedNode node, Release release) => Release.Hash(
         Prepare(plan, node, ""),
         Stage(plan, node, release),
         ActivateOnFollower(plan, node, release),
         ActivateOnLeader(plan, node, release));
 
-    /// <summary>The agent unpacked and a release laid down beside the one that runs. Changes nothing of what runs.</summary>
+    /// <summary>Unpacks the agent and writes a release next to the running one, without affecting it.</summary>
     public static string Stage(ClusterPlan plan, PlannedNode node, Release release) => Shell.Step(
         "stage",
         [
@@ -66,8 +66,8 @@ public static class Steps
         $"{Paths.Version(version)}/mysqlha ring new --name {plan.Settings.Group}";
 
     /// <summary>
-    /// A command. Prints the ring key that a member has now, whoever gave it another; of a machine that is no node yet, the one that it
-    /// takes from standard input.
+    /// A command. Prints a member's current ring key, which may have been rotated. A machine that is not yet a node prints the key from
+    /// standard input.
     /// </summary>
     public static string CurrentRingKey() => Shell.Command("current-ring-key");
 
@@ -77,16 +77,16 @@ public static class Steps
     /// <summary>A command. Prints a new backup key.</summary>
     public static string NewBackupKey(string version) => $"{Paths.Version(version)}/mysqlha backup key new";
 
-    /// <summary>A command. Prints the backup keys that a node has now; where it has none, what it takes from standard input.</summary>
+    /// <summary>A command. Prints a node's current backup keys or, if it has none, those from standard input.</summary>
     public static string CurrentBackupKey() => Shell.Command("current-backup-key");
 
     /// <summary>A command. Takes the backup keys from standard input, for a machine that has none yet.</summary>
     public static string PutBackupKey(PlannedNode node) => Shell.Command("backup-key", ("NODE", node.Name), ("ADDRESS", node.PrivateIp));
 
-    /// <summary>The node's data, from backups, for a cluster that has none yet. The text is secret.</summary>
+    /// <summary>Restores backups into a cluster that has no data yet. The script is secret.</summary>
     public static string Restore(ClusterPlan plan, PlannedNode node, string version, Restore restore)
     {
-        // The service that the cluster's own backups go to has the others too.
+        // Restore from the same storage service that the cluster's own backups use.
         var service = plan.Settings.Backup?.Service ?? new Dictionary<string, string>();
         return Shell.Step(
             "restore",
@@ -111,11 +111,11 @@ public static class Steps
     /// <summary>First round: the release is activated here unless this node leads.</summary>
     public static string ActivateOnFollower(ClusterPlan plan, PlannedNode node, Release release) => Rollout(plan, node, release, "first");
 
-    /// <summary>Second round: it is activated where it was not, by switchover; then the node is waited for.</summary>
+    /// <summary>Second round: activates the release if necessary, with a switchover, and waits for the node.</summary>
     public static string ActivateOnLeader(ClusterPlan plan, PlannedNode node, Release release) => Rollout(plan, node, release, "last");
 
     /// <summary>
-    /// Run on the first node: members that are in no plan any more leave before their machines go, and as many vote as planned.
+    /// Runs on the first node. Removes unplanned members before their machines are deleted, and sets the number of voters.
     /// </summary>
     public static string Members(ClusterPlan plan, string version) => Shell.Step(
         "members",
@@ -126,9 +126,9 @@ public static class Steps
             ("NAMES", string.Join(' ', plan.Nodes.Select(n => n.Name))),
         ]);
 
-    /// <summary>Says whether there is a newer MySQL for the cluster; nothing: there is none.</summary>
+    /// <summary>Prints a notice if a newer MySQL is available.</summary>
     /// <param name="image">
-    /// The image for new machines. Ubuntu has another one every few weeks, and whenever something is urgent: it is asked again then.
+    /// The image for new machines. Ubuntu publishes one every few weeks and for urgent fixes; each new image reruns the check.
     /// </param>
     public static string Newer(ClusterPlan plan, string image) =>
         Shell.Step(["mysql", "newer"], [.. Common(plan, plan.Nodes[0]), .. Mysql(plan), ("IMAGE", image)]);

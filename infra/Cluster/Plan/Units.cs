@@ -1,13 +1,13 @@
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>What systemd is told.</summary>
+/// <summary>The systemd units.</summary>
 public static class Units
 {
     /// <summary>
-    /// The agent. Only it is stopped with its unit (KillMode=process): its mysqld lives on and is taken over by the next agent. A
-    /// private /tmp would take mysqld's away with the agent. Without the data volume no agent
-    /// starts: it would take itself for a new node. On the way to a power-off a leader hands over first. When the kernel kills mysqld for
-    /// want of memory, the agent goes on and repairs it (OOMPolicy): by default systemd would stop the agent too.
+    /// The agent. Stopping the unit stops only the agent (KillMode=process); the next agent adopts its mysqld. PrivateTmp is off because
+    /// mysqld's /tmp would vanish with the agent. The agent needs the data volume, or it would start as a new node. A leader hands over
+    /// before a power-off. If the OOM killer ends mysqld, the agent keeps running and repairs it (OOMPolicy); by default systemd would stop
+    /// the agent too.
     /// </summary>
     public static string Agent(ClusterPlan plan) =>
         $"""
@@ -44,8 +44,8 @@ public static class Units
         """;
 
     /// <summary>
-    /// The guard, which ends a mysqld whose agent does not say in time that it may go on. It holds nothing that its own end would take
-    /// along, so a release begins with it, and systemd has it back at once whatever becomes of it. The machine stops it after the agent.
+    /// The guard, which kills a mysqld whose agent misses its deadline. A restart loses no state, so a rollout begins with the guard, and
+    /// systemd always restarts it at once. At shutdown it stops after the agent.
     /// </summary>
     public const string Guard =
         $"""

@@ -1,13 +1,13 @@
 namespace MySqlHa.Infra.Plan;
 
 /// <summary>
-/// What a new machine is told by cloud-init. It gets an ssh host key that the stack made, so that the very first login, and with it
-/// the ring's key, already goes to a machine that is known and not to whoever answers.
+/// The cloud-init configuration of a new machine. It installs an ssh host key that the stack generated, so that even the first login, and
+/// with it the ring key, goes to a verified host.
 /// </summary>
 public static class UserData
 {
-    /// <param name="privateKey">An ed25519 key in OpenSSH's format. Whoever may read the machine's user data can pose as it.</param>
-    /// <param name="publicKey">Of the same, one line.</param>
+    /// <param name="privateKey">An ed25519 key in OpenSSH's format. Anyone who can read the user data can impersonate the machine.</param>
+    /// <param name="publicKey">The matching public key, on one line.</param>
     public static string Render(PlannedNode node, string privateKey, string publicKey) =>
         $"""
         #cloud-config

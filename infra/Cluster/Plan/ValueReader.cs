@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>Reads values one by one and collects what is wrong with them. A value that cannot be read counts as its default.</summary>
+/// <summary>Reads values and collects validation errors. An invalid value is replaced by its default.</summary>
 /// <param name="secret">Keys whose values are never shown.</param>
 internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IReadOnlySet<string> secret)
 {
@@ -12,14 +12,14 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
 
     private readonly List<string> _problems = [];
 
-    /// <summary>One sentence each: key, value, what is allowed.</summary>
+    /// <summary>One sentence each: key, value, what to do.</summary>
     public IReadOnlyList<string> Problems => _problems;
 
     public bool Has(string key) => values.ContainsKey(key);
 
     public string? Raw(string key) => values.GetValueOrDefault(key);
 
-    /// <param name="value">Between quotation marks, or what is wrong in words.</param>
+    /// <param name="value">The value in single quotes, or a description of the problem.</param>
     public void Refuse(string key, string value, string allowed) =>
         _problems.Add($"{key} {(value.StartsWith('\'') && IsSecret(key) ? "(not shown)" : value)}: {allowed}");
 
@@ -27,7 +27,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
     {
         foreach (var key in values.Keys.Except(known).Order(StringComparer.Ordinal))
         {
-            _problems.Add($"{key}: there is no such key; there are {string.Join(", ", known)}");
+            _problems.Add($"{key}: there is no such key; use one of {string.Join(", ", known)}");
         }
     }
 
@@ -35,7 +35,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
     {
         if (value is null)
         {
-            _problems.Add($"{key} is missing: {allowed} is needed (`pulumi config set {key} …`)");
+            _problems.Add($"{key} is missing: set it to {allowed} (`pulumi config set {key} …`)");
             return "";
         }
 
@@ -67,7 +67,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
             return value;
         }
 
-        Refuse(key, $"'{text}'", $"{allowed} is allowed");
+        Refuse(key, $"'{text}'", $"use {allowed}");
         return standard;
     }
 
@@ -83,7 +83,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
             return number;
         }
 
-        Refuse(key, $"'{text}'", $"a whole number from {least} to {most} is allowed");
+        Refuse(key, $"'{text}'", $"use a whole number from {least} to {most}");
         return standard;
     }
 
@@ -98,7 +98,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
 
         foreach (var text in texts.Where(t => Cidr.Parse(t) is null && !ExistingReader.GroupPattern().IsMatch(t)))
         {
-            Refuse(key, $"'{text}'", $"{Allowed}, is allowed, no bits set beyond the length");
+            Refuse(key, $"'{text}'", $"use {Allowed}, with no host bits set");
         }
 
         return [.. texts.Select(Cidr.Parse).OfType<Cidr>()];
@@ -122,7 +122,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
             return [.. array.EnumerateArray().Select(e => each(e.GetString()!))];
         }
 
-        Refuse(key, $"'{text}'", $"{allowed} is allowed");
+        Refuse(key, $"'{text}'", $"use {allowed}");
         return standard!;
     }
 
@@ -134,7 +134,7 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
             return settings;
         }
 
-        if (Mapping(key, "a mapping of mysqld settings to their values is allowed") is not { } map)
+        if (Mapping(key, "use a mapping of mysqld settings to their values") is not { } map)
         {
             return settings;
         }
@@ -150,33 +150,33 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
             };
             if (!MysqlSettingRules.IsName(property.Name))
             {
-                Refuse(name, "is no name of a setting", "letters, digits, _ and -, like max_connections, are allowed");
+                Refuse(name, "is not a setting name", "use letters, digits, _ and -, like max_connections");
             }
             else if (MysqlSettingRules.IsOwned(property.Name))
             {
                 Refuse(
                     name,
                     "can be set only by the agent",
-                    "settings that do not touch replication, durability, ports or files are allowed");
+                    "use only settings that do not affect replication, durability, ports or files");
             }
             else if (value is null || value.Any(char.IsControl))
             {
-                Refuse(name, $"'{property.Value.GetRawText()}'", "one line of text, a number, true or false is allowed");
+                Refuse(name, $"'{property.Value.GetRawText()}'", "use one line of text, a number, true or false");
             }
             else if (MysqlSettingRules.Unsafe(property.Name, value) is { } safe)
             {
-                Refuse(name, $"'{value}' skips disk syncs that commits depend on", $"{safe} is allowed");
+                Refuse(name, $"'{value}' skips disk syncs that commits depend on", $"use {safe}");
             }
             else if (!settings.TryAdd(MysqlSettingRules.Normal(property.Name), value))
             {
-                Refuse(name, "is set twice, with - and with _", "each setting once is allowed");
+                Refuse(name, "is set twice, with - and with _", "remove one of them");
             }
         }
 
         return settings;
     }
 
-    /// <summary>Null where it is none, which is refused.</summary>
+    /// <summary>Records an error and returns null if the value is not a mapping.</summary>
     public JsonElement? Mapping(string key, string allowed)
     {
         if (Json(Raw(key) ?? "") is { ValueKind: JsonValueKind.Object } map)
@@ -195,11 +195,11 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
             return text;
         }
 
-        Refuse(key, $"'{text}'", $"{allowed} is allowed");
+        Refuse(key, $"'{text}'", $"use {allowed}");
         return null;
     }
 
-    /// <summary>In what the agents are told there are keys of webhooks and collectors, whether or not they were set as secrets.</summary>
+    /// <summary>The agent configuration always counts as secret, because it may contain keys of webhooks and collectors.</summary>
     private bool IsSecret(string key) => key.Split('.', '[')[0] is var whole && (whole == "agent" || secret.Contains(whole));
 
     internal static JsonElement? Json(string text)

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace MySqlHa.Infra.Plan;
 
-/// <summary>What a reader of YAML takes for the end of a line, or refuses, though it stands between quotation marks.</summary>
+/// <summary>Escapes characters that a YAML parser treats as line breaks or rejects, even inside quotes.</summary>
 internal static class YamlLine
 {
-    /// <summary>The same value, with such letters by their numbers: for text within double quotes.</summary>
+    /// <summary>Applies Unicode escapes, for text within double quotes.</summary>
     public static string Of(string text) => text.Any(IsOdd)
         ? string.Concat(text.Select(c => IsOdd(c) ? string.Create(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}") : c.ToString()))
         : text;

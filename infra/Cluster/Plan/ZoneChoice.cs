@@ -5,8 +5,8 @@ internal static class ZoneChoice
 {
     private const int Enough = 3;
 
-    /// <summary>As configured; without that those that the stack is in, and then the first that have the type.</summary>
-    /// <param name="offered">Zones that have the type; null: AWS did not tell.</param>
+    /// <summary>The configured zones; by default the zones already in use, then the first that offer the type.</summary>
+    /// <param name="offered">Zones that have the type; null: the look-up failed.</param>
     public static IReadOnlyList<string> Of(Settings settings, Found found, IReadOnlyList<string>? offered)
     {
         if (settings.ZonesGiven)
@@ -20,28 +20,28 @@ internal static class ZoneChoice
         return [.. data.Concat(others.Take(Math.Max(0, Enough - data.Count))).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>One sentence each.</summary>
+    /// <summary>Returns one sentence per problem.</summary>
     public static IEnumerable<string> Against(Settings settings, IReadOnlyList<string>? offered)
     {
         var (type, region) = (settings.InstanceType, settings.Region);
         if (offered is { Count: 0 })
         {
-            yield return $"instanceType '{type}': {region} has no such type: one that it has is allowed, like "
+            yield return $"instanceType '{type}': {region} has no such type: use a type that it offers, like "
                 + settings.Architecture.DefaultInstanceType;
         }
         else if (!settings.ZonesGiven && settings.Zones.Count < Math.Min(Enough, settings.Nodes))
         {
             yield return $"aws:region '{region}': it has {type} only in {string.Join(" and ", settings.Zones)}, and without a third "
-                + "zone the loss of one can take the majority: another region or instanceType is allowed; or nodes 1";
+                + "zone the loss of one can cost the majority: use another region or instanceType, or set nodes to 1";
         }
     }
 
-    /// <summary>The same of where the nodes are to be. A zone without any need not have their type.</summary>
+    /// <summary>Checks the zones of the planned nodes. A zone without nodes need not offer the type.</summary>
     public static IEnumerable<string> Against(ClusterPlan plan, IReadOnlyList<string>? offered)
     {
         var type = plan.Settings.InstanceType;
         return plan.Nodes.Where(node => offered is { Count: > 0 } && !offered.Contains(node.Zone)).GroupBy(node => node.Zone).Select(zone =>
-            $"instanceType '{type}': {zone.Key} has none, and {string.Join(" and ", zone.Select(node => node.Name))} would be there; "
-            + $"{string.Join(", ", offered!)} have it: another type, or other zones, are allowed");
+            $"instanceType '{type}': {zone.Key} lacks it, and {string.Join(" and ", zone.Select(node => node.Name))} would be there; "
+            + $"{string.Join(", ", offered!)} have it: use another type or other zones");
     }
 }

@@ -7,18 +7,18 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Survey;
 
 /// <summary>
-/// What AWS is asked before anything is registered, in a preview too: a plan that cannot be had is refused here, in one sentence for each
-/// thing that is in its way, and nothing has begun.
+/// Queries AWS before any resource is registered, also in a preview. Rejects an infeasible plan, with one sentence per problem, before
+/// anything has changed.
 /// </summary>
-/// <param name="Image">Of the machines.</param>
-/// <param name="Warnings">What is no hindrance, and is to be known.</param>
+/// <param name="Image">The machines' image.</param>
+/// <param name="Warnings">Problems that do not block the run.</param>
 internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<string> Warnings)
 {
     /// <summary>Whether AWS has scratch volumes of this stack, planned or not.</summary>
     public bool HasScratch { get; init; }
 
-    /// <summary>Throws <see cref="RunException"/> with all that is in the way.</summary>
-    /// <param name="parent">Of the resources that will be made; null: the stack.</param>
+    /// <summary>Throws <see cref="RunException"/> with all problems.</summary>
+    /// <param name="parent">The resources' parent; null: the stack.</param>
     public static async Task<AwsSurvey> OfAsync(Settings settings, ICensus census, Resource? parent = null)
     {
         var questions = new Questions(parent);
@@ -61,7 +61,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         if (settings.Owner is { } owner && found.Volumes.Count == 0)
         {
             questions.Warn(
-                $"owner '{owner}': no data volume in AWS has this name in its tag {Tags.Stack}, which is right for a new cluster only");
+                $"owner '{owner}': no data volume in AWS has this name in its tag {Tags.Stack}: unless the cluster is new, correct owner");
         }
 
         await Balancers.CheckAsync(plan!, questions);
@@ -69,7 +69,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         return new AwsSurvey(plan!, made!, questions.Warnings) { HasScratch = scratch.Count > 0 };
     }
 
-    /// <summary>Canonical's newest image; which one that is, it publishes as a parameter that anyone may read.</summary>
+    /// <summary>Canonical's newest image, from its public SSM parameter.</summary>
     private static async Task<string> ImageAsync(Settings settings, Questions questions)
     {
         if (settings.Image is { } given)
@@ -82,7 +82,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         return (await Aws.Ssm.GetParameter.InvokeAsync(new Aws.Ssm.GetParameterArgs { Name = name }, questions.Options)).InsecureValue;
     }
 
-    /// <summary>Zones of the region that have the machines' type; local ones, which have a longer name, are none.</summary>
+    /// <summary>The region's zones that offer the instance type, excluding Local Zones, which have longer names.</summary>
     private static async Task<IReadOnlyList<string>> ZonesWithAsync(Settings settings, Questions questions)
     {
         var found = await Aws.Ec2.GetInstanceTypeOfferings.InvokeAsync(new Aws.Ec2.GetInstanceTypeOfferingsArgs
@@ -103,7 +103,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
             Filters =
             {
                 new Aws.Ebs.Inputs.GetEbsVolumesFilterArgs { Name = $"tag:{Tags.Stack}", Values = [.. OwnNames(settings)] },
-                // One that is being deleted is still told of for a while.
+                // AWS still lists a deleted volume for a while.
                 new Aws.Ebs.Inputs.GetEbsVolumesFilterArgs { Name = "status", Values = { "creating", "available", "in-use" } },
             },
         }, questions.Options);
@@ -132,7 +132,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
     }
 
     /// <summary>
-    /// The others are left of runs that were killed, or belong to a stack of the same short name that was made by the first release.
+    /// Picks one of a node's volumes. The others were left by killed runs, or belong to a first-release stack with the same short name.
     /// </summary>
     private static async Task<MadeVolume> OneOfAsync(
         Settings settings, IReadOnlyList<MadeVolume> ofNode, Questions questions)
@@ -173,7 +173,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         }));
     }
 
-    /// <summary>What the stack's parts are tagged with; the first release wrote the short name.</summary>
+    /// <summary>The possible values of the stack tag; the first release wrote the short name.</summary>
     private static string[] OwnNames(Settings settings) =>
         settings.ResourcePrefix.Length > 0 ? [Tags.Owner(settings)] : [Tags.Owner(settings), Tags.Owner(settings).Split('/')[^1]];
 }

@@ -5,8 +5,8 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Survey;
 
 /// <summary>
-/// The provider replaces a network load balancer that loses a subnet, and clients have the name of the old one. AWS itself can take the
-/// subnet away, and the name stays.
+/// The provider replaces a network load balancer that loses a subnet, which changes the name that clients use. Removing the subnet directly
+/// in AWS keeps the name.
 /// </summary>
 internal static class Balancers
 {
@@ -38,7 +38,7 @@ internal static class Balancers
         }
     }
 
-    /// <summary>Of the stack's load balancer; empty: it has none yet.</summary>
+    /// <summary>The subnets of the stack's load balancer; empty if there is none yet.</summary>
     private static async Task<IReadOnlyList<(string Balancer, string Id, string Zone)>> SubnetsAsync(Settings settings, Questions questions)
     {
         var asked = new Aws.LB.GetLbsArgs { Tags = { [Tags.Stack] = Tags.Owner(settings) } };

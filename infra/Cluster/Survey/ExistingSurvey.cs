@@ -4,9 +4,9 @@ using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Infra.Survey;
 
-/// <summary>What AWS knows of the parts that a team gives, and what of it does not fit together.</summary>
+/// <summary>Looks up the existing resources in AWS and checks that they fit together.</summary>
 /// <param name="Settings">With the key's ARN, the network's id and the subnets' zones.</param>
-/// <param name="Subnets">Those that are given.</param>
+/// <param name="Subnets">The configured subnets.</param>
 /// <param name="Problems">One sentence each.</param>
 internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSubnet> Subnets, IReadOnlyList<string> Problems)
 {
@@ -32,7 +32,7 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
         return new ExistingSurvey(settings, [.. subnets.Select(subnet => subnet.Planned)], problems);
     }
 
-    /// <summary>The key's ARN: AWS tells of a volume by that, whichever name it was given.</summary>
+    /// <summary>Resolves the key to its ARN, which is how AWS reports a volume's key.</summary>
     private static async Task<string?> KeyAsync(Settings settings, Questions questions, List<string> problems)
     {
         if (settings.Existing.KmsKeyId is not { } given)
@@ -44,13 +44,13 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
             $"the key {given}", () => Aws.Kms.GetKey.InvokeAsync(new Aws.Kms.GetKeyArgs { KeyId = given }, questions.Options));
         if (key is { Enabled: false })
         {
-            problems.Add($"kmsKeyId '{given}': this key is {key.KeyState}: one that is enabled is allowed");
+            problems.Add($"kmsKeyId '{given}': this key is {key.KeyState}: use an enabled key");
         }
 
         return key?.Arn ?? given;
     }
 
-    /// <summary>The stack's own bucket lets that role in.</summary>
+    /// <summary>Looks up the profile's role, so that the stack's own bucket can grant it access.</summary>
     private static async Task<string?> RoleAsync(Settings settings, Questions questions)
     {
         if (settings is not { Existing.InstanceProfile: { } name, Backup.IsOwn: true })
@@ -64,7 +64,7 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
         return profile?.RoleArn;
     }
 
-    /// <summary>Subnets that are made in a network of others need a free part of it.</summary>
+    /// <summary>Checks that the range for new subnets is a free part of the existing VPC.</summary>
     private static async Task RangeAsync(Settings settings, Found found, Questions questions, List<string> problems)
     {
         var vpc = settings.Existing.VpcId!;
@@ -79,15 +79,15 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
         List<string> ranges = [.. blocks.Append(network.CidrBlock).Distinct()];
         if (!ranges.Any(range => Cidr.Parse(range) is { } whole && whole.Contains(settings.Network)))
         {
-            problems.Add($"network '{settings.Network}': {vpc} has {string.Join(" and ", ranges)}: a free part of that is allowed");
+            problems.Add($"network '{settings.Network}': {vpc} has {string.Join(" and ", ranges)}: use a free part of that");
             return;
         }
 
         var others = await questions.AskAsync($"the subnets of {vpc}", () => SubnetsOfAsync(vpc, questions)) ?? [];
         var own = found.Subnets.Select(subnet => subnet.Range).ToHashSet();
         problems.AddRange(others.Where(other => !own.Contains(other.Range) && Overlap(settings.Network, other.Range)).Select(other =>
-            $"network '{settings.Network}': it overlaps with {other.Id} ({other.Range}): a free part of {string.Join(" or ", ranges)} is "
-            + "allowed"));
+            $"network '{settings.Network}': it overlaps with {other.Id} ({other.Range}): use a free part of "
+            + string.Join(" or ", ranges)));
     }
 
     private static async Task<IReadOnlyList<(string Id, string Range)>> SubnetsOfAsync(string vpc, Questions questions)
@@ -111,13 +111,12 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
             if (!settings.Existing.HasNetwork)
             {
                 problems.Add(
-                    $"securityGroupIds '{id}': a group belongs to one network, and a new one is created: with vpcId or subnetIds it is "
-                    + "allowed");
+                    $"securityGroupIds '{id}': a group belongs to one network, and a new one is created: also set vpcId or subnetIds");
             }
             else if (group is not null && settings.Existing.VpcId is { } vpc && group.VpcId != vpc)
             {
                 problems.Add(
-                    $"securityGroupIds '{id}': it belongs to {group.VpcId}, and the machines are in {vpc}: groups of {vpc} are allowed");
+                    $"securityGroupIds '{id}': it belongs to {group.VpcId}, and the machines are in {vpc}: use groups of {vpc}");
             }
         }
     }

@@ -6,10 +6,10 @@ namespace MySqlHa.Infra.Survey;
 /// <summary>A subnet that exists, and the network that it belongs to.</summary>
 internal sealed record GivenSubnet(PlannedSubnet Planned, string VpcId);
 
-/// <summary>Subnets that a team gives: one in each zone, with free addresses and a way to the packages.</summary>
+/// <summary>Checks existing subnets: one per zone, with free addresses and a route to the package archives.</summary>
 internal static class GivenSubnets
 {
-    // So many addresses are tried before a subnet counts as full.
+    // This many addresses are tried before a subnet counts as full.
     private const int Tries = 64;
 
     public static async Task<IReadOnlyList<GivenSubnet>> OfAsync(Settings settings, Found found, Questions questions, List<string> problems)
@@ -25,7 +25,7 @@ internal static class GivenSubnets
         List<GivenSubnet> subnets = [.. all.OfType<GivenSubnet>()];
         if (subnets.Count < ids.Count)
         {
-            return subnets; // which AWS did not tell of is told for itself
+            return subnets; // failed look-ups are reported separately
         }
 
         Check(settings, subnets, problems);
@@ -46,7 +46,7 @@ internal static class GivenSubnets
     }
 
     /// <summary>
-    /// Downwards from the last one, for whoever numbers by hand begins at the first. A node keeps its address: it is written on its volume.
+    /// Searches downwards from the last address, to avoid manually assigned addresses. A node keeps its address in a tag of its volume.
     /// </summary>
     private static async Task<IReadOnlyList<string>> FreeAsync(string id, Cidr range, int wanted, Questions questions)
     {
@@ -77,19 +77,19 @@ internal static class GivenSubnets
     {
         var vpc = settings.Existing.VpcId ?? subnets[0].VpcId;
         problems.AddRange(subnets.Where(subnet => subnet.VpcId != vpc).Select(subnet =>
-            $"subnetIds '{subnet.Planned.Id}': it is in {subnet.VpcId}, not in {vpc}: subnets of one network are allowed"));
+            $"subnetIds '{subnet.Planned.Id}': it is in {subnet.VpcId}, not in {vpc}: use subnets of one VPC"));
         var zones = subnets.GroupBy(subnet => subnet.Planned.Zone).OrderBy(zone => zone.Key, StringComparer.Ordinal).ToList();
         problems.AddRange(zones.Where(zone => zone.Count() > 1).Select(zone =>
-            $"subnetIds: {string.Join(" and ", zone.Select(subnet => subnet.Planned.Id))} are in {zone.Key}: one in each zone is allowed"));
+            $"subnetIds: {string.Join(" and ", zone.Select(subnet => subnet.Planned.Id))} are in {zone.Key}: use one subnet per zone"));
         if (zones.Count < Math.Min(3, settings.Nodes))
         {
             var names = string.Join(" and ", zones.Select(zone => zone.Key));
-            problems.Add($"subnetIds: they are in {names}, and subnets in at least three zones are needed, or the loss "
-                + "of one zone can take the majority");
+            problems.Add($"subnetIds: they are in {names}: use subnets in at least three zones, so that a majority "
+                + "survives the loss of one");
         }
     }
 
-    /// <summary>Why the machines would not get out; null: they do, or AWS does not tell.</summary>
+    /// <summary>Returns why the machines would have no internet access; null if they have, or if the look-up fails.</summary>
     private static async Task<string?> WayAsync(Settings settings, GivenSubnet subnet, Questions questions)
     {
         var id = subnet.Planned.Id!;
@@ -103,19 +103,19 @@ internal static class GivenSubnets
         var isPublic = way?.GatewayId?.StartsWith("igw-", StringComparison.Ordinal) == true;
         if (way is null && settings.Image is not null)
         {
-            questions.Warn($"{id} has no route to 0.0.0.0/0: MySQL's packages must be in {settings.Image}, or in an archive that it knows");
+            questions.Warn($"{id} has no route to 0.0.0.0/0: MySQL's packages must be in {settings.Image}, or in a reachable archive");
             return null;
         }
 
         return way is null
             ? $"subnetIds '{id}': its route table {table.RouteTableId} has no route to 0.0.0.0/0, and the machines fetch MySQL's packages: "
-                + "a subnet with a NAT gateway is allowed; or an image that has them"
+                + "use a subnet with a NAT gateway, or an image that contains the packages"
             : isPublic == settings.PublicAddresses ? null
             : isPublic
-                ? $"subnetIds '{id}': its way out is an internet gateway, which serves only machines with public addresses: a subnet with "
-                    + "a NAT gateway is allowed; or publicAddresses true"
-                : $"publicAddresses 'true': {id} has no route to an internet gateway, so nobody would reach them: false is allowed, or a "
-                    + "subnet with such a route";
+                ? $"subnetIds '{id}': its default route is an internet gateway, which serves only machines with public addresses: "
+                    + "use a subnet with a NAT gateway, or set publicAddresses to true"
+                : $"publicAddresses 'true': {id} has no route to an internet gateway, so the machines would be unreachable: "
+                    + "set publicAddresses to false, or use a public subnet";
     }
 
     /// <summary>A subnet without a route table of its own has the network's main one.</summary>

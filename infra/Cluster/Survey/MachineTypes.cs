@@ -8,12 +8,12 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Survey;
 
 /// <summary>
-/// A change of the machines' type stops one after the other. While a node is not in order, the next one would take the majority along: so
-/// all keep the types that they have. This run mends what it can, and the next one changes the type.
+/// Changing the instance type stops the machines one by one. While a node is unhealthy that would cost the majority, so all machines keep
+/// their types. This run repairs what it can, and the next one changes the type.
 /// </summary>
 internal static class MachineTypes
 {
-    /// <summary>By the machine's name in AWS; empty: each gets the type of the configuration.</summary>
+    /// <summary>The types to keep, by machine name in AWS; empty: all get the configured type.</summary>
     public static async Task<IReadOnlyDictionary<string, string>> KeptAsync(Settings settings, Questions questions, ICensus census)
     {
         var none = ImmutableDictionary<string, string>.Empty;
@@ -25,7 +25,7 @@ internal static class MachineTypes
             return none;
         }
 
-        var machines = await questions.TryAsync("what machines these are", () => Task.WhenAll(all.Select(id =>
+        var machines = await questions.TryAsync("the details of the machines", () => Task.WhenAll(all.Select(id =>
             Aws.Ec2.GetInstance.InvokeAsync(new Aws.Ec2.GetInstanceArgs { InstanceId = id }, questions.Options))));
         if (machines is null)
         {
@@ -38,7 +38,7 @@ internal static class MachineTypes
         List<string> wrong =
         [
             .. machines.Except(running).Select(m => $"{NameOf(m)} is {m.InstanceState}"),
-            .. unwell.Select(n => $"{n.Name} is not in order"),
+            .. unwell.Select(n => $"{n.Name} is unhealthy"),
         ];
         if (wrong.Count == 0)
         {
@@ -46,13 +46,13 @@ internal static class MachineTypes
         }
 
         questions.Warn($"instanceType '{settings.InstanceType}': {string.Join(", ", wrong)}, and this change stops the machines one by one:"
-            + " they keep their types in this run. Run `pulumi up` again once all nodes are in order");
+            + " they keep their types in this run. Run `pulumi up` again once all nodes are healthy");
         return machines.ToDictionary(NameOf, m => m.InstanceType);
     }
 
     private static string NameOf(Aws.Ec2.GetInstanceResult machine) => machine.Tags.GetValueOrDefault("Name", machine.Id);
 
-    /// <param name="type">Null: of whatever type.</param>
+    /// <param name="type">Null: any type.</param>
     private static async Task<ImmutableArray<string>> IdsAsync(Settings settings, Questions questions, string? type = null)
     {
         var arguments = new Aws.Ec2.GetInstancesArgs

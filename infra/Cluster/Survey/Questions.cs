@@ -4,14 +4,14 @@ using Pulumi;
 
 namespace MySqlHa.Infra.Survey;
 
-/// <param name="parent">Of the resources that are made; null: the stack.</param>
-/// <summary>Calls of a provider's functions. What fails is kept, so that all of it is told at once, and one cause once.</summary>
+/// <summary>Calls provider functions. Collects failures to report them together, grouped by cause.</summary>
+/// <param name="parent">The resources' parent; null: the stack.</param>
 internal sealed partial class Questions(Resource? parent)
 {
     private readonly List<(string What, string Why)> _failures = [];
     private readonly List<string> _warnings = [];
 
-    /// <summary>The provider is asked that makes the resources below this parent: it may be for another region or account.</summary>
+    /// <summary>Selects the parent's provider, which may use another region or account.</summary>
     public InvokeOptions Options { get; } = new() { Parent = parent };
 
     public IReadOnlyList<string> Warnings => [.. _warnings.Distinct()];
@@ -24,8 +24,8 @@ internal sealed partial class Questions(Resource? parent)
         }
     }
 
-    /// <summary>Default where it fails.</summary>
-    /// <param name="what">Is asked for: "this stack's subnets".</param>
+    /// <summary>Runs a required query. On failure, records the error and returns default.</summary>
+    /// <param name="what">The query's subject, like "this stack's subnets".</param>
     public async Task<T?> AskAsync<T>(string what, Func<Task<T>> ask)
     {
         try
@@ -43,7 +43,7 @@ internal sealed partial class Questions(Resource? parent)
         }
     }
 
-    /// <summary>The same of what the run can do without: where it fails, that is a warning.</summary>
+    /// <summary>Runs an optional query. A failure is only a warning.</summary>
     public async Task<T?> TryAsync<T>(string what, Func<Task<T>> ask)
     {
         try
@@ -62,11 +62,12 @@ internal sealed partial class Questions(Resource? parent)
         if (_failures.Count > 0)
         {
             throw new RunException(string.Join('\n', _failures.GroupBy(failure => failure.Why).Select(cause =>
-                $"AWS does not report {string.Join(" and ", cause.Select(failure => failure.What))}, so nothing was begun: {cause.Key}")));
+                $"AWS does not report {string.Join(" and ", cause.Select(failure => failure.What))}, "
+                + $"so nothing was changed: {cause.Key}")));
         }
     }
 
-    /// <summary>A provider wraps what AWS said in the names of all that it went through, on several lines.</summary>
+    /// <summary>Extracts AWS's message from the provider's nested, multi-line error.</summary>
     public static string Reason(string message)
     {
         var line = Space().Replace(message, " ").Trim();
@@ -85,6 +86,6 @@ internal sealed partial class Questions(Resource? parent)
 
 internal static class Lists
 {
-    /// <summary>A list that a function's result lacks is no empty one.</summary>
+    /// <summary>A list missing from a function's result is default, not empty.</summary>
     public static ImmutableArray<T> OrEmpty<T>(this ImmutableArray<T> list) => list.IsDefault ? [] : list;
 }

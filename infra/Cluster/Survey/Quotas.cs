@@ -5,14 +5,14 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Survey;
 
 /// <summary>
-/// How many addresses and processors an account may have. New accounts have few of both. Who may not ask is warned, and the run goes on.
+/// Checks the account's Elastic IP and vCPU quotas, which are low in new accounts. Missing permission for the query is only a warning.
 /// </summary>
 internal static class Quotas
 {
     private const string Addresses = "L-0263D0A3";
     private const string Processors = "L-1216C47A";
 
-    /// <summary>One sentence each. Asked only for what is still to be made.</summary>
+    /// <summary>Returns one sentence per problem. Checks only if resources remain to be created.</summary>
     public static async Task<IReadOnlyList<string>> AgainstAsync(Settings settings, Found found, Questions questions)
     {
         var problems = await Task.WhenAll(AddressesAsync(settings, questions), ProcessorsAsync(settings, found, questions));
@@ -38,7 +38,7 @@ internal static class Quotas
         var others = all - own;
         return others + settings.Nodes > most
             ? $"nodes '{settings.Nodes}': each machine has an Elastic IP address, and this account may have {most} in {settings.Region}, "
-                + $"of which others have {others}: let AWS raise the quota 'EC2-VPC Elastic IPs' first (Service Quotas, EC2); or "
+                + $"of which others have {others}: ask AWS to raise the quota 'EC2-VPC Elastic IPs' first (Service Quotas, EC2); or "
                 + "set owner, if this stack was renamed"
             : null;
     }
@@ -58,8 +58,8 @@ internal static class Quotas
         var most = each is null ? null : await questions.TryAsync(What, () => MostAsync(questions, Processors));
         return settings.Nodes * each > most
             ? $"nodes '{settings.Nodes}': with {settings.InstanceType} that is {settings.Nodes * each} processors, and this account may "
-                + $"run {most} in {settings.Region}: let AWS raise the quota 'Running On-Demand Standard instances' first (Service Quotas, "
-                + "EC2), or choose a smaller instanceType"
+                + $"run {most} in {settings.Region}: ask AWS to raise the quota 'Running On-Demand Standard instances' first "
+                + "(Service Quotas, EC2), or choose a smaller instanceType"
             : null;
     }
 

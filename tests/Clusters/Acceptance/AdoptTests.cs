@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Data that was there before the cluster: left alone, or taken over whole, never anything between.</summary>
+/// <summary>Data that predates the cluster is either left untouched or adopted completely.</summary>
 [Trait("Length", "long")]
 [Collection(AgentRoom.Name)]
 public sealed class AdoptTests : IAsyncLifetime
@@ -43,13 +43,14 @@ public sealed class AdoptTests : IAsyncLifetime
         await ShopAsync(bringer);
         var before = PlainServer.Fingerprint(bringer.MysqlDirectory);
 
-        // Without leave it is left alone.
+        // Without --adopt, the data is left untouched.
         var (code, printed) = await bringer.RefusedAsync();
         Assert.Equal(1, code);
-        Assert.Contains($"data: '{bringer.MysqlDirectory}' holds data that no agent made; it is left alone", printed, StringComparison.Ordinal);
+        Assert.Contains(
+            $"data: '{bringer.MysqlDirectory}' holds data that no agent made; it is left alone", printed, StringComparison.Ordinal);
         Assert.Equal(before, PlainServer.Fingerprint(bringer.MysqlDirectory));
 
-        // A second one that brings data of its own: nobody's is touched, and both are named.
+        // If a second node has data too, neither node's data is touched, and both nodes are reported.
         await ShopAsync(second);
         var beforeOfSecond = PlainServer.Fingerprint(second.MysqlDirectory);
         bringer.Start("--adopt");
@@ -57,12 +58,13 @@ public sealed class AdoptTests : IAsyncLifetime
         third.Start();
         await third.UntilAsync(
             "both that bring data are named",
-            async () => await third.ReasonsAsync() is var r && r.Contains($"n61 ({second.Host}) and n63 ({bringer.Host}) each bring data", StringComparison.Ordinal),
+            async () => await third.ReasonsAsync() is var r
+                && r.Contains($"n61 ({second.Host}) and n63 ({bringer.Host}) each bring data", StringComparison.Ordinal),
             within: 90);
         Assert.Equal(before, PlainServer.Fingerprint(bringer.MysqlDirectory));
         Assert.Equal(beforeOfSecond, PlainServer.Fingerprint(second.MysqlDirectory));
 
-        // It gives way; the cluster begins with the other's data.
+        // The second node discards its data, so the cluster starts with the other node's.
         await second.StopAsync();
         Directory.Delete(second.MysqlDirectory, recursive: true);
         second.Start();
@@ -78,20 +80,23 @@ public sealed class AdoptTests : IAsyncLifetime
 
         _ = await bringer.ReadAsync("INSERT INTO shop.orders VALUES (3, 'bread')", "ann", Ann);
         await second.UntilAsync(
-            "what is written now arrives", async () => (await second.ReadAsync("SELECT item FROM shop.orders WHERE id = 3")).SequenceEqual(["bread"]), within: 10);
+            "a new row is replicated",
+            async () => (await second.ReadAsync("SELECT item FROM shop.orders WHERE id = 3")).SequenceEqual(["bread"]),
+            within: 10);
         Assert.Contains("belongs to the cluster now", bringer.Printed, StringComparison.Ordinal);
 
-        // It is the cluster's now: another start needs no leave, and tells nothing anew that was told.
+        // The data now belongs to the cluster: a restart needs no --adopt and does not log old events again.
         Assert.Contains("epoch 1 is established", bringer.Printed, StringComparison.Ordinal);
         await bringer.StopAsync();
         bringer.Start();
-        await bringer.UntilAsync("it leads on", async () => await bringer.LeaderAsync() == bringer.Host, within: 90);
+        await bringer.UntilAsync("it still leads", async () => await bringer.LeaderAsync() == bringer.Host, within: 90);
         Assert.DoesNotContain("epoch 1 is established", bringer.Printed, StringComparison.Ordinal);
         Assert.DoesNotContain("leads (the new cluster begins", bringer.Printed, StringComparison.Ordinal);
     }
 
     private Task ShopAsync(AgentNode node) => PlainServer.MakeAsync(
-        node.MysqlDirectory, _home, ["--gtid-mode=OFF", "--enforce-gtid-consistency=OFF"], kill: false, "CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY, item TEXT)",
+        node.MysqlDirectory, _home, ["--gtid-mode=OFF", "--enforce-gtid-consistency=OFF"], kill: false,
+        "CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY, item TEXT)",
         "INSERT INTO shop.orders VALUES (1, 'tea'), (2, 'milk')", $"CREATE USER ann IDENTIFIED BY {Sql.Quoted(Ann)}",
         "GRANT ALL ON shop.* TO ann");
 }

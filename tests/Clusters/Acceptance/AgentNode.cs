@@ -11,8 +11,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// One node with a real <c>mysqlha agent</c>, on a loopback address of its own with the standard ports, seen from outside only: what it
-/// prints, how it ends, its HTTP port and its MySQL. Ended at the end, with its mysqld and all it wrote.
+/// One node with a real <c>mysqlha agent</c> on its own loopback address and the standard ports. Tests observe only its output, exit code,
+/// HTTP port and MySQL. Disposing kills the agent, its guard and its mysqld.
 /// </summary>
 internal sealed class AgentNode : IAsyncDisposable
 {
@@ -21,9 +21,9 @@ internal sealed class AgentNode : IAsyncDisposable
     private Process? _agent;
     private long _logStart;
 
-    /// <param name="home">Where all nodes of a test live; their ring key too.</param>
+    /// <param name="home">The directory for all nodes of a test and their ring key.</param>
     /// <param name="last">The last byte of the node's address; its peers are <paramref name="others"/>.</param>
-    /// <param name="data">Its data directory; by default in its own one below <paramref name="home"/>.</param>
+    /// <param name="data">The data directory; by default in the node's folder under <paramref name="home"/>.</param>
     /// <param name="released">An earlier release reads its configuration, and does not know the key <c>memory</c>.</param>
     public AgentNode(string home, int last, IEnumerable<int> others, string? data = null, bool released = false)
     {
@@ -50,15 +50,18 @@ internal sealed class AgentNode : IAsyncDisposable
 
     public string KeyFile { get; set; }
 
-    /// <summary>The agent's program, with what stands before its own arguments. This build's, unless told otherwise.</summary>
+    /// <summary>The command that runs the agent, without the agent's arguments. Defaults to this build.</summary>
     public IReadOnlyList<string> Program { get; set; } =
-        [Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../../dotnet"), Path.Combine(AppContext.BaseDirectory, "mysqlha.dll")];
+    [
+        Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../../dotnet"),
+        Path.Combine(AppContext.BaseDirectory, "mysqlha.dll"),
+    ];
 
     public string ConfigFile => Path.Combine(Directory, "agent.yaml");
 
     public string MysqlDirectory => Path.Combine(Data, "mysql");
 
-    /// <summary>All that the last start printed.</summary>
+    /// <summary>The agent's output since its last start.</summary>
     public string Printed
     {
         get
@@ -93,7 +96,7 @@ internal sealed class AgentNode : IAsyncDisposable
 
         """);
 
-    /// <summary>Starts all, and waits for their writable leader and until all others follow it, so that each could lead next.</summary>
+    /// <summary>Starts all nodes and waits until one is writable and the others follow it, so that each could lead next.</summary>
     public static async Task<AgentNode> StartAsync(IReadOnlyList<AgentNode> nodes)
     {
         AgentNode? leader = null;
@@ -117,7 +120,7 @@ internal sealed class AgentNode : IAsyncDisposable
 
     public void Start(params string[] flags)
     {
-        Assert.False(Runs, $"{Host}: its agent runs already");
+        Assert.False(Runs, $"{Host}: its agent is already running");
         _logStart = File.Exists(LogFile) ? new FileInfo(LogFile).Length : 0;
         var start = new ProcessStartInfo("/bin/sh");
         foreach (var word in (string[])["-c", "log=$1; shift; exec \"$@\" </dev/null >>\"$log\" 2>&1", "sh", LogFile, .. Program,
@@ -129,7 +132,7 @@ internal sealed class AgentNode : IAsyncDisposable
         _agent = Process.Start(start)!;
     }
 
-    /// <summary>Starts it, expects it to end by itself, and returns how and with what words.</summary>
+    /// <summary>Starts the agent, expects it to exit by itself, and returns its exit code and output.</summary>
     public async Task<(int Code, string Printed)> RefusedAsync(params string[] flags)
     {
         Start(flags);
@@ -151,7 +154,7 @@ internal sealed class AgentNode : IAsyncDisposable
         return (_agent!.ExitCode, Printed);
     }
 
-    /// <summary>SIGTERM, as systemd does; mysqld goes on.</summary>
+    /// <summary>Sends SIGTERM, as systemd does; mysqld keeps running.</summary>
     public async Task StopAsync()
     {
         using var kill = Process.Start("kill", ["-TERM", $"{_agent!.Id}"]);
@@ -170,14 +173,15 @@ internal sealed class AgentNode : IAsyncDisposable
         {
             if (Stopwatch.GetElapsedTime(since).TotalSeconds > within)
             {
-                Assert.Fail($"{Host}: not within {within} s: {what}. Its agent {(Runs ? "runs" : "has ended")} and printed:\n{Printed}");
+                Assert.Fail(
+                    $"{Host}: not within {within} s: {what}. Its agent {(Runs ? "runs" : "has ended")} and printed:\n{Printed}");
             }
 
             await Task.Delay(50);
         }
     }
 
-    /// <summary>The document of its <c>/view</c>.</summary>
+    /// <summary>Reads <c>/view</c>.</summary>
     public async Task<JsonElement> ViewAsync() =>
         JsonSerializer.Deserialize<JsonElement>(await Http.GetStringAsync(new Uri($"http://{Host}:9631/view")));
 
@@ -190,7 +194,7 @@ internal sealed class AgentNode : IAsyncDisposable
             : throw new HttpRequestException($"the census has no {service} yet");
     }
 
-    /// <summary>Host of the leader that this node knows and that is writable; empty: none.</summary>
+    /// <summary>The host of the writable leader known to this node, or empty if there is none.</summary>
     public async Task<string> LeaderAsync()
     {
         var view = await ViewAsync();
@@ -201,16 +205,16 @@ internal sealed class AgentNode : IAsyncDisposable
 
     public async Task<long> EpochAsync() => (await ViewAsync()).GetProperty("epoch").GetInt64();
 
-    /// <summary>How many members it knows that receive and apply, and have caught up since they began to follow.</summary>
+    /// <summary>Counts the known members that receive and apply, and have caught up since they began to follow.</summary>
     public async Task<int> FollowersAsync() => (await ViewAsync()).GetProperty("members").EnumerateArray().Count(m =>
         m.GetProperty("receiverRunning").GetBoolean() && m.GetProperty("applierRunning").GetBoolean()
         && m.GetProperty("problems").EnumerateArray().All(p => p.GetProperty("code").GetString() != "catching-up"));
 
-    /// <summary>What it waits for, as people are told.</summary>
+    /// <summary>The texts of the reasons why the node waits.</summary>
     public async Task<string> ReasonsAsync() =>
         string.Join('\n', (await ViewAsync()).GetProperty("reasons").EnumerateArray().Select(r => r.GetProperty("text").GetString()));
 
-    /// <summary>The first column of an answer, as the application's account or another.</summary>
+    /// <summary>Reads the first column of a query, by default with the application account.</summary>
     public async Task<List<string>> ReadAsync(string sql, string? user = null, string password = "")
     {
         var (own, secret) = user is null ? Account() : (user, password);
@@ -238,7 +242,7 @@ internal sealed class AgentNode : IAsyncDisposable
         var since = Stopwatch.GetTimestamp();
         while (ours.Any(p => p.Alive))
         {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 10, "what was killed does not end");
+            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 10, "a killed process did not exit");
             await Task.Delay(10);
         }
     }
@@ -249,7 +253,7 @@ internal sealed class AgentNode : IAsyncDisposable
         _agent?.Dispose();
     }
 
-    /// <summary>Of the applications.</summary>
+    /// <summary>The application account.</summary>
     public (string User, string Password) Account()
     {
         var lines = File.ReadAllLines(Path.Combine(Data, "client.cnf"));
@@ -265,7 +269,7 @@ internal sealed class AgentNode : IAsyncDisposable
         }
         catch (Exception e) when (e is HttpRequestException or DbException or IOException or TaskCanceledException or TimeoutException)
         {
-            return false; // not there yet
+            return false; // not ready yet
         }
     }
 }

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Tests of agents started one by one, after all that runs side by side: they fill disks and take ports.</summary>
+/// <summary>Tests that start their own agents. They run after all parallel tests, because they fill disks and occupy ports.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class AgentRoom
 {

@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// A cluster is backed up while its leader is lost, and a new one begins with what it held at a moment. Both are sandboxes of their own,
-/// made while the tests' cluster is at rest.
+/// Backs up a cluster during a failover, and restores a new cluster to a point in time. Both are separate sandboxes, created while the
+/// shared cluster is idle.
 /// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
@@ -19,7 +19,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     private const string Kept = "127.0.0.71";
     private const string Restored = "127.0.0.81";
 
-    /// <summary>Rows a second, and the clients that share them: one alone is bound by the time of a commit.</summary>
+    /// <summary>Rows per second, shared by several clients because a single one is limited by commit latency.</summary>
     private const int Rate = 200;
     private const int Writers = 16;
 
@@ -27,7 +27,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 
     private SandboxStatus.Account? _client;
 
-    /// <summary>On a machine that is busy with other things, <c>wan</c> keeps leaders from being replaced unasked.</summary>
+    /// <summary>On a busy machine, <c>wan</c> prevents unintended failovers.</summary>
     private static string Timing => Environment.GetEnvironmentVariable("MYSQLHA_BACKUP_TIMING") ?? "balanced";
 
     public async Task InitializeAsync()
@@ -63,8 +63,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     }
 
     /// <summary>
-    /// Ten minutes of 200 commits a second, or as many minutes as MYSQLHA_BACKUP_MINUTES says, in which two leaders are lost and one hands
-    /// over; then twenty moments, drawn anew each time.
+    /// Writes 200 commits per second for ten minutes (or MYSQLHA_BACKUP_MINUTES), with two failovers and one switchover. Then restores to
+    /// twenty points in time, chosen at random on each run.
     /// </summary>
     [Fact]
     [Trait("Length", "long")]
@@ -111,8 +111,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     }
 
     /// <summary>
-    /// The leader was cloned while the backups were away, so its log lacks what was committed before: another node gives it. And a table
-    /// that was dropped comes back.
+    /// The leader was cloned while the backups were unavailable, so its log lacks earlier commits, and another node supplies them. The test
+    /// also restores a dropped table.
     /// </summary>
     [Fact]
     [Trait("Length", "long")]
@@ -145,8 +145,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     }
 
     /// <summary>
-    /// All nodes were cloned while the backups were away, so no log has the older transactions any more: it is told, and the next base copy
-    /// has them at once.
+    /// All nodes were cloned while the backups were unavailable, so no log has the older transactions. The gap is reported, and an
+    /// immediate base copy covers it.
     /// </summary>
     [Fact]
     [Trait("Length", "long")]
@@ -173,11 +173,11 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         var last = await WriteAsync(151, 200);
         using var http = new HttpClient();
         await Eventually.HoldsAsync(
-            "the gap is told",
+            "the gap is reported",
             async () => (await Task.WhenAll(nodes.Select(n => http.GetStringAsync(new Uri($"http://{n.Address}:9631/v1/events")))))
                 .Any(events => events.Contains("backup-gap", StringComparison.Ordinal)),
             seconds: 120);
-        _ = await UntilAsync("a base copy behind the gap", backups => backups.Copies.Count > 1 && backups.Until > last.At);
+        _ = await UntilAsync("a base copy after the gap", backups => backups.Copies.Count > 1 && backups.Until > last.At);
         Assert.Equal((200, 200), await RestoreAsync(DateTimeOffset.UtcNow));
     }
 
@@ -197,8 +197,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     }
 
     /// <summary>
-    /// Commits each row by itself, and returns when all were acknowledged. With a clock each row has its time, so that the rate makes up
-    /// for a failover.
+    /// Commits each row separately and returns when all are acknowledged. With a clock, each row has a scheduled time, so the writers catch
+    /// up after a failover.
     /// </summary>
     private async Task<(DateTimeOffset At, int Rows)> WriteAsync(int from, int to, Stopwatch? clock = null)
     {
@@ -224,7 +224,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
                         await Task.Delay(early);
                     }
 
-                    _ = await SandboxCluster.DoAsync(connection, $"INSERT IGNORE INTO kept.notes VALUES ({id}, REPEAT('x', {id % 1000}))", within: 10);
+                    _ = await SandboxCluster.DoAsync(
+                        connection, $"INSERT IGNORE INTO kept.notes VALUES ({id}, REPEAT('x', {id % 1000}))", within: 10);
                 }
             }
             catch (Exception e) when (e is DbException or TimeoutException or IOException && timeout.Elapsed < TimeSpan.FromSeconds(60))
@@ -234,7 +235,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         }
     }
 
-    /// <summary>To the leader, by way of any node's proxy that answers.</summary>
+    /// <summary>Connects to the leader through the first proxy that responds.</summary>
     private async Task<DbConnection> ConnectAsync()
     {
         for (var node = 71; ; node++)
@@ -246,7 +247,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
             }
             catch (Exception e) when (e is DbException or TimeoutException && node < 73)
             {
-                // It is the one that was killed.
+                // This node was killed.
             }
         }
     }
@@ -259,8 +260,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     }
 
     /// <summary>
-    /// On a busy machine a command may hear of no leader in time, or find the first comparison of backups still running. It has done
-    /// nothing then, and is repeated.
+    /// On a busy machine a command may time out waiting for a leader, or find the first comparison of backups still running. In both cases
+    /// it has done nothing, and is retried.
     /// </summary>
     private static Task StrikeAsync(string[] words) => Eventually.HoldsAsync(
         $"./sandbox {string.Join(' ', words)} is accepted",
@@ -285,22 +286,24 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
             {
                 var (exit, output, _) = await SandboxCluster.TryAtAsync(Kept, ["backup", "list", "--json"], within: 60);
                 backups = exit != 0 ? backups
-                    : JsonSerializer.Deserialize<JsonElement>(output).GetProperty("backups").Deserialize<Backups>(JsonSerializerOptions.Web)!;
-                await Task.Delay(condition(backups) ? 0 : 1000); // each look is a command of its own
+                    : JsonSerializer.Deserialize<JsonElement>(output).GetProperty("backups")
+                        .Deserialize<Backups>(JsonSerializerOptions.Web)!;
+                await Task.Delay(condition(backups) ? 0 : 1000); // each poll starts a process
                 return condition(backups);
             },
             seconds: 600);
         return backups;
     }
 
-    /// <summary>How many rows a cluster has that begins with this moment, and the greatest of them.</summary>
+    /// <summary>Restores a cluster to this point in time and returns its row count and highest id.</summary>
     private async Task<(int Rows, int Last)> RestoreAsync(DateTimeOffset moment)
     {
         try
         {
             _ = await RunAsync(Restored, "up", "--nodes", "1", "--timing", Timing, "--restore-from", _backups, "--to", Text(moment));
             var client = (await StatusAsync(Restored)).Client!;
-            await using var connection = await SandboxCluster.OpenAsync(MysqlDriver.Remote(Restored, 3306, client.User, client.Password), within: 10);
+            await using var connection = await SandboxCluster.OpenAsync(
+                MysqlDriver.Remote(Restored, 3306, client.User, client.Password), within: 10);
             var found = await Column.ReadAsync(
                 connection, "SELECT COUNT(*) FROM kept.notes UNION ALL SELECT MAX(id) FROM kept.notes WHERE note = REPEAT('x', id % 1000)",
                 value => Convert.ToInt32(value, CultureInfo.InvariantCulture));

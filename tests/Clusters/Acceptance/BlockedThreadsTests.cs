@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Work that waits for a disk must leave an agent the threads that its ring and its API need.</summary>
+/// <summary>Work that blocks on a disk must not starve the agent's ring and API of threads.</summary>
 [Collection(AgentRoom.Name)]
 public sealed class BlockedThreadsTests : OwnAgents
 {
@@ -14,7 +14,7 @@ public sealed class BlockedThreadsTests : OwnAgents
     private const int Readers = 4;
     private static readonly int[] Lasts = [184, 185, 186];
 
-    /// <summary>Two cores. A pool that runs out of threads stays so, where it would otherwise stall for some seconds.</summary>
+    /// <summary>Two cores. Thread pool starvation becomes permanent instead of lasting a few seconds.</summary>
     private static readonly string[] SmallMachine = ["env", "DOTNET_PROCESSOR_COUNT=2", "DOTNET_ThreadPool_DisableStarvationDetection=1"];
 
     [Fact]
@@ -46,7 +46,8 @@ public sealed class BlockedThreadsTests : OwnAgents
         try
         {
             await DoneAsync(leader, "backup", "verify", "--node", proving.Host);
-            await proving.UntilAsync("all readers hang", () => Task.FromResult(OpenFilesOf(proving).Count(parts.Contains) == Readers), Timeout);
+            await proving.UntilAsync(
+                "all readers hang", () => Task.FromResult(OpenFilesOf(proving).Count(parts.Contains) == Readers), Timeout);
 
             await DoneAsync(leader, "switchover", "--to", next.Host);
             await proving.UntilAsync(

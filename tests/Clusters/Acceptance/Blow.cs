@@ -1,29 +1,32 @@
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Something bad that is done to a whole cluster; what it leaves dead, frozen, cut off or broken is mended after it.</summary>
+/// <summary>A fault injected into a healthy cluster. Anything it kills, freezes, cuts off or breaks is repaired afterwards.</summary>
 /// <remarks>
-/// The matrix: what is struck (<see cref="ProcessBlows"/>: mysqld, agent, guard or all of a node, of the leader, a follower, both or all;
-/// killed, frozen, restarted; together, and in the middle of a clone, a switchover or another failover), what is between nodes
-/// (<see cref="NetworkBlows"/>: both ways and one way, the ring, the data or both, one link, flapping, lossy), what is below them
-/// (<see cref="DiskBlows"/>: full, read-only, stalled, slow), and what they go by (<see cref="TimeBlows"/>: wall clocks that jump,
-/// followers 30 s behind). Left out: mysqld ended by SIGTERM or SHUTDOWN from outside, which tells waiting clients OK for what no follower
-/// has, and a clock of the host that runs at another speed, which the simulation has.
+/// The fault matrix covers:
+/// <see cref="ProcessBlows"/>: mysqld, agent, guard or a whole node is killed, frozen or restarted; on the leader, one or both
+/// followers, or all nodes; also in combination, and during a clone, a switchover or another failover.
+/// <see cref="NetworkBlows"/>: one or both directions; the ring, the data or both; a single link; flapping; packet loss.
+/// <see cref="DiskBlows"/>: full, read-only, stalled or slow.
+/// <see cref="TimeBlows"/>: wall clock jumps, and followers that lag by 30 s.
+/// Not covered: stopping mysqld externally with SIGTERM or SHUTDOWN, which confirms commits that no follower has to waiting clients; and
+/// host clock drift, which the simulation covers.
 /// </remarks>
-/// <param name="Strike">With the leader's number and those of its followers.</param>
+/// <param name="Strike">Injects the fault, given the node numbers of the leader and its followers.</param>
 public sealed record Blow(string Name, Func<FaultCluster, int, int[], Task> Strike)
 {
-    public static readonly IReadOnlyList<Blow> All = [.. ProcessBlows.All, .. NetworkBlows.All, .. DiskBlows.All, .. TimeBlows.All];
+    public static readonly IReadOnlyList<Blow> All =
+        [.. ProcessBlows.All, .. NetworkBlows.All, .. DiskBlows.All, .. TimeBlows.All];
 
-    /// <summary>Why it cannot be dealt on this machine; null: it can.</summary>
+    /// <summary>Why the fault cannot be injected on this machine, or null if it can.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>Nobody is left who could go on until it is mended.</summary>
+    /// <summary>The cluster is unavailable until the fault is repaired.</summary>
     public bool Ends { get; init; }
 
-    /// <summary>No reason to take the lead away from anybody.</summary>
+    /// <summary>The fault must not change the leader.</summary>
     public bool Harmless { get; init; }
 
-    /// <summary>Who must not lead before it is mended, by its place among the followers; -1: anybody may.</summary>
+    /// <summary>The index of the follower that must not lead before the repair, or -1 if any may.</summary>
     public int Unfit { get; init; } = -1;
 
     public override string ToString() => Name;

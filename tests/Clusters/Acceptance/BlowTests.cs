@@ -6,13 +6,13 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// Every blow of the matrix, to real nodes under writes: whatever it was, the service goes on with no human, the cluster is whole once the
-/// blow is mended, and <see cref="RowCheck"/> finds nothing.
+/// Injects every fault of the matrix into real nodes under write load. Service must resume without an operator, the cluster must be healthy
+/// after the repair, and <see cref="RowCheck"/> must find no violation.
 /// </summary>
 [Collection(FaultRoom.Name)]
 public sealed class BlowTests(FaultCluster cluster, ITestOutputHelper output)
 {
-    /// <summary>How long tests/storm goes on; empty: it does not run.</summary>
+    /// <summary>The duration of tests/storm. If it is empty, the test is skipped.</summary>
     private const string Minutes = "MYSQLHA_STORM_MINUTES";
 
     public static TheoryData<string> Names => [.. Blow.All.Where(b => b.Refusal is null).Select(b => b.Name)];
@@ -22,12 +22,12 @@ public sealed class BlowTests(FaultCluster cluster, ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public Task A_blow_is_survived(string name) => SurviveAsync([Blow.All.Single(b => b.Name == name)], new Random(1));
 
-    /// <summary>Reported as skipped, with the reasons, where some of the matrix is left out.</summary>
+    /// <summary>Reported as skipped, with the reasons, if this machine cannot run part of the matrix.</summary>
     [WholeMatrixFact]
     [Trait("Length", "long")]
     public void Every_blow_can_be_dealt_here() => Assert.True(Blow.All.Count >= 80);
 
-    /// <summary>One to three blows at once or shortly one after the other, again and again.</summary>
+    /// <summary>Repeatedly injects one to three faults, together or in quick succession.</summary>
     [StormFact]
     [Trait("Length", "benchmark")]
     public async Task Storm()
@@ -59,10 +59,10 @@ public sealed class BlowTests(FaultCluster cluster, ITestOutputHelper output)
         {
             if (!first)
             {
-                await Task.Delay(random.Next(0, 3_000)); // a fault of its own in time, not a wait for anything
+                await Task.Delay(random.Next(0, 3_000)); // spaces the faults out; waits for no condition
             }
 
-            // Who leads when a later one comes, as far as that is known. What an earlier one left dead is not struck again: refused.
+            // Later faults target the current leader, if it is known. A fault whose target is already dead is refused.
             var now = first ? leader : (await cluster.StatusAsync()).LeaderNumber is > 0 and var known ? known : leader;
             var followers = SandboxCluster.Numbers.Where(n => n != now).OrderBy(_ => random.Next()).ToArray();
             struckFollowers = first ? followers : struckFollowers;
@@ -81,7 +81,7 @@ public sealed class BlowTests(FaultCluster cluster, ITestOutputHelper output)
         var struck = Stopwatch.GetTimestamp();
         if (blows is [{ Ends: false }])
         {
-            // With no human: at least as long behind the blow as a frozen or silent leader is believed in.
+            // Writes must succeed without an operator, even after the lease of a frozen or silent leader has expired.
             await probe.ProgressAsync(struck + (4 * Stopwatch.Frequency), within: 40);
             output.WriteLine($"longest gap {probe.LargestGap(began).TotalSeconds:0.00} s");
             await HeldAsync(blows[0]);
@@ -101,7 +101,7 @@ public sealed class BlowTests(FaultCluster cluster, ITestOutputHelper output)
             }
         }
 
-        // Two busy cores may bring rows in as fast as a follower that is far behind applies them.
+        // On two busy cores, the writers may add rows as fast as a lagging follower applies them.
         probe.Slow(TimeSpan.FromMilliseconds(40));
         var mended = Stopwatch.GetTimestamp();
         _ = await cluster.ReadyAsync(within: 90);
@@ -128,7 +128,7 @@ public sealed class BlowTests(FaultCluster cluster, ITestOutputHelper output)
         {
             if (Environment.GetEnvironmentVariable(Minutes) is null or "")
             {
-                Skip = "goes on for as long as one likes: tests/storm MINUTES runs it";
+                Skip = "needs a duration: run tests/storm MINUTES";
             }
         }
     }

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Nodes that come, are replaced and go, on real nodes with clients that write all the while.</summary>
+/// <summary>Adds, replaces and removes real nodes under continuous writes.</summary>
 [Trait("Length", "long")]
 [Collection(ClusterRoom.Name)]
 public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelper output)
@@ -50,7 +50,7 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
         await probe.EveryRowIsEverywhereAsync(cluster);
     }
 
-    /// <summary>So many vote, all but the leader acknowledge, and more than half of the rest are needed.</summary>
+    /// <summary>Waits for this many voters. All but the leader must acknowledge, and a commit must need a majority of voters.</summary>
     private async Task ExpectVotersAsync(int voters)
     {
         var since = Stopwatch.GetTimestamp();
@@ -74,5 +74,6 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
 
     private void Say(string what, long since, WritersProbe probe) => output.WriteLine(string.Create(
         CultureInfo.InvariantCulture,
-        $"{what}: {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s, longest gap in acknowledged writes {probe.LargestGap(since).TotalSeconds:0.00} s"));
+        $"{what}: {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s, "
+            + $"longest gap in acknowledged writes {probe.LargestGap(since).TotalSeconds:0.00} s"));
 }

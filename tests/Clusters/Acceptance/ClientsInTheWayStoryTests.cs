@@ -25,13 +25,14 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
                 var reader = await cluster.ConnectAsync(follower, within: 10);
                 readers.Add(reader);
                 await UntilAsync("the follower has the table", async () => (await cluster.ReadAsync(
-                    follower, "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'forgotten' AND table_name = 'orders'"))[0] == 1);
+                    follower,
+                    "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'forgotten' AND table_name = 'orders'"))[0] == 1);
                 _ = await SandboxCluster.DoAsync(reader, "START TRANSACTION", within: 10);
                 _ = await Column.ReadAsync(reader, "SELECT COUNT(*) FROM forgotten.orders", value => value);
             }
 
             _ = await cluster.DoAsync(leader, "ALTER TABLE forgotten.orders ADD note TEXT", within: 30);
-            await UntilAsync("explain names who is in the way", async () =>
+            await UntilAsync("explain names the blocking session", async () =>
                 (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
             await SandboxCluster.RunAsync("kill", $"{leader}");
             var next = (await cluster.OtherLeaderAsync(than: leader, within: 25)).LeaderNumber;
@@ -66,13 +67,13 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
             }
 
             _ = await cluster.DoAsync(leader, "INSERT INTO dumped.orders VALUES (2, 1)", within: 20);
-            await UntilAsync("explain names who is in the way", async () =>
+            await UntilAsync("explain names the blocking session", async () =>
                 (await MysqlhaProgram.RunAsync("explain")).Output.Contains("blocked by session", StringComparison.Ordinal));
             await SandboxCluster.RunAsync("kill", $"{leader}");
             var next = (await cluster.OtherLeaderAsync(than: leader, within: 25)).LeaderNumber;
             Assert.Equal([2], await cluster.ReadAsync(next, "SELECT COUNT(*) FROM dumped.orders"));
 
-            // The dump of the new leader is incomplete, and its script has to learn that.
+            // The dump on the new leader is incomplete, and its exit code must show that.
             Assert.NotEqual(0, await dumps.Single(d => d.Node == next).FinishAsync());
         }
         finally
@@ -111,7 +112,8 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
         var writer = await cluster.ConnectAsync(leader, within: 10);
         var running = SandboxCluster.DoAsync(writer, "UPDATE busy.orders SET n = 4711 WHERE SLEEP(600) = 0", within: 600);
         await UntilAsync("a dry run names the statement", async () => await MysqlhaProgram.RunAsync("switchover", "--dry-run") is var asked
-            && asked.Exit == 4 && asked.Errors.Contains("UPDATE", StringComparison.Ordinal) && !asked.Errors.Contains("4711", StringComparison.Ordinal));
+            && asked.Exit == 4 && asked.Errors.Contains("UPDATE", StringComparison.Ordinal)
+            && !asked.Errors.Contains("4711", StringComparison.Ordinal));
 
         var refused = MysqlhaProgram.RunAsync("switchover");
         while (!refused.IsCompleted)
@@ -130,8 +132,10 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
         _ = await Record.ExceptionAsync(() => running);
         SandboxCluster.Abandon(writer);
         Assert.NotEqual(leader, (await cluster.WholeAsync(within: 40)).LeaderNumber);
-        var uptime = (await cluster.ReadAsync(leader, "SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Uptime'"))[0];
-        await cluster.ShouldAsync(uptime >= Stopwatch.GetElapsedTime(began).TotalSeconds - 5, $"the old leader's mysqld was started anew {uptime} s ago");
+        var uptime = (await cluster.ReadAsync(
+            leader, "SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Uptime'"))[0];
+        await cluster.ShouldAsync(
+            uptime >= Stopwatch.GetElapsedTime(began).TotalSeconds - 5, $"the old leader's mysqld was restarted {uptime} s ago");
     }
 
     [Fact]

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Nodes whose data is made anew while something is in the way of it: real agents and servers, under writes.</summary>
+/// <summary>Clones that are blocked, with real agents and servers under write load.</summary>
 [Trait("Length", "long")]
 [Collection(AgentRoom.Name)]
 public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
@@ -22,7 +22,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         _leader = await AgentNode.StartAsync(Nodes);
     }
 
-    /// <summary>Commits wait for who is to be cloned, and a clone waits for each commit.</summary>
+    /// <summary>Commits wait for the node that needs the clone, and the clone waits for each commit.</summary>
     [Fact]
     public async Task A_new_machine_gets_the_data_and_acknowledges_where_the_only_other_follower_is_in_maintenance()
     {
@@ -36,13 +36,16 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         replaced.Start();
 
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 300);
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"rows are acknowledged after {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s"));
+        output.WriteLine(string.Create(
+            CultureInfo.InvariantCulture, $"rows are acknowledged after {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s"));
         await DoneAsync("maintenance", maintained.Host, "--end");
         var (user, password) = _leader.Account();
         await probe.EveryRowIsEverywhereAsync([.. Nodes.Select(n => n.Host)], user, password, within: 60);
     }
 
-    /// <summary>The leader is the donor because the other follower is not heard. That one then returns, but acknowledges nothing.</summary>
+    /// <summary>
+    /// The leader is the donor because the other follower is unreachable. That follower then returns, but acknowledges nothing.
+    /// </summary>
     [Fact]
     public async Task A_clone_that_waits_for_the_commits_of_the_leader_is_given_up_and_the_leader_is_not_killed()
     {
@@ -77,7 +80,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
     private static async Task CrashAsync(AgentNode node)
     {
         var pid = 0;
-        await node.UntilAsync("it says which process its mysqld is", async () => (pid = (await node.ViewAsync()).GetProperty("members")
+        await node.UntilAsync("it reports the pid of its mysqld", async () => (pid = (await node.ViewAsync()).GetProperty("members")
             .EnumerateArray().Single(m => m.GetProperty("address").GetProperty("host").GetString() == node.Host)
             .GetProperty("mysqldPid").GetInt32()) > 0, within: 60);
         using var kill = Process.Start("kill", ["-KILL", pid.ToString(CultureInfo.InvariantCulture)]);
@@ -90,7 +93,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         Assert.True(run.Code == 0, $"{string.Join(' ', words)}: {run.Code}: {run.Output}{run.Error}");
     }
 
-    /// <summary>Patiently: what is tested is that writes go on, on whatever machine.</summary>
+    /// <summary>Uses a long timeout: the test checks only that writes resume, however slow the machine is.</summary>
     private async Task<DbConnection> ConnectAsync(double within)
     {
         var (user, password) = _leader.Account();

@@ -2,10 +2,10 @@ using System.Data.Common;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>The first column of a query's answer.</summary>
+/// <summary>Reads the first column of a query's result.</summary>
 internal static class Column
 {
-    /// <exception cref="TimeoutException">There is no answer within ten seconds: drivers do not all keep their own limit.</exception>
+    /// <exception cref="TimeoutException">No result within ten seconds. Not all drivers honour their own timeout.</exception>
     public static async Task<List<T>> ReadAsync<T>(DbConnection connection, string sql, Func<object, T> convert)
     {
         await using var command = connection.CreateCommand();

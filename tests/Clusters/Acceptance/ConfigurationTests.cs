@@ -5,7 +5,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// A configuration that is changed once and followed by every node of a real cluster, and the rolling restart that it asks for.
+/// A configuration change reaches every node of a real cluster, with a rolling restart if it needs one.
 /// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed class ConfigurationTests(SandboxCluster cluster)
@@ -19,9 +19,10 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
         {
             await RefusesAsync();
 
-            // Live.
+            // Dynamic settings apply at once.
             var set = await MysqlhaProgram.RunAsync("config", "set", "max_connections=333", "innodb-read-io-threads=7");
-            await cluster.ShouldAsync(set.Exit == 0 && set.Output.Contains("innodb_read_io_threads: mysqld applies that", StringComparison.Ordinal), $"{set}");
+            await cluster.ShouldAsync(
+                set.Exit == 0 && set.Output.Contains("innodb_read_io_threads: mysqld applies that", StringComparison.Ordinal), $"{set}");
             var version = (await ConfigurationAsync()).GetProperty("version").GetInt64();
             await UntilAsync("all follow", c => Members(c).All(m => m.GetProperty("version").GetInt64() == version
                 && m.GetProperty("pendingRestart").EnumerateArray().Select(k => k.GetString()).SequenceEqual(["innodb_read_io_threads"])));
@@ -31,7 +32,7 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
                 Assert.NotEqual([7], await cluster.ReadAsync(node, "SELECT @@global.innodb_read_io_threads"));
             }
 
-            // The rest, under writes.
+            // The others apply with a rolling restart, under write load.
             await using var probe = await WritersProbe.StartAsync(cluster, leader);
             var began = Stopwatch.GetTimestamp();
             var rolling = await MysqlhaProgram.RunAsync("restart", "--rolling");
@@ -55,7 +56,7 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
             _ = await MysqlhaProgram.RunAsync("config", "unset", "max_connections", "innodb_read_io_threads");
         }
 
-        await UntilAsync("what is unset waits again", c => Members(c).All(m => m.GetProperty("pendingRestart").GetArrayLength() == 1));
+        await UntilAsync("a restart is pending again", c => Members(c).All(m => m.GetProperty("pendingRestart").GetArrayLength() == 1));
         foreach (var node in SandboxCluster.Numbers)
         {
             Assert.Equal([300], await cluster.ReadAsync(node, "SELECT @@global.max_connections"));
@@ -75,7 +76,8 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
     {
         foreach (var (setting, says) in new[]
         {
-            ("max_connections=5000000", "max_connections: Variable 'max_connections' can't be set to the value of '5000000'; allowed: 1 to 100000"),
+            ("max_connections=5000000",
+                "max_connections: Variable 'max_connections' can't be set to the value of '5000000'; allowed: 1 to 100000"),
             ("innodb_read_io_threads=800", "adjusted to 64"),
             ("innodb_buffer_pool_size=900T", "bytes of memory of this machine"),
             ("gtid_mode=OFF", "gtid_mode: only the agents set this"),
@@ -83,18 +85,21 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
         })
         {
             var refused = await MysqlhaProgram.RunAsync("config", "set", setting);
-            await cluster.ShouldAsync(refused.Exit == 4 && refused.Errors.Contains(says, StringComparison.Ordinal), $"{setting}: {refused}");
+            await cluster.ShouldAsync(
+                refused.Exit == 4 && refused.Errors.Contains(says, StringComparison.Ordinal), $"{setting}: {refused}");
         }
 
-        // From a file all of it at once, and nothing of it is set.
+        // All errors in a file are reported together, and none of its settings is applied.
         var before = (await ConfigurationAsync()).GetProperty("version").GetInt64();
         var file = Path.GetTempFileName();
-        await File.WriteAllTextAsync(file, "set: {max_connections: 5000000, nonsense: 1, gtid_mode: OFF, long_query_time: soon, back_log: 99}\n");
+        await File.WriteAllTextAsync(
+            file, "set: {max_connections: 5000000, nonsense: 1, gtid_mode: OFF, long_query_time: soon, back_log: 99}\n");
         var all = await MysqlhaProgram.RunAsync("config", "apply", file);
         File.Delete(file);
         await cluster.ShouldAsync(all.Exit == 4 && (await ConfigurationAsync()).GetProperty("version").GetInt64() == before, $"{all}");
         foreach (var says in (string[])
-            ["value of '5000000'; allowed: 1 to 100000", "knows no such variable", "gtid_mode: only the agents set this", "long_query_time: ", "'soon'"])
+            ["value of '5000000'; allowed: 1 to 100000", "knows no such variable", "gtid_mode: only the agents set this",
+                "long_query_time: ", "'soon'"])
         {
             Assert.Contains(says, all.Errors, StringComparison.Ordinal);
         }

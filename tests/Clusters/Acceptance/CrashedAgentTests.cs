@@ -4,8 +4,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// A leader's agent that crashes and is back within its lease: nothing happened. The lease is a long one, so that no machine is too slow
-/// to be back in time.
+/// A crash of the leader's agent has no effect if the agent restarts within its lease. The lease is long enough for slow machines.
 /// </summary>
 [Trait("Length", "long")]
 [Collection(AgentRoom.Name)]
@@ -40,9 +39,9 @@ public sealed class CrashedAgentTests : OwnAgents
 
         _ = await leader.EndAsync(within: 10);
         leader.Start();
-        await leader.UntilAsync("it leads on", async () => await leader.LeaderAsync() == leader.Host, within: 60);
+        await leader.UntilAsync("it still leads", async () => await leader.LeaderAsync() == leader.Host, within: 60);
 
-        // Longer than the lease that the crash left behind could have lasted.
+        // Outlast the lease that was held at the time of the crash.
         await leader.UntilAsync(
             "two leases are over", () => Task.FromResult(Stopwatch.GetElapsedTime(crashed) > TimeSpan.FromSeconds(16)), within: 60);
         Assert.Equal(before, await MysqldAsync(leader));
@@ -50,7 +49,7 @@ public sealed class CrashedAgentTests : OwnAgents
         Assert.Equal(epoch, (await leader.ViewAsync()).GetProperty("epoch").GetInt64());
     }
 
-    /// <summary>Which mysqld it is: its process, and since when it runs.</summary>
+    /// <summary>Identifies the node's mysqld by its pid and start time.</summary>
     private static async Task<(int Pid, string StartTime)> MysqldAsync(AgentNode node)
     {
         var self = (await node.ViewAsync()).GetProperty("members").EnumerateArray()

@@ -7,8 +7,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// What the README promises, on real nodes with clients that write all the while: after every blow a leader with no human, the struck
-/// node back as a follower, and every acknowledged row on every node exactly once.
+/// Checks the README's guarantees on real nodes under continuous writes. After every fault there is a leader without an operator's help,
+/// the failed node returns as a follower, and every node has every acknowledged row exactly once.
 /// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed class DiaryTests(SandboxCluster cluster)
@@ -49,7 +49,7 @@ public sealed class DiaryTests(SandboxCluster cluster)
         await SandboxCluster.RunAsync("partition", Text(leader));
         var next = (await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber;
         await probe.ProgressAsync(cut + (2 * Stopwatch.Frequency), within: 30);
-        // Clients still reach the minority; whatever it says, it acknowledges nothing.
+        // Clients still reach the isolated leader, but it must acknowledge nothing.
         await Assert.ThrowsAnyAsync<Exception>(() => cluster.DoAsync(leader, "INSERT INTO t.probe (id) VALUES (-2)", within: 1));
         await SandboxCluster.RunAsync("heal");
         await BackAsync(probe, leader, epoch, within: 40);
@@ -141,7 +141,9 @@ public sealed class DiaryTests(SandboxCluster cluster)
         return (leader, await cluster.EpochAsync(leader), await WritersProbe.StartAsync(cluster, leader));
     }
 
-    /// <summary>Strikes the leader; another leads with no human; once started, if need be, the old one follows.</summary>
+    /// <summary>
+    /// Kills or freezes the leader and expects a failover. The old leader must then follow, after a start if it needs one.
+    /// </summary>
     private async Task StrikeAsync(string blow, bool startAgain)
     {
         var (leader, epoch, probe) = await BeginAsync();

@@ -2,12 +2,12 @@ using MySqlHa.Sandbox;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Disks that take nothing more, or late. Each node's agent and mysqld are on one disk, as on a small machine.</summary>
+/// <summary>Disks that reject or delay writes. Each node's agent and mysqld share one disk, as on a small machine.</summary>
 internal static class DiskBlows
 {
     /// <summary>
-    /// One synced commit is several: a few commits a second are left, of some hundred. With 20 a leader keeps the lead too, and no commit
-    /// ends within the second that a writer here waits for it.
+    /// Disk writes per second. A synced commit needs several, so throughput drops from hundreds of commits per second to a few. With 20,
+    /// the leader also keeps its role, but no commit finishes within the writers' timeout of one second.
     /// </summary>
     private const int Writes = 100;
 

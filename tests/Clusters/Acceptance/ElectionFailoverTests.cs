@@ -36,7 +36,7 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
             leader = (await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber;
             var others = Stopwatch.GetTimestamp();
             var next = await LedAsync(beliefs, others, lease.TotalSeconds + 20);
-            output.WriteLine($"{string.Join(' ', blow)}: {next.Candidate} was told under the next leader, in term {next.Term}, "
+            output.WriteLine($"{string.Join(' ', blow)}: {next.Candidate} was confirmed under the next leader, in term {next.Term}, "
                 + $"{Stopwatch.GetElapsedTime(struck, next.From).TotalSeconds:0.0} s after the command began");
             _ = await cluster.WholeAsync(within: 60);
         }
@@ -44,7 +44,7 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
         var calm = Stopwatch.GetTimestamp();
         while (beliefs.Select(b => b.Term).Distinct().Count() < 6)
         {
-            Assert.True(Stopwatch.GetElapsedTime(calm).TotalSeconds < 120, "hardly anybody is elected");
+            Assert.True(Stopwatch.GetElapsedTime(calm).TotalSeconds < 120, "too few elections took place");
             await Task.Delay(100);
         }
 
@@ -54,7 +54,7 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
         Assert.Empty(BeliefCheck.Violations(beliefs));
     }
 
-    /// <summary>The first who was told so behind an instant.</summary>
+    /// <summary>Waits for the first candidate that is confirmed as leader after the given timestamp.</summary>
     private static async Task<Belief> LedAsync(ConcurrentQueue<Belief> beliefs, long since, double within)
     {
         var began = Stopwatch.GetTimestamp();

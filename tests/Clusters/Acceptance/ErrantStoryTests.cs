@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>What clients do on read-only nodes, and get away with: transaction managers and jobs of reports.</summary>
+/// <summary>Writes that MySQL allows on read-only nodes, as made by transaction managers and reporting jobs.</summary>
 [Collection(AgentRoom.Name)]
 [Trait("Length", "long")]
 public sealed class ErrantStoryTests : OwnAgents
@@ -35,16 +35,19 @@ public sealed class ErrantStoryTests : OwnAgents
         await Task.WhenAll(followers.Select(f => DoAsync(f, "CREATE TEMPORARY TABLE t.report (i INT)", "ANALYZE TABLE t.report")));
         await _leader.KillAsync();
 
-        await followers[0].UntilAsync("another leads", async () => await followers[0].LeaderAsync() is { Length: > 0 } host && host != _leader.Host, Timeout);
+        await followers[0].UntilAsync(
+            "another leads", async () => await followers[0].LeaderAsync() is { Length: > 0 } host && host != _leader.Host, Timeout);
         var next = Nodes.Single(n => n.Host == followers[0].LeaderAsync().GetAwaiter().GetResult());
-        _ = Directory.CreateDirectory(Path.Combine(_leader.MysqlDirectory, "late")); // as MySQL 8.4 leaves it of a CREATE DATABASE that it undid
+        // MySQL 8.4 leaves this folder after rolling back a CREATE DATABASE.
+        _ = Directory.CreateDirectory(Path.Combine(_leader.MysqlDirectory, "late"));
         _leader.Start();
         await next.UntilAsync("all follow", FollowAsync, Timeout);
         await DoAsync(next, "CREATE DATABASE late");
         await EverywhereAsync("0 1 3 4");
         foreach (var node in Nodes)
         {
-            await node.UntilAsync("it has the new schema", async () => (await node.ReadAsync("SHOW DATABASES LIKE 'late'")).Count == 1, Timeout);
+            await node.UntilAsync(
+                "it has the new schema", async () => (await node.ReadAsync("SHOW DATABASES LIKE 'late'")).Count == 1, Timeout);
         }
 
         Assert.Equal(files, Nodes.Select(FileOf));
@@ -60,14 +63,18 @@ public sealed class ErrantStoryTests : OwnAgents
         var told = 0;
         foreach (var number in Enumerable.Range(1, many))
         {
-            // At the host that it knows; where it hears nothing it asks the next leader, and that may say that it is done.
+            // A transaction manager commits on the host it knows. Without a reply it retries on the next leader, which may already have the
+            // commit.
             told += await TryAsync(_leader, $"XA COMMIT '{number}'") ? 1 : 0;
         }
 
-        // On a busy machine another node may lead in the end. What was told holds in any case.
+        // On a busy machine another node may end up as leader. Confirmed commits must survive in any case.
         _ = await switchover;
         Assert.InRange(told, 1, many);
-        await next.UntilAsync("there is a leader", async () => await next.LeaderAsync() is { Length: > 0 } host && (next = Nodes.Single(n => n.Host == host)) is not null, Timeout);
+        await next.UntilAsync(
+            "there is a leader",
+            async () => await next.LeaderAsync() is { Length: > 0 } host && (next = Nodes.Single(n => n.Host == host)) is not null,
+            Timeout);
         await next.UntilAsync("all follow", FollowAsync, Timeout);
         foreach (var number in Enumerable.Range(1, many))
         {
@@ -92,9 +99,11 @@ public sealed class ErrantStoryTests : OwnAgents
         var logs = followers.Select(LogsOf).ToList();
         await _leader.KillAsync();
         var host = "";
-        await followers[0].UntilAsync("another leads", async () => (host = await followers[0].LeaderAsync()) != "" && host != _leader.Host, Timeout);
+        await followers[0].UntilAsync(
+            "another leads", async () => (host = await followers[0].LeaderAsync()) != "" && host != _leader.Host, Timeout);
         var next = Array.FindIndex(followers, n => n.Host == host);
-        await followers[next].UntilAsync("the writer's transaction is committed", () => TryAsync(followers[next], "XA COMMIT '1'"), Timeout);
+        await followers[next].UntilAsync(
+            "the writer's transaction is committed", () => TryAsync(followers[next], "XA COMMIT '1'"), Timeout);
         Assert.Contains("the prepared XA transaction ‹X'72'", followers[next].Printed, StringComparison.Ordinal);
         Assert.All(followers, n => Assert.DoesNotContain("killing mysqld", n.Printed, StringComparison.Ordinal));
         await followers[next].UntilAsync("it has a new log", () => Task.FromResult(LogsOf(followers[next]) > logs[next]), Timeout);
@@ -113,7 +122,8 @@ public sealed class ErrantStoryTests : OwnAgents
         {
             await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(follower.MysqlDirectory)).Connection;
             await connection.ExecuteAsync(
-                "SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; INSERT INTO t.xa VALUES (1), (99); SET GLOBAL super_read_only = ON");
+                "SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; INSERT INTO t.xa VALUES (1), (99);"
+                    + " SET GLOBAL super_read_only = ON");
         }
 
         await DoAsync(_leader, "INSERT INTO t.xa VALUES (1)");
@@ -133,7 +143,7 @@ public sealed class ErrantStoryTests : OwnAgents
         }
     }
 
-    /// <summary>False: it was refused, or nothing was heard of it.</summary>
+    /// <summary>Returns false if the statement was refused or got no reply.</summary>
     private static async Task<bool> TryAsync(AgentNode node, string sql)
     {
         try
@@ -147,7 +157,7 @@ public sealed class ErrantStoryTests : OwnAgents
         }
     }
 
-    /// <summary>On the leader, and on all others before it returns.</summary>
+    /// <summary>Prepares XA transactions on the leader and waits until all nodes have them.</summary>
     private async Task PrepareAsync(params int[] numbers)
     {
         foreach (var n in numbers)
@@ -158,7 +168,8 @@ public sealed class ErrantStoryTests : OwnAgents
         await DoAsync(_leader, "CREATE TABLE t.prepared (i INT)");
         foreach (var node in Nodes)
         {
-            await node.UntilAsync("it has all", async () => (await node.ReadAsync("SHOW TABLES FROM t LIKE 'prepared'")).Count == 1, Timeout);
+            await node.UntilAsync(
+                "it has all", async () => (await node.ReadAsync("SHOW TABLES FROM t LIKE 'prepared'")).Count == 1, Timeout);
         }
     }
 
@@ -181,7 +192,7 @@ public sealed class ErrantStoryTests : OwnAgents
 
     private async Task<bool> FollowAsync() => await Nodes[1].FollowersAsync() == 2;
 
-    /// <summary>A clone puts other files in the place of the old ones.</summary>
+    /// <summary>Identifies a data file, to detect a clone, which replaces the files.</summary>
     private static string FileOf(AgentNode node) =>
         string.Create(CultureInfo.InvariantCulture, $"{node.Host} {RewindStoryTests.FileNumber(node.MysqlDirectory)}");
 }

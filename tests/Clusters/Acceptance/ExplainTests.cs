@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>What <c>/explain</c> says beforehand of a real cluster is what happens then.</summary>
+/// <summary>The predictions of <c>/explain</c> match what a real cluster then does.</summary>
 [Collection(ClusterRoom.Name)]
 public sealed class ExplainTests(SandboxCluster cluster)
 {

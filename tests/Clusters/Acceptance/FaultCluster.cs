@@ -10,8 +10,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// The sandbox's cluster with more ways to hurt it: each node has a disk and a wall clock of its own where this machine can give it
-/// them, single packets can be dropped, and a signal reaches a process within a millisecond.
+/// The sandbox cluster with more ways to inject faults. Each node has its own disk and wall clock if this machine supports that, single
+/// packets can be dropped, and a signal reaches a process within a millisecond.
 /// </summary>
 public sealed class FaultCluster : SandboxCluster
 {
@@ -29,7 +29,7 @@ public sealed class FaultCluster : SandboxCluster
 
     protected override string Timing => SoakTests.Timing ?? base.Timing;
 
-    protected override bool CanBeMadeAnew => false; // it has disks and clocks of its own, which are mended
+    protected override bool CanBeMadeAnew => false; // its disks and clocks are repaired instead
 
     public override async Task InitializeAsync()
     {
@@ -47,7 +47,7 @@ public sealed class FaultCluster : SandboxCluster
         await base.InitializeAsync();
         if (NodeClock.Refusal is null)
         {
-            // up starts them all alike, and each is to have a clock of its own.
+            // "up" starts all nodes with the same environment, but each needs its own clock.
             await RunAsync("down", "--keep-data");
             foreach (var node in Numbers)
             {
@@ -91,7 +91,7 @@ public sealed class FaultCluster : SandboxCluster
             disk.Mend();
             if (disk.Broken)
             {
-                // Who was in the middle of an exec when its agent was killed is not seen at first.
+                // The first scan can miss a process that was in the middle of an exec when its agent was killed.
                 await Eventually.HoldsAsync("nothing runs on the disk", async () =>
                 {
                     await EndAsync(node);
@@ -107,7 +107,7 @@ public sealed class FaultCluster : SandboxCluster
         }
     }
 
-    /// <summary>As the sandbox starts an agent, but with the node's own clock.</summary>
+    /// <summary>Starts an agent as the sandbox does, but with the node's own clock.</summary>
     internal override async Task StartAsync(int node)
     {
         var processes = Processes(node);
@@ -146,7 +146,7 @@ public sealed class FaultCluster : SandboxCluster
         await StartAsync(node);
     }
 
-    /// <summary>At once, with no command in between.</summary>
+    /// <summary>Signals the node's processes directly, without the delay of a command.</summary>
     internal void Strike(int node, int signal, bool agent = false, bool mysqld = false, bool guard = false)
     {
         var processes = Processes(node);
@@ -157,7 +157,7 @@ public sealed class FaultCluster : SandboxCluster
         }
     }
 
-    /// <summary>Another node leads an epoch later than this, by what the others say; asked again and again, to be there in time.</summary>
+    /// <summary>Waits until the other nodes report the leader of a later epoch. Polls rapidly so that the caller can act in time.</summary>
     internal async Task<int> SuccessorAsync(int leader, long epoch, double within)
     {
         var since = Stopwatch.GetTimestamp();
@@ -182,12 +182,12 @@ public sealed class FaultCluster : SandboxCluster
                 }
             }
 
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < within, $"nobody followed node {leader} within {within} s");
+            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < within, $"no node replaced node {leader} within {within} s");
             await Task.Delay(2);
         }
     }
 
-    /// <summary>Waits until a node that was asked to is cloning; five seconds at most, as it may be done already.</summary>
+    /// <summary>Waits until a requested clone is running, but at most five seconds, because it may already have finished.</summary>
     internal async Task CloningAsync(int node)
     {
         var since = Stopwatch.GetTimestamp();
@@ -204,7 +204,7 @@ public sealed class FaultCluster : SandboxCluster
             }
             catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
             {
-                // Busy: again.
+                // The node is busy: retry.
             }
 
             await Task.Delay(5);
@@ -215,8 +215,8 @@ public sealed class FaultCluster : SandboxCluster
     internal string Held { get; set; } = "t.probe";
 
     /// <summary>
-    /// Reads nothing more into the writers' table on this follower: its applier waits, its receiver goes on and acknowledges. Until
-    /// <see cref="MendAsync"/>, or <see cref="LetGo"/>.
+    /// Locks the writers' table on this follower until <see cref="MendAsync"/> or <see cref="LetGo"/>.
+    /// The applier blocks, while the receiver keeps acknowledging.
     /// </summary>
     internal async Task HoldAsync(int follower)
     {
@@ -231,7 +231,7 @@ public sealed class FaultCluster : SandboxCluster
         _holds.Clear();
     }
 
-    /// <summary>Sets a node's clock, and returns when both its mysqld and its agent go by it.</summary>
+    /// <summary>Sets a node's clock, and returns when both its mysqld and its agent use it.</summary>
     internal async Task SetClockAsync(int node, TimeSpan offset)
     {
         _clocks[node].Shift(offset);
@@ -259,7 +259,7 @@ public sealed class FaultCluster : SandboxCluster
         return answer.Headers.Date;
     }
 
-    /// <summary>Kills all of a node and waits until it is gone.</summary>
+    /// <summary>Kills all processes of a node and waits until they have exited.</summary>
     private async Task EndAsync(int node)
     {
         for (var left = Processes(node).All.ToList(); left.Count > 0; left = [.. Processes(node).All])

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Blows and soaks: they share one cluster, and run alone, after all that runs side by side.</summary>
+/// <summary>Fault and soak tests share one cluster, and run alone after all parallel tests.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class FaultRoom : ICollectionFixture<FaultCluster>
 {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>A disk without room, before a start and while a node leads.</summary>
+/// <summary>A full disk, before a start and while a node leads.</summary>
 [Trait("Length", "long")]
 [Collection(AgentRoom.Name)]
 public sealed class FullDiskTests : IAsyncLifetime
@@ -48,7 +48,8 @@ public sealed class FullDiskTests : IAsyncLifetime
         }
 
         var leader = await LeaderAsync(other: "");
-        await WriteAsync(leader, "CREATE DATABASE t", "CREATE TABLE t.t (id INT PRIMARY KEY, blob_ LONGTEXT)", "INSERT INTO t.t VALUES (1, '')");
+        await WriteAsync(
+            leader, "CREATE DATABASE t", "CREATE TABLE t.t (id INT PRIMARY KEY, blob_ LONGTEXT)", "INSERT INTO t.t VALUES (1, '')");
         var disk = _disks[_nodes.IndexOf(leader)];
 
         // Not one byte is left: neither mysqld nor the agent can write anything.
@@ -60,10 +61,12 @@ public sealed class FullDiskTests : IAsyncLifetime
 
         disk.MakeRoom();
         await leader.UntilAsync(
-            "it has every row", async () => (await leader.ReadAsync("SELECT id FROM t.t ORDER BY id")).SequenceEqual(["1", "2"]), within: 90);
+            "it has every row", async () => (await leader.ReadAsync("SELECT id FROM t.t ORDER BY id")).SequenceEqual(["1", "2"]),
+            within: 90);
         await WriteAsync(await LeaderAsync(other: ""), "INSERT INTO t.t VALUES (3, '')");
         await leader.UntilAsync(
-            "it follows", async () => (await leader.ReadAsync("SELECT id FROM t.t ORDER BY id")).SequenceEqual(["1", "2", "3"]), within: 30);
+            "it follows", async () => (await leader.ReadAsync("SELECT id FROM t.t ORDER BY id")).SequenceEqual(["1", "2", "3"]),
+            within: 30);
     }
 
     [MountFact]
@@ -79,12 +82,12 @@ public sealed class FullDiskTests : IAsyncLifetime
             _nodes[^1].Start();
         }
 
-        // To found a cluster it has to give its word, and its word has to be on disk first.
-        await node.UntilPrintedAsync($"The disk of {node.Data} is full: this node stays out until there is room", within: 60);
+        // To found a cluster the node must agree, and it must persist its agreement first.
+        await node.UntilPrintedAsync($"The disk of {node.Data} is full: this node is offline until space is freed", within: 60);
         Assert.True(node.Runs, node.Printed);
         Assert.DoesNotContain("is founded with", node.Printed, StringComparison.Ordinal);
         _disks[0].MakeRoom();
-        await node.UntilPrintedAsync("has room again: this node comes back", within: 30);
+        await node.UntilPrintedAsync("has free space again: this node rejoins", within: 30);
         await node.UntilPrintedAsync("is founded with", within: 60);
     }
 
@@ -116,7 +119,7 @@ public sealed class FullDiskTests : IAsyncLifetime
 
         _disks.ForEach(d => d.Fill(leave: 24 << 20));
         _nodes.ForEach(n => n.Start());
-        await Task.WhenAll(_nodes.Select(n => n.UntilPrintedAsync("the backups do not tell which logs are archived", within: 90)));
+        await Task.WhenAll(_nodes.Select(n => n.UntilPrintedAsync("cannot determine which logs are archived", within: 90)));
         Assert.All(_nodes, n => Assert.DoesNotContain(Purged, n.Printed, StringComparison.Ordinal));
         Directory.Move(folder + ".away", folder);
         await Task.WhenAll(_nodes.Zip(needed, async (node, log) =>
@@ -164,7 +167,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         return node;
     }
 
-    /// <summary>The leader that the nodes know, if it is another one than this, once it takes clients.</summary>
+    /// <summary>Waits for a leader other than the given host, and until it accepts clients.</summary>
     private async Task<AgentNode> LeaderAsync(string other)
     {
         var host = "";

@@ -10,7 +10,7 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>One node alone becomes three, takes a fourth in and lets it go, by the commands of an operator, while clients write.</summary>
+/// <summary>Operator commands grow one node to three, then add and remove a fourth, while clients write.</summary>
 [Collection(AgentRoom.Name)]
 public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
 {
@@ -34,7 +34,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 60);
         Say("mysqld crashed and leads again", since, probe);
 
-        // A setting that mysqld takes at its start only.
+        // mysqld reads this setting only at startup.
         await DoneAsync("config", "set", "innodb_read_io_threads=7");
         await RefusedAsync("--interrupt-writes", "restart", "1");
         await RefusedAsync("--interrupt-writes", "restart", "--rolling", "--all");
@@ -49,7 +49,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         await one.StopAsync();
         one.Configure(MysqldOnThisMachine.Mysqld, [], "topology: leader");
         one.Start();
-        await one.UntilAsync("it leads on", async () => await one.LeaderAsync() == one.Host, within: 60);
+        await one.UntilAsync("it still leads", async () => await one.LeaderAsync() == one.Host, within: 60);
         var (two, three) = (Add(First), Add(First));
         two.Start();
         three.Start();
@@ -61,7 +61,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         one.Configure(MysqldOnThisMachine.Mysqld, [], "topology: standalone");
         var (code, printed) = await one.RefusedAsync();
         Assert.Equal(1, code);
-        Assert.Contains("a cluster does not shrink to one node", printed, StringComparison.Ordinal);
+        Assert.Contains("a cluster cannot shrink to one node", printed, StringComparison.Ordinal);
         one.Configure(MysqldOnThisMachine.Mysqld, []);
         one.Start();
         await UntilVotersAsync(one, two, three);
@@ -109,7 +109,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
     }
 
     private async Task UntilVotersAsync(params AgentNode[] nodes) => await nodes[0].UntilAsync(
-        "these vote, and acknowledge but for the leader",
+        "these nodes vote, and all but the leader acknowledge",
         async () => (await VotersAsync()).SequenceEqual(nodes.Select(n => n.Host))
             && await Nodes[0].ViewAsync() is var view && view.GetProperty("established").GetBoolean()
             && view.GetProperty("ackers").GetArrayLength() == nodes.Length - 1 && (await Nodes[0].LeaderAsync()).Length > 0,
@@ -143,7 +143,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         return (Value("user"), Value("password"));
     }
 
-    /// <summary>Through the first node's proxy, whoever leads.</summary>
+    /// <summary>Connects to the current leader through the first node's proxy.</summary>
     private async Task<DbConnection> ConnectAsync(int node, double within)
     {
         var (user, password) = Account();

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>The guard on real nodes: whatever becomes of a leader's agent, nobody reads old data there when another leads.</summary>
+/// <summary>
+/// The guard on real nodes: however a leader's agent fails, clients cannot read stale data there once another node leads.
+/// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed class GuardTests(SandboxCluster cluster)
 {
@@ -22,7 +24,7 @@ public sealed class GuardTests(SandboxCluster cluster)
         var next = (await cluster.OtherLeaderAsync(leader, within: 20)).LeaderNumber;
         await UntilAsync(
             "the next leader is writable", async () => (await cluster.ViewAsync(next)).GetProperty("leaderWritable").GetBoolean());
-        // Who goes round to the old one finds nobody there.
+        // A direct connection to the old leader fails.
         await Assert.ThrowsAnyAsync<DbException>(() => cluster.ReadAsync(leader, "SELECT 1"));
         await UntilAsync("the killed mysqld is gone", () => Task.FromResult(LiveProcess.Read(mysqld) is null));
         await SandboxCluster.RunAsync("start", Text(leader));
@@ -72,7 +74,7 @@ public sealed class GuardTests(SandboxCluster cluster)
         }
     }
 
-    /// <summary>The process of the node's guard, once one runs that is another than this.</summary>
+    /// <summary>Waits until the node's guard has a pid other than the given one, and returns that pid.</summary>
     private static async Task<int> GuardAsync(int node, int than)
     {
         var found = 0;

@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// The real HAProxy before a real cluster, with the example of docs/ in which only addresses were changed: who writes comes to the leader,
-/// whoever that is now, and who reads to its followers.
+/// Runs HAProxy in front of a real cluster, with the example from docs/ and only its addresses changed. Writers reach the current leader,
+/// and readers reach its followers.
 /// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelper output)
@@ -19,7 +19,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
     private const int WritePort = 6446;
     private const int ReadPort = 6447;
 
-    /// <summary>As old examples for Patroni ask: no path at all.</summary>
+    /// <summary>Uses a health check without a path, like old Patroni examples.</summary>
     private const int BarePort = 6448;
 
     private static readonly string Host = SandboxCluster.AddressOf(8);
@@ -44,14 +44,14 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
             await DoAsync(WritePort, "CREATE DATABASE IF NOT EXISTS h");
             await DoAsync(WritePort, "CREATE TABLE IF NOT EXISTS h.rows_kept (id INT PRIMARY KEY)");
             await DoAsync(WritePort, "INSERT INTO h.rows_kept VALUES (1)");
-            // A follower takes no write, whoever sends it there.
+            // A follower refuses all writes.
             _ = await Assert.ThrowsAnyAsync<DbException>(() => DoAsync(ReadPort, "INSERT INTO h.rows_kept VALUES (2)"));
 
             var lost = Stopwatch.GetTimestamp();
             var held = await ConnectAsync(WritePort);
             await SandboxCluster.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture));
             await UntilAsync(
-                "a write comes to another node",
+                "a write reaches another node",
                 async () => await DoAsync(WritePort, "REPLACE INTO h.rows_kept VALUES (3)") > 0
                     && await NodeBehindAsync(WritePort, nodes) != leader,
                 within: 40);
@@ -77,10 +77,10 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
         }
     }
 
-    /// <summary>Waits until new sessions of readers come to each of these nodes, and, eight times in a row, to no other one.</summary>
+    /// <summary>Waits until eight consecutive reader sessions reach all of these nodes and no other.</summary>
     private async Task OnlyAsync(int[] wanted, Dictionary<string, int> nodes, double within)
     {
-        await UntilAsync($"readers come to {string.Join(" and ", wanted)}, all of them and no other", async () =>
+        await UntilAsync($"readers reach {string.Join(" and ", wanted)}, all of them and no other", async () =>
         {
             var seen = new List<int>();
             for (var session = 0; session < 8; session++)
@@ -92,7 +92,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
         }, within);
     }
 
-    /// <summary>The example as it is in docs/, at this address and before these nodes, and one more port behind it.</summary>
+    /// <summary>Starts HAProxy with the example from docs/, this cluster's addresses and one additional port.</summary>
     private static async Task<Process> StartAsync(string file)
     {
         var text = string.Join('\n', Repository.Lines("docs/haproxy.cfg")).Replace("bind *:", $"bind {Host}:", StringComparison.Ordinal);
@@ -154,7 +154,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
             }
 
             var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < within;
-            await cluster.ShouldAsync(soon, $"not within {within} s: {what}; a client was last told: {last}");
+            await cluster.ShouldAsync(soon, $"not within {within} s: {what}; last client error: {last}");
             await Task.Delay(100);
         }
     }

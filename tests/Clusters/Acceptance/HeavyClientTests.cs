@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 [Collection(AgentRoom.Name)]
 public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper output) : IClassFixture<SandboxCluster>
 {
-    /// <summary>Each statement holds the lock of the privileges for seconds, first on the leader and then on each follower.</summary>
+    /// <summary>Each statement holds the privilege lock for seconds, first on the leader and then on each follower.</summary>
     [Fact]
     public async Task Ten_thousand_accounts_are_created_600_at_a_time_and_survive_a_failover()
     {

@@ -11,7 +11,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// Transactions against a mistreated cluster, judged by what clients were told; tests/Clusters/Histories/README.md says how.
+/// Runs transactions under faults and checks the results that clients received. See tests/Clusters/Histories/README.md.
 /// </summary>
 [Collection(FaultRoom.Name)]
 public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputHelper output)
@@ -20,7 +20,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     private const int IsolateEvery = 6;
     private static readonly string? Log = Environment.GetEnvironmentVariable("MYSQLHA_HISTORIES_LOG");
 
-    /// <summary>The machine has far more to do than it can: what is slow is not to be taken for dead.</summary>
+    /// <summary>The machine is heavily overloaded: a slow server must not be mistaken for a dead one.</summary>
     private static readonly bool Busy = Wanted("MYSQLHA_HISTORIES_BUSY", "").Length > 0;
     private static readonly string Kept = Path.Combine(FaultCluster.Home, "histories");
 
@@ -64,13 +64,14 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         var home = Directory.CreateTempSubdirectory("mha-").FullName;
         var data = Path.Combine(home, "data");
         await PlainServer.MakeAsync(data, home, [], kill: false, "SELECT 1");
-        using var server = PlainServer.Run(home, $"--datadir={data}", "--skip-networking", $"--socket={home}/plain.sock", $"--pid-file={home}/plain.pid");
+        using var server = PlainServer.Run(
+            home, $"--datadir={data}", "--skip-networking", $"--socket={home}/plain.sock", $"--pid-file={home}/plain.pid");
         try
         {
             await Eventually.HoldsAsync("the server alone answers", AnswersAsync, seconds: 60);
             await using var clients = new ListClients(_ => LocalAsync(), seed);
             await clients.StartAsync(followers: false);
-            await Task.Delay(time); // the length of the run is what was asked for
+            await Task.Delay(time); // the requested duration
             await clients.EndAsync();
             var kinds = new Dictionary<string, HashSet<string>>();
             foreach (var level in clients.Levels)
@@ -115,24 +116,26 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         var found = HistoryCheck.Judge(history);
         var kinds = found.GroupBy(a => a.Kind).Select(g => $"{g.Count()} {g.Key}").ToList();
         await TellAsync($"{file}: {history.Count(t => t.Outcome == Outcome.Committed)} transactions committed,"
-            + $" {history.Count(t => t.Outcome == Outcome.Unknown)} without an answer; {(kinds.Count > 0 ? string.Join(", ", kinds) : "no anomaly")}");
+            + $" {history.Count(t => t.Outcome == Outcome.Unknown)} without an answer;"
+            + $" {(kinds.Count > 0 ? string.Join(", ", kinds) : "no anomaly")}");
         return found;
     }
 
     private async Task MistreatAsync(ListClients clients, TimeSpan time, Random random)
     {
-        // One that is frozen is not well, and neither is one whose disk stands still.
+        // A frozen server, or one with a stalled disk, is really unhealthy, so busy runs omit these faults.
         var able = Blow.All.Where(b => b.Refusal is null && !(Busy && (Frozen().IsMatch(b.Name) || b.Ends))).ToList();
         var began = Stopwatch.GetTimestamp();
         for (var round = 0; Stopwatch.GetElapsedTime(began) < time; round++)
         {
             var leader = (await cluster.ReadyAsync(within: 90)).LeaderNumber;
             var before = clients.Committed;
-            // Clients still reach this leader, so it is where a wrong acknowledgement shows. Among the random blows it is too rare.
+            // Clients still reach an isolated leader, so it exposes false acknowledgements. Random selection picks this fault too rarely.
             var isolates = round % IsolateEvery == 1;
             var blow = isolates ? Blow.All.Single(b => b.Name == "the leader is cut off")
                 : random.Next(5) > 0 ? able[random.Next(able.Count)] : null;
-            await TellAsync($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  {before} committed; next: {blow?.Name ?? "all processors are busy"}");
+            await TellAsync($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  {before} committed;"
+                + $" next: {blow?.Name ?? "all processors are busy"}");
             if (blow is null)
             {
                 await BusyAsync();
@@ -147,14 +150,15 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
                 _ = await cluster.OtherLeaderAsync(than: leader, within: 90);
             }
 
-            // For as long as it takes another to lead, and something to be written there.
+            // Leave time for a failover and for writes on the new leader.
             await Task.Delay(random.Next(500, 8_000));
         }
     }
 
     private static async Task BusyAsync()
     {
-        var busy = Enumerable.Range(0, Environment.ProcessorCount * 4).Select(_ => Process.Start("/bin/sh", ["-c", "while :; do :; done"])).ToList();
+        var busy = Enumerable.Range(0, Environment.ProcessorCount * 4)
+            .Select(_ => Process.Start("/bin/sh", ["-c", "while :; do :; done"])).ToList();
         await Task.Delay(5_000);
         foreach (var process in busy)
         {
@@ -165,7 +169,8 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     }
 
     private Task<DbConnection> ThroughProxyAsync(bool follower) =>
-        cluster.ConnectThroughAsync(SandboxCluster.Numbers[Random.Shared.Next(SandboxCluster.Numbers.Count)], follower ? 6447 : 6446, within: 5);
+        cluster.ConnectThroughAsync(
+            SandboxCluster.Numbers[Random.Shared.Next(SandboxCluster.Numbers.Count)], follower ? 6447 : 6446, within: 5);
 
     private async Task TellAsync(string line)
     {
@@ -186,7 +191,8 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     private sealed class HistoriesFactAttribute : FactAttribute
     {
         public HistoriesFactAttribute() =>
-            Skip = PartitionFactAttribute.Refusal ?? (Wanted(Minutes, "") is "" ? "goes on for as long as one likes: tests/histories MINUTES runs it" : null);
+            Skip = PartitionFactAttribute.Refusal
+                ?? (Wanted(Minutes, "") is "" ? "needs a duration: run tests/histories MINUTES" : null);
     }
 
     [AttributeUsage(AttributeTargets.Method)]
@@ -194,6 +200,6 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     {
         public const string File = "HISTORY";
 
-        public KeptFactAttribute() => Skip = Wanted(File, "") is "" ? "HISTORY=FILE names what is judged" : null;
+        public KeptFactAttribute() => Skip = Wanted(File, "") is "" ? "needs a history to check: set HISTORY=FILE" : null;
     }
 }

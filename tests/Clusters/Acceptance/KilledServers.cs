@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Reads in the logs of a sandbox's agents which of them kill their mysqld from now on.</summary>
+/// <summary>Finds the kills of mysqld that a sandbox's agents have logged since this object was created.</summary>
 internal sealed partial class KilledServers
 {
     private readonly Func<int, string> _folderOf;
     private readonly Dictionary<int, int> _linesBefore;
 
-    /// <param name="folderOf">The folder of a node; null: that in the tests' own sandbox.</param>
+    /// <param name="folderOf">The folder of a node; if null, the tests' own sandbox is used.</param>
     public KilledServers(Func<int, string>? folderOf = null)
     {
         _folderOf = folderOf ?? FaultCluster.FolderOf;
@@ -30,6 +30,6 @@ internal sealed partial class KilledServers
     private IEnumerable<string> Log(int node) =>
         Path.Combine(_folderOf(node), "agent.log") is var file && File.Exists(file) ? File.ReadLines(file) : [];
 
-    [GeneratedRegex(@"killing mysqld: (the lease for epoch \d+ ran out|epoch \d+ is over|it led epoch \d+ and|an operator asked)")]
+    [GeneratedRegex(@"killing mysqld: (the lease for epoch \d+ ran out|epoch \d+ is over|mysqld led epoch \d+ and|an operator asked)")]
     private static partial Regex Needed();
 }

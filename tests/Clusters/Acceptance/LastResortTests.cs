@@ -90,7 +90,7 @@ public sealed class LastResortTests : IAsyncLifetime
         Assert.DoesNotContain(LiveProcess.All(), p => p.IsMysqldBelow(node.Data));
     }
 
-    /// <summary>In the folder with the node's agent.yaml, as on its machine.</summary>
+    /// <summary>Runs mysqlha in the folder with the node's agent.yaml, as on its machine.</summary>
     private static async Task MysqlhaAsync(AgentNode node, params string[] words)
     {
         var run = await Shell.RunAsync(node.Program[0], [.. node.Program.Skip(1), .. words], folder: node.Directory);

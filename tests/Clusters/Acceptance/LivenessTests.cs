@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>An agent whose loop hangs, in a write that does not return, says so: its API lives on.</summary>
+/// <summary>If an agent's loop hangs in a write, its API keeps responding and reports the hang.</summary>
 [Trait("Length", "long")]
 [Collection(FaultRoom.Name)]
 public sealed class LivenessTests(FaultCluster cluster)

@@ -6,16 +6,16 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// A file system of its own (ext4 on a loop device) below one node's data, until disposed of: a disk that can be filled, goes
-/// read-only as after an error of its medium, stands still, or is slow.
+/// A separate file system (ext4 on a loop device) for one node's data, mounted until disposed. It can be filled, made read-only as after a
+/// media error, stalled, or slowed down.
 /// </summary>
 /// <remarks>
-/// Slow is the kernel's throttle of the device (blkio of cgroup v1): so many writes a second, a synced one being several. Device-mapper's
-/// delay would be the other way; kernels without it are common. With cgroup v2 alone there is no throttle here, and that blow is left out.
+/// Slowing uses the kernel's block device throttle (blkio of cgroup v1), which limits writes per second; a synced write counts as several.
+/// The alternative, device-mapper's delay target, is missing from many kernels. With only cgroup v2, this fault is skipped.
 /// </remarks>
 internal sealed partial class LoopDisk : IDisposable
 {
-    private const long Size = 3L << 30; // sparse: what is not written takes no room
+    private const long Size = 3L << 30; // sparse: unwritten blocks take no space
     private readonly string _directory;
     private readonly string _image;
     private bool _stalled;
@@ -35,26 +35,26 @@ internal sealed partial class LoopDisk : IDisposable
         Directory.Delete(Path.Combine(directory, "lost+found"));
     }
 
-    /// <summary>Why none can be made here; null: it can.</summary>
+    /// <summary>Why this machine cannot create such a disk, or null if it can.</summary>
     public static string? Refusal { get; } =
-        !Environment.IsPrivilegedProcess ? "a disk of its own needs root"
+        !Environment.IsPrivilegedProcess ? "a separate disk needs root"
         : new[] { "mkfs.ext4", "e2fsck", "mount", "fallocate", "fsfreeze" }.FirstOrDefault(p => !IsThere(p)) is { } missing
-            ? $"a disk of its own needs the program {missing}"
-        : !File.Exists("/dev/loop-control") ? "a disk of its own needs loop devices"
+            ? $"a separate disk needs the program {missing}"
+        : !File.Exists("/dev/loop-control") ? "a separate disk needs loop devices"
         : null;
 
-    /// <summary>Why none can be slowed down; null: it can.</summary>
+    /// <summary>Why this machine cannot throttle a disk, or null if it can.</summary>
     public static string? RefusalToSlow { get; } =
         Refusal ?? (File.Exists(Throttle) ? null : "a slow disk needs the throttle of block devices of cgroup v1 (blkio)");
 
-    /// <summary>It went read-only: nobody can write to it before <see cref="Repair"/>.</summary>
+    /// <summary>The disk is read-only until <see cref="Repair"/>.</summary>
     public bool Broken { get; private set; }
 
     private string Ballast => Path.Combine(_directory, "ballast");
 
     private static string Throttle => "/sys/fs/cgroup/blkio" + OwnGroup() + "/blkio.throttle.write_iops_device";
 
-    /// <summary>What an earlier run left mounted below a directory is taken away.</summary>
+    /// <summary>Unmounts everything that an earlier run left under a directory.</summary>
     public static void UnmountLeftovers(string below)
     {
         foreach (var place in Mounts().Where(m => m.Place.StartsWith(below + "/", StringComparison.Ordinal)).Select(m => m.Place))
@@ -64,7 +64,7 @@ internal sealed partial class LoopDisk : IDisposable
         }
     }
 
-    /// <summary>Not one byte is left.</summary>
+    /// <summary>Fills the disk completely.</summary>
     public void Fill()
     {
         long at = 0;
@@ -77,7 +77,7 @@ internal sealed partial class LoopDisk : IDisposable
         }
     }
 
-    /// <summary>As after an error of the medium: all writing is refused from now on.</summary>
+    /// <summary>Simulates a media error: all further writes fail.</summary>
     public void Break()
     {
         File.WriteAllText($"/sys/fs/ext4/{Device}/trigger_fs_error", "1");
@@ -91,7 +91,7 @@ internal sealed partial class LoopDisk : IDisposable
         _stalled = true;
     }
 
-    /// <summary>So many writes a second; one synced commit is several.</summary>
+    /// <summary>Limits writes per second. A synced commit needs several.</summary>
     public void Slow(int writes)
     {
         File.WriteAllText(Throttle, $"{Number} {Text(writes)}");
@@ -119,25 +119,25 @@ internal sealed partial class LoopDisk : IDisposable
         }
     }
 
-    /// <summary>False: something runs on it.</summary>
+    /// <summary>Returns false if a process still uses the disk.</summary>
     public bool TakeOut() => Try("umount", _directory) == 0;
 
-    /// <summary>As a person would after such an error. It was taken out.</summary>
+    /// <summary>Checks and remounts the file system, as an operator would. The disk must be unmounted.</summary>
     public void Repair()
     {
-        // A container or another namespace that was made meanwhile has a copy of the mount, and the file system lives on in it, read-only.
+        // A container or namespace created in the meantime has a copy of the mount, which keeps the read-only file system alive.
         var until = DateTime.UtcNow.AddSeconds(30);
         while (IsAttached())
         {
             if (DateTime.UtcNow > until)
             {
-                throw new InvalidOperationException($"{_image} is in use elsewhere: run this while nobody makes containers here");
+                throw new InvalidOperationException($"{_image} is in use elsewhere: run this while no containers are being created");
             }
 
             Thread.Sleep(20);
         }
 
-        // 1: it found errors and mended them. 4: some need a person's word.
+        // Exit code 1: errors were corrected. 4: some corrections need confirmation.
         var exit = Try("e2fsck", "-f", "-p", _image);
         if (exit is > 1 && (exit = Try("e2fsck", "-f", "-y", _image)) > 1)
         {
@@ -167,7 +167,7 @@ internal sealed partial class LoopDisk : IDisposable
         }
         catch (IOException)
         {
-            return ""; // it was let go of in this moment
+            return ""; // the device has just been detached
         }
     }
 
@@ -175,7 +175,7 @@ internal sealed partial class LoopDisk : IDisposable
 
     private string Device => Path.GetFileName(Mounts().Last(m => m.Place == _directory).Device);
 
-    /// <summary>Major and minor, as the throttle wants them.</summary>
+    /// <summary>The major and minor device numbers, in the throttle's format.</summary>
     private string Number => File.ReadAllText($"/sys/block/{Device}/dev").Trim();
 
     private static string OwnGroup() =>

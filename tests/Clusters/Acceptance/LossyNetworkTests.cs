@@ -7,13 +7,12 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// A cluster with the lease of a local network, of which packets between all nodes are lost, each way, under writes: nobody gives its
-/// leader up.
+/// A cluster with the LAN lease keeps its leader under write load while packets are lost between all nodes, in both directions.
 /// </summary>
 [Collection(LossyRoom.Name)]
 public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelper output) : IAsyncLifetime
 {
-    /// <summary>How long the long tests go on; as long as they promise, unless told otherwise.</summary>
+    /// <summary>Overrides the duration of the long tests.</summary>
     private const string Minutes = "MYSQLHA_LOSS_MINUTES";
 
     private readonly PacketRules _packets = new();
@@ -36,7 +35,7 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
     private static double Wanted(double otherwise) =>
         double.TryParse(Environment.GetEnvironmentVariable(Minutes), CultureInfo.InvariantCulture, out var minutes) ? minutes : otherwise;
 
-    /// <param name="written">In what share of all seconds at least a row has to be acknowledged.</param>
+    /// <param name="written">The minimum share of seconds in which a row must be acknowledged.</param>
     private async Task LoseAsync(int percent, double minutes, double written, bool mayChange = false)
     {
         var leader = (await cluster.ReadyAsync(within: 90)).LeaderNumber;
@@ -46,7 +45,7 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
         await _packets.LoseAsync(percent, clientsToo: false);
         for (var last = began; Stopwatch.GetElapsedTime(began).TotalMinutes < minutes; seconds++)
         {
-            await Task.Delay(TimeSpan.FromSeconds(1)); // it is the share of seconds that is asked for
+            await Task.Delay(TimeSpan.FromSeconds(1)); // one sample per second
             var now = Stopwatch.GetTimestamp();
             busy += probe.Between(last, now) > 0 ? 1 : 0;
             last = now;
@@ -57,17 +56,19 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
         await _packets.ClearAsync();
         _ = await cluster.ReadyAsync(within: 90);
         var epochs = await cluster.EpochAsync(leader) - epoch;
-        var said = string.Create(CultureInfo.InvariantCulture, $"{percent} % lost for {minutes} minutes: {epochs} changes of leader, led by")
-            + string.Create(CultureInfo.InvariantCulture, $" {string.Join(", ", led)}; writes in {busy} of {seconds} s, longest gap {gap.TotalSeconds:0.0} s");
-        output.WriteLine(said);
+        var summary = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{percent} % lost for {minutes} minutes: {epochs} changes of leader, led by"
+                + $" {string.Join(", ", led)}; writes in {busy} of {seconds} s, longest gap {gap.TotalSeconds:0.0} s");
+        output.WriteLine(summary);
         await probe.EveryRowIsEverywhereAsync(cluster, within: 60);
-        Assert.True(busy >= seconds * written, said);
-        Assert.True(mayChange || epochs == 0, said);
+        Assert.True(busy >= seconds * written, summary);
+        Assert.True(mayChange || epochs == 0, summary);
         Repository.None(killed.Needless());
     }
 }
 
-/// <summary>By itself: a short lease and a machine that many tests share do not go together.</summary>
+/// <summary>Runs alone, because a short lease is unreliable on a machine shared by many tests.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class LossyRoom : ICollectionFixture<ShortLeaseCluster>
 {

@@ -4,7 +4,7 @@ using MySqlHa.Tests.Servers.RealMysqld;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>MySQL's own client program: what it prints of a node comes to the checker through no code of the agent.</summary>
+/// <summary>Runs MySQL's own client, so that a node's rows reach the checker without passing through the agent's code.</summary>
 internal static class MysqlClient
 {
     private static readonly string Program = Path.Combine(Path.GetDirectoryName(MysqldOnThisMachine.Mysqld)!, "mysql");
@@ -22,12 +22,12 @@ internal static class MysqlClient
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 
-    /// <summary>What it prints of a statement; throws <see cref="IOException"/> with its own words where it fails.</summary>
-    /// <param name="authority">PEM file by which it verifies the server and its name; null: it does not.</param>
+    /// <summary>Returns a statement's output. Throws <see cref="IOException"/> with the client's error text if it fails.</summary>
+    /// <param name="authority">The PEM file for verifying the server and its name, or null to skip verification.</param>
     public static async Task<IReadOnlyList<string>> LinesAsync(
         string host, string user, string password, string sql, int port = 3306, string? authority = null)
     {
-        var file = Path.GetTempFileName(); // of mode 0600: a password is in no argument
+        var file = Path.GetTempFileName(); // mode 0600; keeps the password out of the arguments
         try
         {
             await File.WriteAllTextAsync(

@@ -3,7 +3,7 @@ using MySqlHa.Tests.Unit.House;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>The <c>mysqlha</c> of this build, told all nodes of the sandbox.</summary>
+/// <summary>Runs this build's <c>mysqlha</c> with the addresses of all sandbox nodes.</summary>
 internal static class MysqlhaProgram
 {
     public static Task<(int Exit, string Output, string Errors)> RunAsync(params string[] words) =>
@@ -12,8 +12,13 @@ internal static class MysqlhaProgram
     public static async Task<(int Exit, string Output, string Errors)> RunAsync(TimeSpan within, params string[] words)
     {
         var dotnet = Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../../dotnet");
-        var start = new ProcessStartInfo(dotnet) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-        start.Environment["MYSQLHA_SANDBOX_HOME"] = FaultCluster.Home; // whose ring key it asks with
+        var start = new ProcessStartInfo(dotnet)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            RedirectStandardInput = true,
+        };
+        start.Environment["MYSQLHA_SANDBOX_HOME"] = FaultCluster.Home; // to find the ring key
         start.Environment["MYSQLHA_ADDRESS"] = string.Join(',', SandboxCluster.Numbers.Select(SandboxCluster.AddressOf));
         _ = start.Environment.TryAdd("MYSQLHA_SANDBOX_HOME", Path.Combine(Repository.Root, ".sandbox"));
         foreach (var word in (string[])[Path.Combine(AppContext.BaseDirectory, "mysqlha.dll"), .. words])

@@ -3,7 +3,7 @@ using MySqlHa.Sandbox;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Packets between nodes that do not arrive.</summary>
+/// <summary>Faults that drop packets between nodes.</summary>
 internal static class NetworkBlows
 {
     private static readonly TimeSpan Flapping = TimeSpan.FromSeconds(6);
@@ -14,12 +14,14 @@ internal static class NetworkBlows
     [
         new("the leader is cut off", (room, leader, followers) => room.Packets.CutBothWaysAsync([leader], followers)),
         new("the leader is cut off from clients too", (room, leader, _) => room.Packets.IsolateAsync(leader)),
-        new("a follower is cut off", (room, leader, followers) => room.Packets.CutBothWaysAsync([followers[0]], [leader, followers[1]])),
+        new("a follower is cut off", (room, leader, followers) =>
+            room.Packets.CutBothWaysAsync([followers[0]], [leader, followers[1]])),
         new("nobody hears the leader", (room, leader, followers) => room.Packets.CutAsync([leader], followers)),
         new("the leader hears nobody", (room, leader, followers) => room.Packets.CutAsync(followers, [leader])),
         new("no agent hears the leader's", (room, leader, followers) => room.Packets.CutAsync([leader], followers, Plane.Ring)),
         new("the leader's agent hears no other", (room, leader, followers) => room.Packets.CutAsync(followers, [leader], Plane.Ring)),
-        new("the leader's agent is cut off", (room, leader, followers) => room.Packets.CutBothWaysAsync([leader], followers, Plane.Ring)),
+        new("the leader's agent is cut off", (room, leader, followers) =>
+            room.Packets.CutBothWaysAsync([leader], followers, Plane.Ring)),
         new("no mysqld hears the leader's", (room, leader, followers) =>
             room.Packets.CutAsync([leader], followers, Plane.Data)),
         new("the leader's mysqld hears no other", (room, leader, followers) =>
@@ -36,7 +38,8 @@ internal static class NetworkBlows
             room.Packets.CutBothWaysAsync([leader], [followers[0]])),
         new("one way of the link from the leader to a follower is cut", (room, leader, followers) =>
             room.Packets.CutAsync([leader], [followers[0]])),
-        new("the link between the followers is cut", (room, _, followers) => room.Packets.CutBothWaysAsync([followers[0]], [followers[1]])),
+        new("the link between the followers is cut", (room, _, followers) =>
+            room.Packets.CutBothWaysAsync([followers[0]], [followers[1]])),
         new("all mysqlds are cut off from each other for six seconds", async (room, leader, followers) =>
         {
             int[] all = [leader, .. followers];
@@ -85,7 +88,7 @@ internal static class NetworkBlows
         }) { Ends = true },
     ];
 
-    /// <summary>On and off every few hundred milliseconds; in the end the network is whole.</summary>
+    /// <summary>Cuts and restores links every few hundred milliseconds, and leaves the network intact.</summary>
     private static async Task FlapAsync(FaultCluster room, Func<Task> cut)
     {
         var since = Stopwatch.GetTimestamp();

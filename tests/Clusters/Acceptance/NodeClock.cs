@@ -5,8 +5,8 @@ using MySqlHa.Tests.Unit.House;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// The wall clock of one node's agent and mysqld: a small library (<c>node-clock.c</c>) that is loaded into them adds what a file says
-/// to the time of day. The machine's own clock is never touched.
+/// The wall clock of one node's agent and mysqld. A small preloaded library (<c>node-clock.c</c>) adds an offset from a file to the time of
+/// day. The machine's own clock is never changed.
 /// </summary>
 internal sealed class NodeClock : IDisposable
 {
@@ -21,16 +21,16 @@ internal sealed class NodeClock : IDisposable
         Shift(TimeSpan.Zero);
     }
 
-    /// <summary>Why no clock can be set here; null: it can.</summary>
+    /// <summary>Why this machine cannot shift a node's clock, or null if it can.</summary>
     public static string? Refusal { get; } = Compiler is null ? "another wall clock needs a C compiler (cc)" : null;
 
     private static string? Compiler =>
         (System.Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Select(d => Path.Combine(d, "cc")).FirstOrDefault(File.Exists);
 
-    /// <summary>What a process is started with to have this clock.</summary>
+    /// <summary>The environment variables that make a process use this clock.</summary>
     public IReadOnlyList<string> Environment => [$"LD_PRELOAD={Library.Value}", $"NODE_CLOCK={_file}"];
 
-    /// <summary>In whole seconds, at once.</summary>
+    /// <summary>Sets the offset in whole seconds, with immediate effect.</summary>
     public void Shift(TimeSpan offset)
     {
         Span<byte> bytes = stackalloc byte[sizeof(long)];

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>What an operator types, against a real cluster: a switchover at a time, its cancellation, and a drill.</summary>
+/// <summary>Operator commands against a real cluster: a scheduled switchover, its cancellation, and a drill.</summary>
 [Collection(ClusterRoom.Name)]
 public sealed class OperatorVerbTests(SandboxCluster cluster)
 {
@@ -15,9 +15,10 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         var epoch = await cluster.EpochAsync(leader);
         var target = SandboxCluster.Numbers.First(n => n != leader);
 
-        await cluster.ShouldAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 4, "what was not planned was cancelled");
+        await cluster.ShouldAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 4, "--cancel succeeded without a plan");
         var planned = await MysqlhaAsync("switchover", "--at", "+1h");
-        await cluster.ShouldAsync(planned.Exit == 0 && planned.Output.Contains("is planned", StringComparison.Ordinal), $"not planned: {planned}");
+        await cluster.ShouldAsync(
+            planned.Exit == 0 && planned.Output.Contains("is planned", StringComparison.Ordinal), $"not planned: {planned}");
         var headline = (await MysqlhaAsync("status")).Output.Split('\n')[0];
         Assert.Contains("is planned", headline, StringComparison.Ordinal);
         var group = (await cluster.CensusAsync(leader)).GetProperty("census_groups").EnumerateObject().Single().Value;
@@ -43,11 +44,11 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
     public async Task A_drill_says_what_the_loss_of_the_leader_cost_and_leaves_nothing_behind(string kind, string zero)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        // What follows no leader since long is refused otherwise: a failover has just been.
+        // Right after a failover, the drill would be refused because the followers have only just attached.
         _ = await UntilAsync(async () => (await MysqlhaAsync("explain")).Output.Contains("would lead next", StringComparison.Ordinal));
         var refused = await SandboxCluster.TryAsync("drill", "--kind", kind);
         await cluster.ShouldAsync(
-            refused.Exit == 4 && refused.Errors.Contains("--yes says so", StringComparison.Ordinal), $"begun without a word: {refused}");
+            refused.Exit == 4 && refused.Errors.Contains("pass --yes", StringComparison.Ordinal), $"began without --yes: {refused}");
 
         var (exit, output, errors) = await SandboxCluster.TryAsync("drill", "--yes", "--json", "--kind", kind);
         await cluster.ShouldAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
@@ -71,7 +72,8 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         }
 
         var now = (await cluster.StatusAsync()).LeaderNumber;
-        Assert.Equal([0], await cluster.ReadAsync(now, "SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = 'mysqlha_drill'"));
+        Assert.Equal([0], await cluster.ReadAsync(
+            now, "SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = 'mysqlha_drill'"));
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// The sandbox of a person whose login may open 1,024 files, and more only where a program asks (<see cref="SandboxCluster"/>).
+/// The sandbox under a login with a soft limit of 1,024 open files (see <see cref="SandboxCluster"/>).
 /// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed class OrdinaryLoginTests(SandboxCluster cluster)

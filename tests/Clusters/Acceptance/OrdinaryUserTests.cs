@@ -5,7 +5,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// What root's tests cannot see: the commands of the README as somebody else runs them, with what was built for these tests.
+/// Runs the README's commands as a non-root user, with this build, to find problems that root does not have.
 /// </summary>
 public sealed class OrdinaryUserTests
 {
@@ -26,6 +26,6 @@ public sealed class OrdinaryUserTests
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class RootFactAttribute : FactAttribute
     {
-        public RootFactAttribute() => Skip = Environment.IsPrivilegedProcess ? null : "all of these tests run as who is not root already";
+        public RootFactAttribute() => Skip = Environment.IsPrivilegedProcess ? null : "all tests already run without root";
     }
 }

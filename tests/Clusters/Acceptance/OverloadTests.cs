@@ -4,8 +4,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// One fault of each kind, for tests/overload, which keeps the machine far too busy. The leader may change, but no row is lost, and no
-/// mysqld is killed that the fault has not made ill.
+/// One fault of each kind, for tests/overload, which overloads the machine. The leader may change, but no row may be lost and no healthy
+/// mysqld killed.
 /// </summary>
 [Trait("Length", "long")]
 [Collection(FaultRoom.Name)]

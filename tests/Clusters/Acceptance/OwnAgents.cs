@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>A test with agents of its own, below a folder of its own. All of it is gone behind the test.</summary>
+/// <summary>A test with its own agents in its own folder. Both are removed after the test.</summary>
 public abstract class OwnAgents : IAsyncLifetime
 {
     private protected string Home { get; } = Directory.CreateTempSubdirectory("ha").FullName;

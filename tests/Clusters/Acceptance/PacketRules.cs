@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>What a cut is of: all that nodes say to each other, the agents' ring, or the data from mysqld to mysqld.</summary>
+/// <summary>The traffic to drop: everything between nodes, the agents' ring, or the data from mysqld to mysqld.</summary>
 internal enum Plane
 {
     All,
@@ -12,14 +12,14 @@ internal enum Plane
 }
 
 /// <summary>
-/// Packets between nodes that are dropped on arrival, without a word to the sender. A table of the kernel's packet filter of our own,
-/// beside the one of <c>./sandbox partition</c>; it is in the network namespace that the test runs in.
+/// Silently drops packets between nodes on arrival. Uses its own nftables table, separate from that of <c>./sandbox partition</c>, in the
+/// test's network namespace.
 /// </summary>
 internal sealed class PacketRules
 {
     private readonly string _table = $"mysqlha_test_{SandboxCluster.BaseIp.Replace('.', '_')}";
 
-    /// <summary>What these nodes send does not arrive at those. One way: the other direction is another cut.</summary>
+    /// <summary>Drops packets in one direction only.</summary>
     public Task CutAsync(int[] from, int[] to, Plane plane = Plane.All) =>
         AddAsync([.. Ports(plane).Select(p => $"{Between(from, to)} {p} drop")]);
 
@@ -29,11 +29,11 @@ internal sealed class PacketRules
         await CutAsync(other, one, plane);
     }
 
-    /// <summary>From everything, clients and this test included.</summary>
+    /// <summary>Cuts a node off from everything, including clients and this test.</summary>
     public Task IsolateAsync(int node) =>
         AddAsync($"ip saddr {Set([node])} ip daddr != {Set([node])} drop", $"ip daddr {Set([node])} ip saddr != {Set([node])} drop");
 
-    /// <summary>So many of a hundred packets between nodes are lost, and as many of those between them and clients.</summary>
+    /// <summary>Drops this percentage of packets between nodes, and optionally between nodes and clients.</summary>
     public Task LoseAsync(int percent, bool clientsToo)
     {
         var nodes = Set(SandboxCluster.Numbers);
@@ -44,7 +44,7 @@ internal sealed class PacketRules
                 : [$"ip saddr {nodes} ip daddr {nodes} {lost}"]);
     }
 
-    /// <summary>Nothing is dropped any more.</summary>
+    /// <summary>Removes all rules.</summary>
     public Task ClearAsync() => NftAsync($"add table inet {_table}\ndelete table inet {_table}\n");
 
     private Task AddAsync(params string[] rules) =>

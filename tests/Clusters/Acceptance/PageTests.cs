@@ -39,11 +39,11 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
             + $"&& !document.querySelector('#verdict-text').innerText.startsWith('node{leader} ')",
             within: 40);
         await tab.ShowsAsync("#change-head", $"Change to epoch {epoch + 1}");
-        await tab.UntilAsync("its phases are told", "document.querySelectorAll('#phases .bar:not(.none)').length >= 4", within: 20);
+        await tab.UntilAsync("its phases are shown", "document.querySelectorAll('#phases .bar:not(.none)').length >= 4", within: 20);
         await tab.ShootAsync("real-after", whole: true);
         output.WriteLine(await tab.TextAsync("#phases"));
 
-        // The page tells what the cluster tells.
+        // The page matches the cluster's history.
         var phases = (await cluster.ViewAsync(looking)).GetProperty("history").EnumerateArray()
             .Single(e => e.GetProperty("number").GetInt64() == epoch + 1).GetProperty("phases");
         var told = await tab.TextsAsync("#phases .bar:not(.none) .phase");

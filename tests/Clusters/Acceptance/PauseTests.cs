@@ -5,13 +5,13 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// Thirty blows of the matrix to a paused cluster: whatever they are, nobody gives the leader's epoch up; and when the pause is over and
-/// the blow is mended, everything is whole again with every row.
+/// Injects thirty faults of the matrix into a paused cluster. None may close the leader's epoch. After the repair and the end of the pause,
+/// the cluster must be healthy and have every row.
 /// </summary>
 [Collection(FaultRoom.Name)]
 public sealed class PauseTests(FaultCluster cluster)
 {
-    /// <summary>Longer than a lease, and than anybody needs to be replaced where nothing is paused.</summary>
+    /// <summary>Longer than a lease, and than any failover in a cluster that is not paused.</summary>
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(8);
 
     private static readonly string[] Dealt =
@@ -41,7 +41,7 @@ public sealed class PauseTests(FaultCluster cluster)
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
         await AskAsync("pause");
         await blow.Strike(cluster, leader, [.. SandboxCluster.Numbers.Where(n => n != leader)]);
-        await Task.Delay(Watched); // that nothing comes shows only in time
+        await Task.Delay(Watched); // only waiting can show that no failover happens
         await SameEpochAsync(epoch);
         await cluster.MendAsync();
         foreach (var node in SandboxCluster.Numbers)
@@ -58,7 +58,7 @@ public sealed class PauseTests(FaultCluster cluster)
         Assert.True(probe.Count > 0);
     }
 
-    /// <summary>By what every node says that answers and has the log; one that was struck may not.</summary>
+    /// <summary>Checks every node that responds and has the Raft log. A failed node may do neither.</summary>
     private async Task SameEpochAsync(long epoch)
     {
         foreach (var node in SandboxCluster.Numbers)
@@ -82,13 +82,13 @@ public sealed class PauseTests(FaultCluster cluster)
         }
     }
 
-    /// <summary>A cluster that was just struck may have no controller for a moment.</summary>
+    /// <summary>Retries, because the cluster may briefly have no controller after a fault.</summary>
     private static async Task AskAsync(string verb)
     {
         var asked = Stopwatch.GetTimestamp();
         while (await MysqlhaProgram.RunAsync(verb) is { Exit: not 0 } refused)
         {
-            Assert.True(Stopwatch.GetElapsedTime(asked).TotalSeconds < 60, $"'{verb}' was not taken within 60 s: {refused.Errors}");
+            Assert.True(Stopwatch.GetElapsedTime(asked).TotalSeconds < 60, $"'{verb}' was not accepted within 60 s: {refused.Errors}");
             await Task.Delay(200);
         }
     }

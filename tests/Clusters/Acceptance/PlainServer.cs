@@ -7,17 +7,17 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Somebody's MySQL, made and run with mysqld alone: data that no agent made.</summary>
+/// <summary>A MySQL server that is created and run without an agent.</summary>
 internal static class PlainServer
 {
-    /// <summary>Makes a data directory, runs statements in it as root, and shuts it down in order (or kills it).</summary>
+    /// <summary>Creates a data directory, runs statements as root, and shuts the server down cleanly or kills it.</summary>
     public static async Task MakeAsync(string directory, string home, string[] flags, bool kill, params string[] statements)
     {
         await InitialiseAsync(directory, home);
         await ServeAsync(directory, home, flags, kill, statements);
     }
 
-    /// <summary>An empty data directory, whose root has no password.</summary>
+    /// <summary>Creates an empty data directory in which root has no password.</summary>
     public static async Task InitialiseAsync(string directory, string home)
     {
         _ = Directory.CreateDirectory(Path.GetDirectoryName(directory)!);
@@ -30,7 +30,8 @@ internal static class PlainServer
         var socket = Path.Combine(home, "plain.sock");
         File.Delete(socket);
         File.Delete(socket + ".lock");
-        using var server = Run(home, [$"--datadir={directory}", "--skip-networking", $"--socket={socket}", $"--pid-file={home}/plain.pid", .. flags]);
+        using var server = Run(
+            home, [$"--datadir={directory}", "--skip-networking", $"--socket={socket}", $"--pid-file={home}/plain.pid", .. flags]);
         await using (var root = MysqlDriver.Local(socket, "root", ""))
         {
             await OpenAsync(root, server, home);
@@ -52,18 +53,22 @@ internal static class PlainServer
         await server.WaitForExitAsync(TestNode.Within(30));
     }
 
-    /// <summary>A server that goes on, with its socket in <paramref name="home"/>; the caller ends it.</summary>
+    /// <summary>Starts a server with its socket in <paramref name="home"/>. The caller must stop it.</summary>
     public static Process Run(string home, params string[] arguments)
     {
-        string[] all = ["--no-defaults", "--user=root", "--mysqlx=OFF", "--innodb-buffer-pool-size=16M", $"--log-error={home}/plain.err", .. arguments];
+        string[] all =
+        [
+            "--no-defaults", "--user=root", "--mysqlx=OFF", "--innodb-buffer-pool-size=16M", $"--log-error={home}/plain.err", .. arguments,
+        ];
         return Process.Start(MysqldOnThisMachine.Mysqld, Environment.UserName == "root" ? all : all.Where(a => a != "--user=root"));
     }
 
-    /// <summary>Every name, size and content of a directory, and what is written on it: equal where not one byte changed.</summary>
+    /// <summary>Lists the name, content hash and modification time of every entry in a directory, to detect any change.</summary>
     public static string Fingerprint(string directory)
     {
         var text = new StringBuilder();
-        foreach (var path in Directory.EnumerateFileSystemEntries(directory, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal))
+        foreach (var path in Directory.EnumerateFileSystemEntries(directory, "*", SearchOption.AllDirectories)
+            .Order(StringComparer.Ordinal))
         {
             var hash = File.Exists(path) ? Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path))) : "directory";
             _ = text.Append(Path.GetRelativePath(directory, path)).Append(' ').Append(hash).Append(' ')
@@ -86,7 +91,9 @@ internal static class PlainServer
             }
             catch (Exception e) when (e is System.Data.Common.DbException or IOException or System.Net.Sockets.SocketException)
             {
-                Assert.False(server.HasExited || deadline.IsCancellationRequested, $"mysqld: {await File.ReadAllTextAsync($"{home}/plain.err", CancellationToken.None)}");
+                Assert.False(
+                    server.HasExited || deadline.IsCancellationRequested,
+                    $"mysqld: {await File.ReadAllTextAsync($"{home}/plain.err", CancellationToken.None)}");
                 await Task.Delay(50, CancellationToken.None);
             }
         }

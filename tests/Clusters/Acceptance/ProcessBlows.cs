@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>Processes killed, frozen and restarted.</summary>
 internal static class ProcessBlows
 {
-    /// <summary>Longer than a lease of the slowest timing that they are dealt to, and then some.</summary>
+    /// <summary>Well over a lease of the slowest timing that these faults are used with.</summary>
     private static readonly TimeSpan TwoLeases = TimeSpan.FromSeconds(7);
 
     public static IEnumerable<Blow> All =>
@@ -103,7 +103,8 @@ internal static class ProcessBlows
         {
             var epoch = await room.EpochAsync(followers[0]);
             room.Strike(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
-            room.Strike(await room.SuccessorAsync(leader, epoch, within: 30), Signal.Kill, agent: true, mysqld: true, guard: true);
+            room.Strike(
+                await room.SuccessorAsync(leader, epoch, within: 30), Signal.Kill, agent: true, mysqld: true, guard: true);
             await room.StartAsync(leader);
         }),
         new("a follower is killed while it is made anew", async (room, _, followers) =>

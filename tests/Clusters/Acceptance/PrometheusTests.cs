@@ -7,8 +7,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// The real Prometheus before a real cluster, with the rules and the dashboard of docs/: what an operator is told when nodes are lost.
-/// Scraped each second, and every alert's "for" is a second: that it waits as long as it should is promtool's test.
+/// Runs Prometheus against a real cluster, with the rules and dashboard from docs/, and checks the alerts when nodes are lost. The scrape
+/// interval and every alert's "for" are one second; the promtool test covers the real durations.
 /// </summary>
 [Collection(ClusterRoom.Name)]
 [Trait("Length", "long")]
@@ -32,7 +32,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
             prometheus, "the leader is killed", within: 60, "MysqlhaAgentDown", "MysqlhaMemberGone", "MysqlhaFailover");
         var next = (await cluster.OtherLeaderAsync(leader, within: 10)).LeaderNumber;
         await EveryExpressionAsync(prometheus);
-        // Each that was there has measured this one; earlier tests had theirs.
+        // Each surviving agent has counted this failover, in addition to those of earlier tests.
         var after = await FailoversAsync(prometheus);
         Assert.Equal(2, after.Count);
         Assert.All(after, now => Assert.Equal(before.GetValueOrDefault(now.Key) + 1, now.Value));
@@ -45,10 +45,10 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         await FiringAsync(prometheus, "all are back", within: 90, all: ["MysqlhaFailover", "MysqlhaTransactionsArchived"]);
     }
 
-    /// <summary>No error, and a series where the cluster has one.</summary>
+    /// <summary>Every expression must run without an error, and return a series if the cluster has one.</summary>
     private async Task EveryExpressionAsync(RunningPrometheus prometheus)
     {
-        // What is not the case now, in a cluster of two of three in good order.
+        // These panels may have no data while two of three nodes are healthy.
         string[] mayBeEmpty = ["Alerts and reasons", "Changes of leader"];
         foreach (var (title, expression) in Dashboard.Expressions(RunningPrometheus.Cluster))
         {
@@ -73,7 +73,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
         return (await prometheus.QueryAsync(Sum)).ToDictionary(found => found.Labels["instance"], found => found.Value);
     }
 
-    /// <summary>Waits until these fire, whatever else does.</summary>
+    /// <summary>Waits until these alerts fire. Others may fire too.</summary>
     private Task FiringAsync(RunningPrometheus prometheus, string when, double within, params string[] some) =>
         UntilAsync(prometheus, when, within, firing => some.All(firing.Contains), string.Join(", ", some));
 

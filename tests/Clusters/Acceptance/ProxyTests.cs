@@ -61,11 +61,11 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
             await SandboxCluster.RunAsync("kill", $"{follower}");
         }
 
-        // The one that is left is fenced when its lease is over.
+        // The remaining node is fenced when its lease expires.
         var (since, told) = (Stopwatch.GetTimestamp(), "");
         while (!told.Contains("no writable leader for 2 s", StringComparison.Ordinal))
         {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 60, $"told last: {told}");
+            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 60, $"last error: {told}");
             try
             {
                 _ = await MysqlClient.LinesAsync(

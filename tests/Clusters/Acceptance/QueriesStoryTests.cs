@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>What is the server busy with, and who is in the way? By the command line, on a real cluster.</summary>
+/// <summary>The commands that show a server's load and its blocking sessions, on a real cluster.</summary>
 [Collection(ClusterRoom.Name)]
 public sealed class QueriesStoryTests(SandboxCluster cluster)
 {
@@ -14,7 +14,8 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
     public async Task It_tells_the_costliest_statements_and_who_blocks_whom_and_ends_the_one_in_the_way()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        foreach (var sql in (string[])["CREATE DATABASE IF NOT EXISTS load_story", "CREATE TABLE IF NOT EXISTS load_story.stock (id INT PRIMARY KEY, n INT)",
+        foreach (var sql in (string[])["CREATE DATABASE IF NOT EXISTS load_story",
+            "CREATE TABLE IF NOT EXISTS load_story.stock (id INT PRIMARY KEY, n INT)",
             "REPLACE INTO load_story.stock VALUES (1, 1), (2, 2)"])
         {
             _ = await cluster.DoAsync(leader, sql, within: 20);
@@ -60,7 +61,8 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
     public async Task It_leaves_the_clusters_own_sessions_and_statements_out_of_it()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var own = (await cluster.ReadAsync(leader, "SELECT ID FROM performance_schema.processlist WHERE COMMAND LIKE 'Binlog Dump%' LIMIT 1"))[0];
+        var own = (await cluster.ReadAsync(
+            leader, "SELECT ID FROM performance_schema.processlist WHERE COMMAND LIKE 'Binlog Dump%' LIMIT 1"))[0];
         var refused = await MysqlhaProgram.RunAsync("kill", own.ToString(CultureInfo.InvariantCulture));
         Assert.Equal(4, refused.Exit);
         Assert.Contains("not-a-client", refused.Errors, StringComparison.Ordinal);
@@ -70,7 +72,8 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
         {
             var load = Read(await MysqlhaProgram.RunAsync("queries", $"{node}", "--top", "100", "--json"));
             Assert.All(load.GetProperty("statements").EnumerateArray(), s => Assert.True(
-                s.GetProperty("schema").ValueKind == JsonValueKind.String || s.GetProperty("text").GetString()!.Contains("` . `", StringComparison.Ordinal),
+                s.GetProperty("schema").ValueKind == JsonValueKind.String
+                    || s.GetProperty("text").GetString()!.Contains("` . `", StringComparison.Ordinal),
                 s.GetRawText()));
         }
     }
@@ -78,7 +81,7 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
     private static async Task<JsonElement> AskAsync(Func<JsonElement, bool> wanted, params string[] options)
     {
         var last = default(JsonElement);
-        await Eventually.HoldsAsync("the server tells it", async () =>
+        await Eventually.HoldsAsync("the server reports the expected load", async () =>
         {
             last = Read(await MysqlhaProgram.RunAsync(["queries", "--json", .. options]));
             return wanted(last);

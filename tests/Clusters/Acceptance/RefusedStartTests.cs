@@ -14,7 +14,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// Starts that must not be: each ends by itself with one sentence that names what is wrong, and leaves every file as it was.
+/// Starts that must fail: the agent exits with one sentence that names the problem, and changes no file.
 /// </summary>
 [Collection(AgentRoom.Name)]
 #pragma warning disable CA1001 // xunit disposes of it by IAsyncLifetime
@@ -61,7 +61,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
         var (code, printed) = await _node.RefusedAsync();
         Assert.Equal(Usage, code);
         Assert.Contains($"ring-key: '{_node.KeyFile}' does not exist", printed, StringComparison.Ordinal);
-        Assert.Contains("mysqld: '/no/such/mysqld' is no file that this user may run", printed, StringComparison.Ordinal);
+        Assert.Contains("mysqld: '/no/such/mysqld' is not a file that this user may run", printed, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -70,7 +70,8 @@ public sealed class RefusedStartTests : IAsyncLifetime
         var address = IPAddress.Parse(_node.Host);
         using var http = Taken(address, 9631, ProtocolType.Tcp);
         var printed = await RefusesAsync();
-        Assert.Contains($"ports.http: {_node.Host}:9631/tcp is taken by process {Environment.ProcessId} (", printed, StringComparison.Ordinal);
+        Assert.Contains(
+            $"ports.http: {_node.Host}:9631/tcp is taken by process {Environment.ProcessId} (", printed, StringComparison.Ordinal);
         Assert.DoesNotContain("ports.ring", printed, StringComparison.Ordinal);
 
         using var ring = Taken(address, 9638, ProtocolType.Tcp);
@@ -86,7 +87,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
     [Theory]
     [InlineData("mariadbd  Ver 11.4.2-MariaDB-1 for debian-linux-gnu on x86_64", "is MariaDB")]
     [InlineData("mysqld  Ver 8.0.36 for Linux on x86_64 (MySQL Community Server - GPL)", "is MySQL 8.0.36: it is too old")]
-    [InlineData("hello", "does not say that it is mysqld: hello")]
+    [InlineData("hello", "does not identify itself as mysqld: hello")]
     public async Task A_server_program_that_cannot_be_used_is_refused(string version, string sentence)
     {
         var mysqld = Path.Combine(_home, "mysqld");
@@ -99,7 +100,9 @@ public sealed class RefusedStartTests : IAsyncLifetime
     public async Task A_ring_key_that_others_can_read_is_refused()
     {
         File.SetUnixFileMode(_node.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);
-        Assert.Contains($"ring key {_node.KeyFile} is open to other users (mode 0604): chmod 600 {_node.KeyFile}", await RefusesAsync(), StringComparison.Ordinal);
+        Assert.Contains(
+            $"ring key {_node.KeyFile} is open to other users (mode 0604): chmod 600 {_node.KeyFile}",
+            await RefusesAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -131,7 +134,9 @@ public sealed class RefusedStartTests : IAsyncLifetime
         byte[] damaged = [.. whole];
         damaged[30] ^= 0xff;
         await File.WriteAllBytesAsync(log, damaged);
-        Assert.Contains($"{log} is damaged at offset 16: a record is damaged, but intact ones follow", await RefusesAsync(), StringComparison.Ordinal);
+        Assert.Contains(
+            $"{log} is damaged at offset 16: a record is damaged, but intact ones follow",
+            await RefusesAsync(), StringComparison.Ordinal);
         Assert.Equal(damaged, await File.ReadAllBytesAsync(log));
 
         await File.WriteAllBytesAsync(log, [.. whole, .. "half a rec"u8]);
@@ -140,7 +145,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
         await _node.UntilPrintedAsync("started (pid", within: 60);
         Assert.Equal(whole, await File.ReadAllBytesAsync(log));
 
-        // And while it runs, no other agent works in its directory.
+        // While the agent runs, no other agent can use its directory.
         await using var twin = new AgentNode(_home, 64, [65, 66]);
         var (code, printed) = await twin.RefusedAsync();
         Assert.Equal(Refused, code);
@@ -149,8 +154,8 @@ public sealed class RefusedStartTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("local.json", "local.json is damaged at offset 0: its first line is no checksum")]
-    [InlineData("node-id", "'{\"life\":1}' is no node id")]
+    [InlineData("local.json", "local.json is damaged at offset 0: its first line is not a checksum")]
+    [InlineData("node-id", "'{\"life\":1}' is not a node id")]
     public async Task What_a_node_remembers_is_not_guessed_where_it_is_damaged(string name, string sentence)
     {
         var file = Path.Combine(State, name);
@@ -167,16 +172,21 @@ public sealed class RefusedStartTests : IAsyncLifetime
         await File.WriteAllTextAsync(Path.Combine(_node.MysqlDirectory, "ibdata1"), "theirs");
         DataDirectory.MarkComplete(_node.MysqlDirectory, "theirs");
         var before = PlainServer.Fingerprint(_node.MysqlDirectory);
-        Assert.Contains($"'{_node.MysqlDirectory}' is data of a cluster theirs, but '{State}' knows of none", await RefusesAsync(), StringComparison.Ordinal);
+        Assert.Contains(
+            $"'{_node.MysqlDirectory}' is data of a cluster theirs, but '{State}' knows of none",
+            await RefusesAsync(), StringComparison.Ordinal);
 
         var ours = LocalRecord.Initial with { ClusterId = "ours", ClusterSecret = Convert.ToBase64String(new byte[32]) };
         DurableFile.WriteChecked(
-            Path.Combine(State, "local.json"), JsonSerializer.SerializeToUtf8Bytes(ours, FailoverJson.Default.LocalRecord), DurableFile.Private);
-        Assert.Contains($"'{_node.MysqlDirectory}' is data of a cluster theirs, but this node belongs to cluster ours", await RefusesAsync(), StringComparison.Ordinal);
+            Path.Combine(State, "local.json"), JsonSerializer.SerializeToUtf8Bytes(ours, FailoverJson.Default.LocalRecord),
+            DurableFile.Private);
+        Assert.Contains(
+            $"'{_node.MysqlDirectory}' is data of a cluster theirs, but this node belongs to cluster ours",
+            await RefusesAsync(), StringComparison.Ordinal);
         Assert.Equal(before, PlainServer.Fingerprint(_node.MysqlDirectory));
     }
 
-    /// <summary>Copied by hand: two servers with one server_uuid would take each other's transactions for their own.</summary>
+    /// <summary>After a manual copy, two servers with one server_uuid would mistake each other's transactions for their own.</summary>
     [Fact]
     public async Task Data_of_another_node_is_left_alone()
     {
@@ -188,23 +198,28 @@ public sealed class RefusedStartTests : IAsyncLifetime
         _ = Directory.CreateDirectory(State);
         var ours = LocalRecord.Initial with { ClusterId = "ours", ClusterSecret = Convert.ToBase64String(new byte[32]) };
         DurableFile.WriteChecked(
-            Path.Combine(State, "local.json"), JsonSerializer.SerializeToUtf8Bytes(ours, FailoverJson.Default.LocalRecord), DurableFile.Private);
-        Assert.Contains($"'{_node.MysqlDirectory}' is the data of node {other}, and this is node ", await RefusesAsync(), StringComparison.Ordinal);
+            Path.Combine(State, "local.json"), JsonSerializer.SerializeToUtf8Bytes(ours, FailoverJson.Default.LocalRecord),
+            DurableFile.Private);
+        Assert.Contains(
+            $"'{_node.MysqlDirectory}' is the data of node {other}, and this is node ", await RefusesAsync(), StringComparison.Ordinal);
         Assert.Equal(before, PlainServer.Fingerprint(_node.MysqlDirectory));
     }
 
     [Fact]
     public async Task To_adopt_needs_data_that_can_be_adopted()
     {
-        Assert.Contains($"adopt: there is no data to take over in '{_node.MysqlDirectory}'", await RefusesAsync("--adopt"), StringComparison.Ordinal);
+        Assert.Contains(
+            $"adopt: there is no data to take over in '{_node.MysqlDirectory}'", await RefusesAsync("--adopt"), StringComparison.Ordinal);
         _ = Directory.CreateDirectory(_node.MysqlDirectory);
         await File.WriteAllTextAsync(Path.Combine(_node.MysqlDirectory, "letter.txt"), "dear");
         var before = PlainServer.Fingerprint(_node.MysqlDirectory);
-        Assert.Contains($"adopt: '{_node.MysqlDirectory}' cannot be taken over and is left as it is: it is no data directory of MySQL 8", await RefusesAsync("--adopt"), StringComparison.Ordinal);
+        Assert.Contains(
+            $"adopt: '{_node.MysqlDirectory}' cannot be taken over and is left as it is: it is not a data directory of MySQL 8",
+            await RefusesAsync("--adopt"), StringComparison.Ordinal);
         Assert.Equal(before, PlainServer.Fingerprint(_node.MysqlDirectory));
     }
 
-    /// <summary>Ends by itself with 1 and says why exactly once.</summary>
+    /// <summary>Expects the agent to exit with code 1 and to print the reason exactly once.</summary>
     private async Task<string> RefusesAsync(params string[] flags)
     {
         var (code, printed) = await _node.RefusedAsync(flags);

@@ -15,7 +15,7 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>A leader that dies with a commit which nobody acknowledged, and comes back: real nodes, while clients write.</summary>
+/// <summary>A leader crashes with an unacknowledged commit and rejoins, on real nodes under write load.</summary>
 [Collection(ClusterRoom.Name)]
 public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper output)
 {
@@ -39,7 +39,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         long killed;
         try
         {
-            // What is committed from here on is on the leader alone: as after a cut of the network, and for as long as we want.
+            // From here on, commits reach only the leader, as in a network partition of any length.
             var (agent, accounts) = await ConnectAsAgentAsync(data);
             await using var connection = agent;
             _ = await Leading.LockOutAsync(agent, [.. before.Nodes.Select(n => accounts.Replication(NodeId.Parse(n.Id!)).User)]);
@@ -53,7 +53,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         }
         finally
         {
-            // Whatever happened: a leader that locks its followers out is no good to the next test.
+            // Kill the leader in any case: the next test cannot use one that locks out its followers.
             killed = Stopwatch.GetTimestamp();
             await SandboxCluster.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture), blow);
         }
@@ -100,7 +100,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         Assert.Contains(_unheard, await read, StringComparison.Ordinal);
     }
 
-    /// <summary>A clone puts other files in the place of the old ones.</summary>
+    /// <summary>The inode of ibdata1. It changes with a clone, which replaces the files.</summary>
     internal static string FileNumber(string data)
     {
         string[] arguments = ["-c", "%i", Path.Combine(data, "ibdata1")];
@@ -121,7 +121,8 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         var bytes = DurableFile.ReadChecked(Path.Combine(home, "state", "local.json"))!;
         var local = JsonSerializer.Deserialize(bytes, FailoverJson.Default.LocalRecord)!;
         var accounts = new ClusterAccountNames(Convert.FromBase64String(local.ClusterSecret), "");
-        var connection = MysqlDriver.Local(SocketPath.ForUs(Path.Combine(home, "run"), "mysql.sock"), accounts.Agent.User, accounts.Agent.Password);
+        var connection = MysqlDriver.Local(
+            SocketPath.ForUs(Path.Combine(home, "run"), "mysql.sock"), accounts.Agent.User, accounts.Agent.Password);
         await MysqlDriver.OpenAsync(connection);
         return (connection, accounts);
     }

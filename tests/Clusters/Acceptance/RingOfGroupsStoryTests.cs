@@ -60,7 +60,8 @@ public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLif
             within: 20);
         var own = await observer.GroupAsync("mysql.production");
         Assert.Equal((3, 3), (Count(own, "alive"), Count(own, "voter")));
-        Assert.NotEqual(own.GetProperty("cluster_id").GetString(), (await observer.GroupAsync("mysql.staging")).GetProperty("cluster_id").GetString());
+        Assert.NotEqual(
+            own.GetProperty("cluster_id").GetString(), (await observer.GroupAsync("mysql.staging")).GetProperty("cluster_id").GetString());
         var (epoch, leader) = (own.GetProperty("epoch").GetInt64(), LeaderOf(own));
         var before = (await observer.GroupAsync("mysql.staging")).GetProperty("epoch").GetInt64();
 
@@ -75,7 +76,7 @@ public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLif
         Assert.DoesNotContain("staging", await observer.ReasonsAsync(), StringComparison.Ordinal);
         output.WriteLine($"production stays in epoch {epoch}; staging went from epoch {before} on");
 
-        // A node of staging does not come to production by a changed line.
+        // Editing the configuration cannot move a node from staging to production.
         Configure(led, "production");
         var (code, printed) = await led.RefusedAsync();
         Assert.Equal(1, code);

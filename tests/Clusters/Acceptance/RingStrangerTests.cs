@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Who has not the ring's key gets nothing of a running cluster but a place in its counters.</summary>
+/// <summary>A peer without the ring key gets nothing from a running cluster; it is only counted.</summary>
 [Collection(ClusterRoom.Name)]
 public sealed class RingStrangerTests(SandboxCluster cluster)
 {
@@ -44,16 +44,16 @@ public sealed class RingStrangerTests(SandboxCluster cluster)
             using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(10));
             while (await tcp.GetStream().ReadAsync(new byte[1024], deadline.Token) > 0)
             {
-                // A word of farewell is no harm.
+                // A reply before the close is harmless.
             }
         }
         catch (IOException)
         {
-            // Hung up on, which is the point.
+            // The node closed the connection, as expected.
         }
     });
 
-    /// <summary>Repeats the attempt until node 1 has counted both kinds; nobody else notices.</summary>
+    /// <summary>Repeats the attempt until node 1 has counted a refused connection and datagram. The cluster must be unaffected.</summary>
     private async Task UnaffectedAsync(Func<JsonElement, Task> attemptAsync)
     {
         var before = await cluster.ReadyAsync();
@@ -81,11 +81,12 @@ public sealed class RingStrangerTests(SandboxCluster cluster)
         await LoggedOnceAsync();
     }
 
-    /// <summary>However often it tries: a line for each way in which the stranger was refused, and no second one of any.</summary>
+    /// <summary>Each kind of refusal is logged once, however often the stranger tries.</summary>
     private static async Task LoggedOnceAsync()
     {
         var lines = (await SandboxCluster.RunAsync("logs", "1")).Split('\n')
-            .Where(l => l.Contains(StrangersHost, StringComparison.Ordinal)).Select(l => l[l.IndexOf(": ", StringComparison.Ordinal)..]).ToList();
+            .Where(l => l.Contains(StrangersHost, StringComparison.Ordinal))
+            .Select(l => l[l.IndexOf(": ", StringComparison.Ordinal)..]).ToList();
         Assert.NotEmpty(lines);
         Assert.Equal(lines.Distinct().Count(), lines.Count);
     }

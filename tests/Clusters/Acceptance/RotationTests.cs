@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// Three real nodes, each with a key file of its own, get another key under writers, by the command that an operator would run. Nobody
-/// notices; and who was left behind is refused.
+/// Rotates the ring key of three real nodes, each with its own key file, with the operator's command and under write load. Clients are
+/// unaffected, and a node that has only the old key is refused.
 /// </summary>
 [Collection(AgentRoom.Name)]
 public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
@@ -62,7 +62,7 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
                 Assert.True(run.Exit == 0, $"{step} on {node.Host}: {run.Errors}");
                 if (step == "accept" && node == Nodes[0])
                 {
-                    // Not all have this behind them, unless this one is the last.
+                    // Other nodes have not completed this step yet, unless this node is the last.
                     output.WriteLine(run.Output);
                 }
             }
@@ -70,9 +70,10 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
             output.WriteLine($"{step}: {(await RotateAsync(Nodes[0], step)).Output}");
         }
 
-        // Every link was made anew; then they go on for some heartbeats.
+        // Every link has reconnected, and now runs for some heartbeats.
         var to = RingKey.Load(NewKey).Fingerprint;
-        await Nodes[0].UntilAsync("all use the new key alone", async () => (await Nodes[0].ViewAsync()).GetProperty("members").EnumerateArray()
+        await Nodes[0].UntilAsync("all use the new key alone", async () => (await Nodes[0].ViewAsync())
+            .GetProperty("members").EnumerateArray()
             .All(m => m.GetProperty("ringKeys").EnumerateArray().Select(k => k.GetString()).SequenceEqual([to])), within: 20);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 10);
         var after = await Nodes[leader].ViewAsync();
@@ -90,14 +91,17 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
         Assert.Equal((0, 0), (probe.Refused(since), probe.Unanswered(since)));
     }
 
-    /// <summary>A follower whose file was put back from an old copy.</summary>
+    /// <summary>A follower whose key file was restored from an old copy.</summary>
     private async Task OldKeyAloneIsRefusedAsync(int leader)
     {
         var behind = Nodes.First(n => n != Nodes[leader]);
         RingKeyFile.Replace(behind.KeyFile, RingKeys.Load(Path.Combine(Home, "ring.key")));
-        await Nodes[leader].UntilPrintedAsync("one of the two missed a step of a key rotation: compare 'mysqlha ring show' on both", within: 20);
-        await Nodes[leader].UntilAsync("it is not heard", async () => (await Nodes[leader].ViewAsync()).GetProperty("members").EnumerateArray()
-            .Single(m => m.GetProperty("address").GetProperty("host").GetString() == behind.Host).GetProperty("ringKeys").GetArrayLength() == 0, within: 30);
+        await Nodes[leader].UntilPrintedAsync(
+            "one of the two missed a step of a key rotation: compare 'mysqlha ring show' on both", within: 20);
+        await Nodes[leader].UntilAsync("it is not heard", async () => (await Nodes[leader].ViewAsync())
+            .GetProperty("members").EnumerateArray()
+            .Single(m => m.GetProperty("address").GetProperty("host").GetString() == behind.Host)
+            .GetProperty("ringKeys").GetArrayLength() == 0, within: 30);
         var other = Nodes.Single(n => n != behind && n != Nodes[leader]);
         var refused = await RotateAsync(other, "accept", Path.Combine(Home, "ring.key"));
         Assert.True(refused.Exit == 0, refused.Errors);
@@ -118,7 +122,8 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
     private async Task<(int Exit, string Output, string Errors)> RotateAsync(AgentNode node, string step, string? key = null)
     {
         var run = await CommandLineRun.OfAsync(
-            ["ring", "rotate", "--key", node.KeyFile, "--new", key ?? NewKey, "--step", step, .. Nodes.SelectMany(n => (string[])["--address", n.Host])]);
+            ["ring", "rotate", "--key", node.KeyFile, "--new", key ?? NewKey, "--step", step,
+                .. Nodes.SelectMany(n => (string[])["--address", n.Host])]);
         return (run.Code, run.Output, run.Error);
     }
 
@@ -130,5 +135,6 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
     }
 
     private static async Task<long> SessionAsync(DbConnection connection) =>
-        (await Column.ReadAsync(connection, "SELECT CONNECTION_ID()", value => Convert.ToInt64(value, CultureInfo.InvariantCulture))).Single();
+        (await Column.ReadAsync(connection, "SELECT CONNECTION_ID()", value => Convert.ToInt64(value, CultureInfo.InvariantCulture)))
+            .Single();
 }

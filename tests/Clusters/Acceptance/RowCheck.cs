@@ -1,12 +1,12 @@
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// Holds what clients were told against what the nodes hold in the end. Knows nothing of agents, epochs or replication: only writes,
-/// their times on the clients' one clock, and rows.
+/// Compares the results that clients received with the final rows on each node. It knows nothing of agents, epochs or replication, only
+/// writes, their times on the clients' shared clock, and rows.
 /// </summary>
 internal static class RowCheck
 {
-    /// <summary>What is wrong, a sentence each; empty: nothing.</summary>
+    /// <summary>Returns one sentence for each violation.</summary>
     public static IReadOnlyList<string> Violations(IReadOnlyCollection<Write> writes, IReadOnlyList<HeldRows> nodes) =>
     [
         .. nodes.SelectMany(node => Rows(writes, node)),
@@ -32,15 +32,15 @@ internal static class RowCheck
     }
 
     /// <summary>
-    /// Never do two nodes acknowledge at once. A node that another one took over from ends its clients' sessions, so a session that
-    /// is acknowledged to before and after another node acknowledged a write was with a leader all the time, and there were two.
+    /// Two nodes must never acknowledge concurrently. A replaced leader ends its clients' sessions. So if a session gets acknowledgements
+    /// both before and after another node acknowledged a write, there were two leaders.
     /// </summary>
     private static IEnumerable<string> Twins(IReadOnlyCollection<Write> writes)
     {
         var done = writes.Where(w => w.Told == Told.Done).OrderBy(w => w.Sent).ToList();
         foreach (var session in done.GroupBy(w => w.Session))
         {
-            // As far apart as can be: an answer that came late, in between, hides nothing.
+            // Use the widest interval, so that a late reply within it hides nothing.
             var (before, after) = (session.MinBy(w => w.Ended)!, session.Last());
             if (Between(done, before, after) is { } other)
             {
@@ -52,7 +52,9 @@ internal static class RowCheck
         return [];
     }
 
-    /// <summary>One of another node, sent after the answer to the first and acknowledged before the second was sent.</summary>
+    /// <summary>
+    /// Finds a write on another node that was sent after the first write ended and acknowledged before the second was sent.
+    /// </summary>
     private static Write? Between(List<Write> done, Write before, Write after)
     {
         var first = done.BinarySearch(before with { Sent = before.Ended }, Comparer<Write>.Create((a, b) => a.Sent.CompareTo(b.Sent)));
@@ -68,13 +70,13 @@ internal static class RowCheck
     }
 
     /// <summary>
-    /// A row that was acknowledged before another was sent stands before it, whoever took them: a node that has been overtaken, and
-    /// acknowledges what it is sent all the same, would add it to a history that was closed.
+    /// A row that was acknowledged before another was sent must precede it, whichever nodes wrote them. A replaced leader that still
+    /// acknowledges writes would add them to a closed history.
     /// </summary>
     private static IEnumerable<string> Order(IReadOnlyCollection<Write> writes, HeldRows node)
     {
         var done = writes.Where(w => w.Told == Told.Done).ToDictionary(w => w.Id);
-        Write? earliest = null; // of all that stand behind
+        Write? earliest = null; // among all later rows
         foreach (var (_, id) in node.Rows.OrderByDescending(r => r.Count))
         {
             if (!done.TryGetValue(id, out var write))

@@ -3,10 +3,10 @@ using static System.StringComparison;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>The checker of blows and soaks finds each thing it is there for: records of a good run, doctored.</summary>
+/// <summary>The checker for fault and soak tests must find each kind of violation in modified records of a correct run.</summary>
 public sealed class RowCheckTests
 {
-    /// <summary>Node 1 leads, then node 2. Row 4 was refused, 5 left open and lost, 6 left open and there.</summary>
+    /// <summary>Node 1 leads, then node 2. Row 4 was refused. Rows 5 and 6 got no reply; 5 is absent and 6 is present.</summary>
     private static readonly Write[] Writes =
     [
         new(1, 1, 1, 10, 12, Told.Done),
@@ -44,7 +44,7 @@ public sealed class RowCheckTests
     [Fact]
     public void Two_nodes_that_acknowledge_at_once_are_found()
     {
-        // Node 1 is written to, and acknowledges, when node 2 has: in the same session as before.
+        // Node 1 acknowledges a write in its old session after node 2 has acknowledged one.
         Write[] writes = [.. Writes, new(9, 1, 1, 31, 33, Told.Done)];
         Assert.Contains(
             RowCheck.Violations(writes, [.. Nodes.Select(n => n with { Rows = [.. Rows, (8, 9)] })]),
@@ -54,7 +54,7 @@ public sealed class RowCheckTests
     [Fact]
     public void A_row_of_a_leader_that_was_overtaken_is_found()
     {
-        // In a session of its own, but its row stands among those of the time before node 2 led.
+        // The write uses a new session, but its row is ordered among those from before node 2 led.
         Write[] writes = [.. Writes, new(9, 1, 9, 26, 28, Told.Done)];
         var rows = ((long, long)[])[.. Rows.Take(3), (4, 9), .. Rows.Skip(3)];
         Assert.Contains(

@@ -25,7 +25,8 @@ public sealed class RunbookTests(SandboxCluster cluster)
                     "A" => SandboxCluster.AddressOf(leader),
                     _ => w,
                 }).ToArray();
-                var (exit, output, errors) = documented[0] == '.' ? await SandboxCluster.TryAsync(words) : await MysqlhaProgram.RunAsync(words);
+                var (exit, output, errors) =
+                    documented[0] == '.' ? await SandboxCluster.TryAsync(words) : await MysqlhaProgram.RunAsync(words);
                 var (wanted, answer) = said.StartsWith("4 ", StringComparison.Ordinal) ? (4, said[2..]) : (0, said);
                 Assert.True(
                     exit == wanted && (output + errors).Contains(answer, StringComparison.OrdinalIgnoreCase),

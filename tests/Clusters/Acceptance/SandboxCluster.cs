@@ -9,21 +9,21 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// A cluster of three real nodes, made and mistreated with the repository's own <c>./sandbox</c>, as a person would. Seen from
-/// outside only: what the command prints, the HTTP port, and MySQL as the application account.
+/// A cluster of three real nodes. Tests create it and inject faults with <c>./sandbox</c>, as a user would, and observe only the command's
+/// output, the HTTP port, and MySQL through the application account.
 /// </summary>
 #pragma warning disable CA1001 // xunit disposes of it by IAsyncLifetime
 public class SandboxCluster : IAsyncLifetime
 #pragma warning restore CA1001
 {
-    /// <summary>Of the first node; the others follow it. Another one where two runs are to live side by side.</summary>
+    /// <summary>The first node's address; the others follow consecutively. Override it for concurrent runs.</summary>
     internal static string BaseIp { get; } = Environment.GetEnvironmentVariable("MYSQLHA_ACCEPTANCE_BASE_IP") ?? "127.0.0.41";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(5) };
 
-    /// <summary>The account of the applications; null: it is not known yet.</summary>
+    /// <summary>The application account, or null if it is not known yet.</summary>
     internal SandboxStatus.Account? Client { get; private set; }
 
     public static IReadOnlyList<int> Numbers { get; } = [1, 2, 3];
@@ -45,7 +45,7 @@ public class SandboxCluster : IAsyncLifetime
         await WholeAsync(within: 60);
     }
 
-    /// <summary>As a run that was killed leaves its cuts: the next sandbox at these addresses begins without.</summary>
+    /// <summary>Leaves a partition behind, as a killed run would. The next sandbox at these addresses must remove it.</summary>
     private static async Task LeaveCutAsync()
     {
         if (PartitionFactAttribute.Refusal is null)
@@ -58,7 +58,7 @@ public class SandboxCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>The agent's native build takes minutes where others build too, and no test waits for that.</summary>
+    /// <summary>Builds the native agent up front: on a busy machine that takes minutes, longer than any test waits.</summary>
     protected static async Task BuildAsync()
     {
         var (exit, _, errors) = await TryAsync(["--help"], within: 900);
@@ -73,29 +73,30 @@ public class SandboxCluster : IAsyncLifetime
     }
 
     /// <summary>
-    /// What is tested is what happens, not how soon: on a machine that does three nodes' work at once beside the tests a lease of
-    /// one second would run out by itself now and then.
+    /// These tests check behaviour, not speed. On a machine that runs three nodes and the tests, a lease of one second would occasionally
+    /// expire without any fault.
     /// </summary>
     protected virtual string Timing => "balanced";
 
-    /// <summary>By down and up alone.</summary>
+    /// <summary>Whether "down" and "up" are enough to recreate the cluster.</summary>
     protected virtual bool CanBeMadeAnew => true;
 
-    /// <summary>Runs <c>./sandbox</c> with these words; throws with what it printed where it fails.</summary>
+    /// <summary>Runs <c>./sandbox</c> with these arguments. Throws with its error output if it fails.</summary>
     internal static async Task<string> RunAsync(params string[] words)
     {
         var (exit, output, errors) = await TryAsync(words);
         return exit == 0 ? output : throw new InvalidOperationException($"./sandbox {string.Join(' ', words)} ended with {exit}: {errors}");
     }
 
-    internal static Task<(int Exit, string Output, string Errors)> TryAsync(params string[] words) => TryAsync(words, within: words[0] == "up" ? 1500 : 120);
+    internal static Task<(int Exit, string Output, string Errors)> TryAsync(params string[] words) =>
+        TryAsync(words, within: words[0] == "up" ? 1500 : 120);
 
     private static Task<(int Exit, string Output, string Errors)> TryAsync(string[] words, int within) => TryAtAsync(BaseIp, words, within);
 
-    /// <summary>The same with another sandbox.</summary>
+    /// <summary>Runs <c>./sandbox</c> for the sandbox at the given address.</summary>
     internal static async Task<(int Exit, string Output, string Errors)> TryAtAsync(string baseIp, string[] words, int within)
     {
-        // With as many open files as a login has; this process' own runtime has asked for more, which a child inherits.
+        // Use a login's limit of open files. The .NET runtime has raised this process's limit, which a child would inherit.
         var start = new ProcessStartInfo("/bin/sh") { RedirectStandardOutput = true, RedirectStandardError = true };
         string[] login = ["-c", "ulimit -S -n 1024; exec \"$0\" \"$@\" </dev/null", Path.Combine(Repository.Root, "sandbox")];
         foreach (var word in (string[])[.. login, words[0], "--base-ip", baseIp, .. words.Skip(1)])
@@ -113,7 +114,7 @@ public class SandboxCluster : IAsyncLifetime
 
     internal async Task<SandboxStatus> StatusAsync()
     {
-        // Ends with 3 where there is no leader; the document is printed all the same.
+        // Without a leader the command exits with 3, but still prints the document.
         var (_, output, errors) = await TryAsync("status", "--json");
         var status = output.Length == 0
             ? throw new InvalidOperationException($"./sandbox status --json printed nothing: {errors}")
@@ -122,7 +123,7 @@ public class SandboxCluster : IAsyncLifetime
         return status;
     }
 
-    /// <summary>Waits for a status that fits; fails with the last one and the ends of the agents' logs.</summary>
+    /// <summary>Waits for a matching status. Fails with the last status and the tails of the agents' logs.</summary>
     internal async Task<SandboxStatus> ExpectAsync(string what, double within, Func<SandboxStatus, bool> condition)
     {
         var since = Stopwatch.GetTimestamp();
@@ -139,11 +140,11 @@ public class SandboxCluster : IAsyncLifetime
                 Assert.Fail($"not within {within} s: {what}\n{status}\n{await LastWordsAsync()}");
             }
 
-            await Task.Delay(150); // each look is a command of its own
+            await Task.Delay(150); // each poll starts a process
         }
     }
 
-    /// <summary>As an assertion, with the ends of the agents' logs where it fails.</summary>
+    /// <summary>Asserts a condition. A failure includes the tails of the agents' logs.</summary>
     internal async Task ShouldAsync(bool holds, string what)
     {
         if (!holds)
@@ -152,10 +153,10 @@ public class SandboxCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>One leader and two healthy followers.</summary>
+    /// <summary>Waits for one leader and two healthy followers.</summary>
     internal Task<SandboxStatus> WholeAsync(double within) => ExpectAsync("one leader, two healthy followers", within, s => s.Whole);
 
-    /// <summary>A leader that is another node than this one. The status of a minority names none.</summary>
+    /// <summary>Waits for a leader other than this node. The status of a minority names no leader.</summary>
     internal Task<SandboxStatus> OtherLeaderAsync(int than, double within) =>
         ExpectAsync($"a leader other than node {than}", within, s => s.LeaderNumber > 0 && s.LeaderNumber != than);
 
@@ -163,7 +164,7 @@ public class SandboxCluster : IAsyncLifetime
     private const double Timeout = 40;
 
     /// <summary>
-    /// Undoes whatever a test before left. After one that failed, which may be anything, the cluster is made anew: one failure stays one.
+    /// Undoes the faults of earlier tests. A failed test may leave any state, so the cluster is then recreated to avoid further failures.
     /// </summary>
     internal async Task<SandboxStatus> ReadyAsync(double within = 40)
     {
@@ -171,7 +172,7 @@ public class SandboxCluster : IAsyncLifetime
         {
             await RunAsync("down");
             await RunAsync("up", "--timing", Timing);
-            Client = null; // with its password
+            Client = null; // the new cluster has a new password
         }
 
         await MendAsync();
@@ -188,22 +189,22 @@ public class SandboxCluster : IAsyncLifetime
             }
             catch (Xunit.Sdk.XunitException) when (within > Timeout)
             {
-                // A frozen agent that was told to stop ran when it was to be started, and ended later.
+                // A frozen agent with a pending stop signal was still running at the start attempt, and exited later.
                 within -= Timeout;
             }
         }
     }
 
-    /// <summary>Takes away what stands in the cluster's way; what is dead stays dead.</summary>
-    internal virtual Task MendAsync() => TryAsync("heal"); // refused without root, where there is no cut either
+    /// <summary>Removes the injected faults, but starts no dead process.</summary>
+    internal virtual Task MendAsync() => TryAsync("heal"); // fails without root, but then no partition exists
 
     /// <summary>Starts a dead node, thaws a frozen one.</summary>
     internal virtual Task StartAsync(int node) => RunAsync("start", node.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>The agent alone.</summary>
+    /// <summary>Restarts only the agent.</summary>
     internal virtual Task RestartAsync(int node) => RunAsync("restart", node.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>The document of a node's <c>/view</c>.</summary>
+    /// <summary>Reads a node's <c>/view</c>.</summary>
     internal async Task<JsonElement> ViewAsync(int node) =>
         JsonSerializer.Deserialize<JsonElement>(await _http.GetStringAsync(new Uri($"http://{AddressOf(node)}:9631/view")));
 
@@ -211,40 +212,41 @@ public class SandboxCluster : IAsyncLifetime
     internal async Task<IReadOnlyList<string>> EventsAsync(int node, string code)
     {
         var all = JsonSerializer.Deserialize<JsonElement>(await _http.GetStringAsync(new Uri($"http://{AddressOf(node)}:9631/v1/events")));
-        return [.. all.EnumerateArray().Where(e => e.GetProperty("code").GetString() == code).Select(e => e.GetProperty("text").GetString()!)];
+        return [.. all.EnumerateArray().Where(e => e.GetProperty("code").GetString() == code)
+            .Select(e => e.GetProperty("text").GetString()!)];
     }
 
-    /// <summary>The document of a node's <c>/census</c>.</summary>
+    /// <summary>Reads a node's <c>/census</c>.</summary>
     internal async Task<JsonElement> CensusAsync(int node) =>
         JsonSerializer.Deserialize<JsonElement>(await _http.GetStringAsync(new Uri($"http://{AddressOf(node)}:9631/census")));
 
     internal async Task<long> EpochAsync(int node) => (await ViewAsync(node)).GetProperty("epoch").GetInt64();
 
-    /// <summary>A connection, open, of an application.</summary>
+    /// <summary>Opens a connection with the application account.</summary>
     internal async Task<DbConnection> ConnectAsync(int node, double within)
     {
-        var client = Client ?? throw new InvalidOperationException("the account of the applications is not known yet");
+        var client = Client ?? throw new InvalidOperationException("the application account is not known yet");
         return await OpenAsync(MysqlDriver.Remote(AddressOf(node), 3306, client.User, client.Password), within);
     }
 
-    /// <summary>The same through a node's proxy: 6446 leads to the leader, 6447 to followers.</summary>
+    /// <summary>Connects through a node's proxy: port 6446 routes to the leader, 6447 to followers.</summary>
     internal async Task<DbConnection> ConnectThroughAsync(int node, int port, double within)
     {
-        var client = Client ?? throw new InvalidOperationException("the account of the applications is not known yet");
+        var client = Client ?? throw new InvalidOperationException("the application account is not known yet");
         return await OpenAsync(MysqlDriver.Remote(AddressOf(node), port, client.User, client.Password), within);
     }
 
-    /// <summary>Which node a connection came to.</summary>
+    /// <summary>Returns the node that serves a connection.</summary>
     internal static Task<int> WhoseAsync(DbConnection connection) => WhoseAsync(connection, Numbers, AddressOf);
 
-    /// <summary>The same of any nodes that listen on one address each.</summary>
+    /// <summary>Returns the node that serves a connection, among any nodes that listen on one address each.</summary>
     internal static async Task<int> WhoseAsync(DbConnection connection, IEnumerable<int> nodes, Func<int, string> addressOf)
     {
         var address = (await Column.ReadAsync(connection, "SELECT @@bind_address", value => (string)value)).Single();
         return nodes.Single(n => addressOf(n) == address);
     }
 
-    /// <summary>Opens it within so many seconds; a connection that is not open by then is given up.</summary>
+    /// <summary>Opens a connection, or abandons it after the given number of seconds.</summary>
     internal static async Task<DbConnection> OpenAsync(DbConnection connection, double within)
     {
         var opening = MysqlDriver.OpenAsync(connection);
@@ -270,7 +272,7 @@ public class SandboxCluster : IAsyncLifetime
         return await Task.Run(command.ExecuteNonQuery).WaitAsync(TimeSpan.FromSeconds(within));
     }
 
-    /// <summary>Closes it once it lets us, without waiting for that.</summary>
+    /// <summary>Closes a connection in the background, after its pending operation ends.</summary>
     internal static void Abandon(DbConnection connection, Task? busy = null) =>
         _ = Task.Run(async () =>
         {
@@ -280,7 +282,7 @@ public class SandboxCluster : IAsyncLifetime
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                // Whoever abandoned it knows.
+                // The caller already knows about the failure.
             }
 
             try
@@ -289,7 +291,7 @@ public class SandboxCluster : IAsyncLifetime
             }
             catch (Exception e) when (e is DbException or IOException or InvalidOperationException or NullReferenceException)
             {
-                // Nobody is left to be told.
+                // There is no caller to report this to.
             }
         });
 
@@ -306,7 +308,7 @@ public class SandboxCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>The first column of a query's answer, as the node has it.</summary>
+    /// <summary>Runs a query on a node and returns the first column.</summary>
     internal async Task<List<long>> ReadAsync(int node, string sql)
     {
         await using var connection = await ConnectAsync(node, within: 5);

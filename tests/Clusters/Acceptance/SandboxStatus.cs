@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>What <c>./sandbox status --json</c> says, read by its published names alone: the contract with scripts.</summary>
+/// <summary>The output of <c>./sandbox status --json</c>, read only by the published names that scripts rely on.</summary>
 internal sealed record SandboxStatus(string? Leader, IReadOnlyList<SandboxStatus.Node> Nodes, SandboxStatus.Account? Client)
 {
     /// <summary>Nodes count from 1.</summary>

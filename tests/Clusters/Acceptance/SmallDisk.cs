@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>A disk in memory of a given size, mounted on a directory until disposed of. What fills it is ours to remove again.</summary>
+/// <summary>An in-memory disk of a given size, mounted until disposed. A test can fill it and free the space again.</summary>
 internal sealed class SmallDisk : IDisposable
 {
     private readonly string _ballast;
@@ -14,12 +14,13 @@ internal sealed class SmallDisk : IDisposable
         _ = System.IO.Directory.CreateDirectory(directory);
         Directory = directory;
         _ballast = Path.Combine(directory, "ballast");
-        Run("mount", "-t", "tmpfs", "-o", string.Create(CultureInfo.InvariantCulture, $"size={mebibytes}m,mode=0700"), "mysqlha-test", directory);
+        Run("mount", "-t", "tmpfs", "-o", string.Create(CultureInfo.InvariantCulture, $"size={mebibytes}m,mode=0700"),
+            "mysqlha-test", directory);
     }
 
     public string Directory { get; }
 
-    /// <summary>Takes all room but this much.</summary>
+    /// <summary>Fills the disk except for this many bytes.</summary>
     public void Fill(long leave)
     {
         using var file = new FileStream(_ballast, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
@@ -35,7 +36,7 @@ internal sealed class SmallDisk : IDisposable
         }
         catch (IOException)
         {
-            // Full, which was the point.
+            // The disk is full, as intended.
         }
     }
 

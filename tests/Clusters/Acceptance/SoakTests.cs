@@ -7,8 +7,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// A cluster that is well but badly housed: all cores busy, packets lost, and one process or node after the other paused for a moment.
-/// The preset <c>balanced</c> never takes the lead away from anybody for that.
+/// A healthy cluster on a bad host: all cores are busy, packets are lost, and processes or nodes pause briefly in turn. With the preset
+/// <c>balanced</c>, none of this may change the leader.
 /// </summary>
 [Collection(FaultRoom.Name)]
 public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
@@ -16,7 +16,7 @@ public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
     private const string Minutes = "MYSQLHA_SOAK_MINUTES";
     private static readonly string? Log = Environment.GetEnvironmentVariable("MYSQLHA_SOAK_LOG");
 
-    /// <summary>What the cluster is soaked with; null: no soak is run.</summary>
+    /// <summary>The timing preset of the soak test, or null if it does not run.</summary>
     internal static string? Timing { get; } = Wanted(Minutes, "") is "" ? null : Wanted("MYSQLHA_SOAK_TIMING", "balanced");
 
     [SoakFact]
@@ -93,6 +93,6 @@ public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
     {
         public SoakFactAttribute() =>
             Skip = PartitionFactAttribute.Refusal
-                ?? (Timing is null ? "goes on for as long as one likes: tests/soak MINUTES runs it" : null);
+                ?? (Timing is null ? "needs a duration: run tests/soak MINUTES" : null);
     }
 }

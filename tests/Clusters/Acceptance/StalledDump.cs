@@ -5,8 +5,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// A mysqldump with its default table locks whose output is not read, as behind an upload that hangs. It stands still if the first table
-/// of the schema is larger than a pipe's buffer.
+/// A mysqldump with its default table locks whose output is not read, as if it were piped into a hanging upload. It stalls if the schema's
+/// first table is larger than a pipe's buffer.
 /// </summary>
 internal sealed class StalledDump(int node, Process process) : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class StalledDump(int node, Process process) : IDisposable
     public int Node => node;
 
     /// <summary>Returns when the dump has locked the schema's tables.</summary>
-    /// <param name="terminal">One of <see cref="ClusterTerminal.Of"/>, which has an option file for each node.</param>
+    /// <param name="terminal">A terminal from <see cref="ClusterTerminal.Of"/>, which has an option file for each node.</param>
     public static async Task<StalledDump> StartAsync(Terminal terminal, int node, string schema)
     {
         var process = terminal.Start($"exec mysqldump --defaults-file=node{node}.cnf --set-gtid-purged=OFF --no-tablespaces {schema}");

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>What receivers are told of a real failover: by webhook, and as a trace.</summary>
+/// <summary>The webhooks and the trace that a real failover produces.</summary>
 [Collection(AgentRoom.Name)]
 #pragma warning disable CA1001 // xunit disposes of it by IAsyncLifetime
 public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
@@ -38,18 +38,18 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
         await _receiver.DisposeAsync();
     }
 
-    /// <summary>The receiver refuses at first: nothing is lost by that.</summary>
+    /// <summary>The receiver rejects the first requests, and nothing is lost.</summary>
     [Fact]
     public async Task A_failover_comes_to_the_webhook_and_to_the_collector_though_both_were_away_at_first()
     {
         _receiver.Answer = n => n < 5 ? 503 : 200;
         var leader = await AgentNode.StartAsync(Nodes);
-        await _receiver.UntilAsync("the first epoch is told", _ => Bodies("epoch-established").Any(b => b.Epoch == 1), within: 60);
+        await _receiver.UntilAsync("the first epoch is reported", _ => Bodies("epoch-established").Any(b => b.Epoch == 1), within: 60);
 
         var before = DateTimeOffset.UtcNow;
         await leader.KillAsync();
         await _receiver.UntilAsync(
-            "the failover is told", _ => Bodies("phases").Any(b => b.Epoch == 2) && Traces().Count > 0, within: 60);
+            "the failover is reported", _ => Bodies("phases").Any(b => b.Epoch == 2) && Traces().Count > 0, within: 60);
         var after = DateTimeOffset.UtcNow;
 
         foreach (var code in new[] { "epoch-closed", "epoch-opened", "epoch-established", "phases" })
@@ -76,7 +76,7 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
         Assert.All(Nodes, n => Assert.DoesNotContain(Secret, n.Printed, StringComparison.Ordinal));
     }
 
-    /// <summary>What it costs is paid with the first trace, and by nobody who sends none.</summary>
+    /// <summary>The library loads with the first trace, so it costs nothing if no trace is sent.</summary>
     [Fact]
     public async Task Opentelemetrys_library_is_not_loaded_before_there_is_a_trace()
     {

@@ -2,12 +2,12 @@ using MySqlHa.Sandbox;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Clocks that are wrong, and followers that are late.</summary>
+/// <summary>Wrong clocks and lagging followers.</summary>
 internal static class TimeBlows
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
-    /// <summary>Behind by so much when the leader is struck: they have received all, and applied nothing of it.</summary>
+    /// <summary>The followers' lag when the leader fails. They have received everything from this period, and applied none of it.</summary>
     private static readonly TimeSpan Behind = TimeSpan.FromSeconds(30);
 
     public static IEnumerable<Blow> All =>
@@ -31,7 +31,7 @@ internal static class TimeBlows
             {
                 await room.HoldAsync(followers[0]);
                 await Task.Delay(Behind);
-                _ = await SandboxCluster.TryAsync("switchover", $"{followers[0]}"); // to be refused, or to wait in vain
+                _ = await SandboxCluster.TryAsync("switchover", $"{followers[0]}"); // is refused or times out
             })
             { Unfit = 0 });
 
@@ -39,8 +39,10 @@ internal static class TimeBlows
     [
         new("the leader's clock jumps an hour ahead", (room, leader, _) => room.SetClockAsync(leader, Hour)) { Harmless = true },
         new("the leader's clock jumps an hour back", (room, leader, _) => room.SetClockAsync(leader, -Hour)) { Harmless = true },
-        new("a follower's clock jumps an hour ahead", (room, _, followers) => room.SetClockAsync(followers[0], Hour)) { Harmless = true },
-        new("a follower's clock jumps an hour back", (room, _, followers) => room.SetClockAsync(followers[0], -Hour)) { Harmless = true },
+        new("a follower's clock jumps an hour ahead", (room, _, followers) =>
+            room.SetClockAsync(followers[0], Hour)) { Harmless = true },
+        new("a follower's clock jumps an hour back", (room, _, followers) =>
+            room.SetClockAsync(followers[0], -Hour)) { Harmless = true },
         new("the clocks jump to and fro", async (room, leader, followers) =>
         {
             foreach (var offset in (TimeSpan[])[Hour, -Hour, Hour])

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>A clone that is whole, but cannot be marked so: the disk was full at that very moment, say.</summary>
+/// <summary>A complete clone cannot be marked as complete, for example because the disk is full at that moment.</summary>
 [Trait("Length", "long")]
 [Collection(AgentRoom.Name)]
 public sealed class UnmarkedCloneTests : OwnAgents
@@ -24,7 +24,7 @@ public sealed class UnmarkedCloneTests : OwnAgents
         Directory.Delete(node.MysqlDirectory, recursive: true);
         node.Start();
 
-        // Where the mark is written anew before it gets its name: nothing can be written there from here on.
+        // The mark is written to a temporary path and then renamed. A directory at that path makes the write fail.
         var mark = Path.Combine(node.MysqlDirectory, "mysqlha.json");
         var inTheWay = Path.Combine(mark + ".new", "full");
         await node.UntilAsync("it is cloned", () => Task.FromResult(IsHalf(mark)), within: 120);
@@ -34,7 +34,8 @@ public sealed class UnmarkedCloneTests : OwnAgents
         await leader.UntilAsync("it follows again", async () => await leader.FollowersAsync() == 2, within: 90);
     }
 
-    private static bool IsHalf(string mark) => File.Exists(mark) && File.ReadAllText(mark).Contains("\"Complete\": false", StringComparison.Ordinal);
+    private static bool IsHalf(string mark) =>
+        File.Exists(mark) && File.ReadAllText(mark).Contains("\"Complete\": false", StringComparison.Ordinal);
 
     private static bool HasRoom(string directory)
     {

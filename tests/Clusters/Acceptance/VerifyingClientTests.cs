@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// Clients that verify certificate and name, as <c>mysqlha dsn</c> tells them to: through every node's proxy and directly, while another
-/// leads, a member is added, and the ring gets another key.
+/// Clients verify the certificate and host name, using the string from <c>mysqlha dsn</c>. They connect directly and through every proxy,
+/// across a switchover, a new member and a ring key rotation.
 /// </summary>
 [Collection(AgentRoom.Name)]
 public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
@@ -26,7 +26,8 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
     [Fact]
     public async Task A_client_that_verifies_everything_goes_on_through_every_change()
     {
-        Nodes.AddRange(Enumerable.Range(First, 3).Select(last => new AgentNode(Home, last, Enumerable.Range(First, 3).Where(l => l != last))));
+        Nodes.AddRange(
+            Enumerable.Range(First, 3).Select(last => new AgentNode(Home, last, Enumerable.Range(First, 3).Where(l => l != last))));
         var leader = await AgentNode.StartAsync(Nodes);
         await UntilKnownAsync(Nodes);
         await DsnAsync();
@@ -37,7 +38,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
         await DoneAsync("switchover", next.Host);
         await AllVerifyAsync(Authority);
 
-        // Through the new member's proxy the others' servers answer, to whom its address is new.
+        // The new member's proxy routes to the other servers, whose certificates must now include its address.
         var added = new AgentNode(Home, First + 3, [First]);
         Nodes.Add(added);
         added.Start();
@@ -61,7 +62,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
         await AllVerifyAsync(Authority);
     }
 
-    /// <summary>Every server has the cluster's certificate, and is told of as having it.</summary>
+    /// <summary>Waits until every server is reported to have the cluster's certificate.</summary>
     private Task UntilKnownAsync(IEnumerable<AgentNode> nodes) => Nodes[0].UntilAsync(
         "a string for all members is handed out",
         async () => (await Nodes[0].ViewAsync()).GetProperty("members").EnumerateArray()
@@ -69,7 +70,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
             && (await AskDsnAsync()).Code == 0,
         within: 60);
 
-    /// <summary>For MySqlConnector, by the command that an operator would run.</summary>
+    /// <summary>Gets the MySqlConnector connection string with the operator's command.</summary>
     private async Task DsnAsync()
     {
         var run = await AskDsnAsync();
@@ -87,7 +88,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
         {
             foreach (var port in Ports)
             {
-                // A member's address comes to the others within a moment.
+                // The other nodes need a moment to learn a member's address.
                 await node.UntilAsync(
                     $"a client verifies it on port {port}",
                     async () => (await HostAsync(text, node.Host, port, authority)).Length > 0,
@@ -116,17 +117,19 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
                 return refused is DbException && CertificateTests.IsAboutCertificate(refused);
             },
             within: 20);
-        var words = await Assert.ThrowsAsync<IOException>(() => MysqlClient.LinesAsync(node.Host, user, password, "SELECT 1", 6446, authority));
+        var words = await Assert.ThrowsAsync<IOException>(
+            () => MysqlClient.LinesAsync(node.Host, user, password, "SELECT 1", 6446, authority));
         Assert.Contains("certificate verify failed", words.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Whose server answered.</summary>
+    /// <summary>Returns the host of the server that answered.</summary>
     private static async Task<string> HostAsync(string text, string host, int port, string authority)
     {
         await using var connection = MysqlDriver.Remote(host, port, "", "");
         connection.ConnectionString = new DbConnectionStringBuilder
         {
-            ConnectionString = text, ["Server"] = host, ["Port"] = port, ["SSL CA"] = authority, ["Pooling"] = false, ["Connection Timeout"] = 5,
+            ConnectionString = text, ["Server"] = host, ["Port"] = port, ["SSL CA"] = authority,
+            ["Pooling"] = false, ["Connection Timeout"] = 5,
         }.ConnectionString;
         await MysqlDriver.OpenAsync(connection);
         return (await Column.ReadAsync(connection, "SELECT @@global.report_host", value => (string)value)).Single();
@@ -138,7 +141,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
         await DoneAsync("ring", "rotate", "--key", Nodes[0].KeyFile, "--new", key, "--step", step);
         var fingerprints = RingKeys.Load(Nodes[0].KeyFile).Fingerprints;
         await Nodes[0].UntilAsync(
-            $"all nodes have step {step} behind them",
+            $"all nodes have completed step {step}",
             async () => (await Nodes[0].ViewAsync()).GetProperty("members").EnumerateArray()
                 .All(m => m.GetProperty("ringKeys").EnumerateArray().Select(k => k.GetString()).SequenceEqual(fingerprints)),
             within: 30);

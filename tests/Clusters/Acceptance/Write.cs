@@ -1,24 +1,24 @@
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>What a client was told of a write.</summary>
+/// <summary>The result of a write, as the client saw it.</summary>
 internal enum Told
 {
-    /// <summary>It is committed.</summary>
+    /// <summary>The write is committed.</summary>
     Done,
 
-    /// <summary>It is not, in an error that mysqld gives before anything is written.</summary>
+    /// <summary>The write failed with an error that mysqld returns before it writes anything.</summary>
     Refused,
 
-    /// <summary>Nothing certain: no answer, a broken connection, any other error. The row may be there or not.</summary>
+    /// <summary>No reply, a broken connection or any other error. The row may or may not exist.</summary>
     Nothing,
 }
 
-/// <summary>One row that a client tried to write, once: all that the client knows of it.</summary>
-/// <param name="Session">The connection, another number for each that was opened.</param>
-/// <param name="Sent">When it was sent and when its end was known, both of one clock.</param>
+/// <summary>A client's record of its single attempt to write a row.</summary>
+/// <param name="Session">A number that is unique to the connection.</param>
+/// <param name="Sent">When the write was sent, on the same clock as its end.</param>
 internal sealed record Write(long Id, int Node, long Session, long Sent, long Ended, Told Told);
 
-/// <summary>What a node holds in the end.</summary>
-/// <param name="Rows">In the order of the table's own count, which grows in the order in which leaders took them.</param>
-/// <param name="Checksum">As mysqld itself reckons it.</param>
+/// <summary>The final rows of a node.</summary>
+/// <param name="Rows">Ordered by the auto-increment column, which is the order in which leaders accepted them.</param>
+/// <param name="Checksum">The table checksum computed by mysqld.</param>
 internal sealed record HeldRows(int Node, IReadOnlyList<(long Count, long Id)> Rows, string Checksum);

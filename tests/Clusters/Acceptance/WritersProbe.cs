@@ -7,28 +7,27 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// An application: writers (four, unless told otherwise), each with one connection, each inserting a row at a time and trying the nodes in
-/// turn on any error or after some time without an answer (a second, unless told otherwise). An id is never sent twice, so a row that is
-/// there twice was applied twice. All that the writers were told is kept, and <see cref="RowCheck"/> holds it against what the nodes hold
-/// in the end.
+/// Simulates an application. Each writer (four by default) has one connection and inserts one row at a time. It tries the next node after
+/// any error or a timeout (one second by default). No id is sent twice, so a duplicate row was applied twice. All results are recorded, and
+/// <see cref="RowCheck"/> compares them with the final rows on each node.
 /// </summary>
 internal sealed class WritersProbe : IAsyncDisposable
 {
     private const int Unknown = -1;
 
-    // Between two tries of one writer, so that the table stays small enough to be compared, and a server that refuses is not flooded.
+    // The delay between a writer's attempts. It keeps the table small enough to compare, and avoids flooding a server that refuses.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(4);
 
-    // Between two tries to connect to the same node, of a writer that keeps its connections.
+    // The delay between attempts to reconnect to a node, for writers that keep their connections.
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
     /// Errors that mysqld gives before it writes anything, or when it has rolled the statement back: read-only (1290, 1836), a read lock
-    /// (1223), a full table (1114), a lock waited for in vain (1205), a deadlock (1213).
+    /// (1223), a full table (1114), a lock wait timeout (1205), a deadlock (1213).
     /// </summary>
     private static readonly int[] Refusals = [1290, 1836, 1223, 1114, 1205, 1213];
 
-    private static long _lastId; // of all probes: a row of an earlier one is nobody's
+    private static long _lastId; // shared, so that a row from an earlier probe matches no write
 
     private readonly ConcurrentQueue<Write> _writes = [];
     private readonly CancellationTokenSource _stop = new();
@@ -49,10 +48,11 @@ internal sealed class WritersProbe : IAsyncDisposable
         Func<DbConnection, Task<int>>? whose, double timeout)
     {
         (_connect, _nodes, _pauseTicks, _whose, _patience) = (connect, nodes, pause.Ticks, whose, timeout);
-        _writers = [.. Enumerable.Range(0, writers).Select(_ => Task.Run(() => standing ? WriteStandingAsync(leader) : WriteAsync(leader)))];
+        _writers =
+            [.. Enumerable.Range(0, writers).Select(_ => Task.Run(() => standing ? WriteStandingAsync(leader) : WriteAsync(leader)))];
     }
 
-    /// <summary>Makes the table anew, and writes on until it is disposed of or stopped.</summary>
+    /// <summary>Recreates the table, and writes until the probe is stopped or disposed.</summary>
     public static async Task<WritersProbe> StartAsync(SandboxCluster cluster, int leader)
     {
         var probe = await StartAsync(cluster.ConnectAsync, SandboxCluster.Numbers, leader);
@@ -60,11 +60,11 @@ internal sealed class WritersProbe : IAsyncDisposable
         return probe;
     }
 
-    /// <summary>As the other, to any servers.</summary>
-    /// <param name="connect">Opens a connection to a node within so many seconds.</param>
-    /// <param name="pause">Of each writer after a row; null: a few milliseconds.</param>
+    /// <summary>Starts a probe against any servers.</summary>
+    /// <param name="connect">Opens a connection to a node within the given number of seconds.</param>
+    /// <param name="pause">Each writer's delay after a row; a few milliseconds by default.</param>
     /// <param name="standing">Each writer keeps a connection to every node, as a pool for several hosts does.</param>
-    /// <param name="whose">Which node a connection came to; null: the one that was asked, with no proxy between.</param>
+    /// <param name="whose">Returns the node that serves a connection. Null if connections are direct, without a proxy.</param>
     /// <param name="timeout">Seconds within which a node has to answer, before the next one is tried.</param>
     public static async Task<WritersProbe> StartAsync(
         Func<int, double, Task<DbConnection>> connect, IReadOnlyList<int> nodes, int leader, int writers = 4, TimeSpan? pause = null,
@@ -93,21 +93,19 @@ internal sealed class WritersProbe : IAsyncDisposable
 
     private IEnumerable<Write> Acknowledged => _writes.Where(w => w.Told == Told.Done);
 
-    /// <summary>From here on each writer waits so long after a row.</summary>
+    /// <summary>Sets each writer's delay after a row.</summary>
     public void Slow(TimeSpan pause) => Interlocked.Exchange(ref _pauseTicks, pause.Ticks);
 
     /// <summary>
-    /// From here on each pause has a random length, with the same mean, as between requests of independent users. With equal pauses, writers
-    /// that one slow commit has brought together stay together, and keep waiting for each other.
+    /// Gives each further pause a random length with the same mean, like requests of independent users. With equal pauses, writers that one
+    /// slow commit has synchronised stay in step and keep waiting for each other.
     /// </summary>
     public void Scatter() => _isScattered = true;
 
     /// <summary>The node that acknowledged last.</summary>
     public int Writable => Acknowledged.Last().Node;
 
-    /// <summary>
-    /// What writers met since an instant, that their statement was refused for: a proxy that leads to the leader has no such.
-    /// </summary>
+    /// <summary>Counts the statements refused since an instant. Through a proxy that routes to the leader, there are none.</summary>
     public int Refused(long after) => _writes.Count(w => w.Told == Told.Refused && w.Ended > after);
 
     /// <summary>Statements since an instant that ended without an answer.</summary>
@@ -116,12 +114,12 @@ internal sealed class WritersProbe : IAsyncDisposable
     /// <summary>Rows acknowledged between two instants.</summary>
     public int Between(long first, long last) => Acknowledged.Count(w => w.Ended > first && w.Ended <= last);
 
-    /// <summary>How long each row took that was sent and acknowledged between two instants.</summary>
+    /// <summary>The latency of each row that was sent and acknowledged between two instants.</summary>
     public IEnumerable<TimeSpan> Latencies(long first, long last) =>
         Acknowledged.Where(w => w.Sent > first && w.Ended <= last).Select(w => Stopwatch.GetElapsedTime(w.Sent, w.Ended));
 
     /// <summary>Waits until rows were acknowledged after an instant (of <see cref="Stopwatch"/>): the service is back.</summary>
-    /// <param name="notBy">What this node acknowledges does not count.</param>
+    /// <param name="notBy">A node whose acknowledgements do not count.</param>
     public async Task ProgressAsync(long after, double within, int notBy = Unknown)
     {
         var since = Stopwatch.GetTimestamp();
@@ -145,7 +143,7 @@ internal sealed class WritersProbe : IAsyncDisposable
             .Select(pair => Stopwatch.GetElapsedTime(pair.First, pair.Second)).DefaultIfEmpty().Max();
     }
 
-    /// <summary>For how many seconds a node has lacked the first of the acknowledged rows that it does not have yet.</summary>
+    /// <summary>The age in seconds of the oldest acknowledged row that a node does not have yet.</summary>
     public async Task<double> LagAsync(int node)
     {
         await using var connection = await _connect(node, 5);
@@ -162,14 +160,14 @@ internal sealed class WritersProbe : IAsyncDisposable
         await Task.WhenAll(_writers);
     }
 
-    /// <summary>The nodes that acknowledged what was sent after this instant.</summary>
+    /// <summary>The nodes that acknowledged writes sent after this instant.</summary>
     public IReadOnlyList<int> Leaders(long after) => [.. Acknowledged.Where(w => w.Sent > after).Select(w => w.Node).Distinct()];
 
-    /// <summary>Stops, waits for the followers to catch up, and has all that was told and is held checked.</summary>
+    /// <summary>Stops the writers, waits for the followers to catch up, and checks all results against the stored rows.</summary>
     public Task EveryRowIsEverywhereAsync(SandboxCluster cluster, double within = 60) => EveryRowIsEverywhereAsync(
         [.. SandboxCluster.Numbers.Select(SandboxCluster.AddressOf)], cluster.Client!.User, cluster.Client.Password, within);
 
-    /// <summary>The same of any servers, by an account that is on all of them.</summary>
+    /// <summary>Runs the same check on any servers, with an account that exists on all of them.</summary>
     public async Task EveryRowIsEverywhereAsync(IReadOnlyList<string> hosts, string user, string password, double within = 60)
     {
         await StopAsync();
@@ -185,7 +183,7 @@ internal sealed class WritersProbe : IAsyncDisposable
             }
             catch (IOException) when (InTime())
             {
-                held = []; // a node that looked well when all were just thawed may yet be fenced, and is back in a moment
+                held = []; // a node that seemed healthy right after a thaw may still be fenced; it returns shortly
             }
         }
         while ((held.Length == 0 || !held.All(h => h.Rows.SequenceEqual(held[0].Rows))) && InTime());
@@ -228,7 +226,7 @@ internal sealed class WritersProbe : IAsyncDisposable
             }
             catch (Exception e) when (IsOfTheServer(e))
             {
-                // Whatever it is: the row is not ours, and another node may know better.
+                // After any error, give up this row and try another node.
                 _errors.Enqueue($"node {node}: {e.GetType().Name} {e.Message}");
                 if (connection is not null)
                 {
@@ -236,7 +234,7 @@ internal sealed class WritersProbe : IAsyncDisposable
                     connection = null;
                     if (_whose is not null)
                     {
-                        continue; // one address: a pool connects to it at once, and waits there
+                        continue; // with a proxy, a pool reconnects to the same address at once and waits there
                     }
                 }
             }
@@ -251,7 +249,7 @@ internal sealed class WritersProbe : IAsyncDisposable
         }
     }
 
-    /// <summary>A lost connection is made anew beside the writing; a node that refuses is left for the next one.</summary>
+    /// <summary>Reopens lost connections in the background, and moves to the next node if one refuses a write.</summary>
     private async Task WriteStandingAsync(int node)
     {
         var links = _nodes.ToDictionary(n => n, Link);
@@ -299,8 +297,8 @@ internal sealed class WritersProbe : IAsyncDisposable
 
     private int Next(int node) => _nodes[(_nodes.ToList().IndexOf(node) + 1) % _nodes.Count];
 
-    /// <summary>One row.</summary>
-    /// <param name="node">Where to; unknown: it is asked behind the row, as no application would ask before.</param>
+    /// <summary>Inserts one row.</summary>
+    /// <param name="node">The target. If unknown, it is queried after the insert, because no application would query it first.</param>
     /// <returns>The node that acknowledged it.</returns>
     private async Task<int> InsertAsync(DbConnection connection, int node, long session)
     {

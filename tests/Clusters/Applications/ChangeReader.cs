@@ -6,10 +6,10 @@ using MySqlHa.Model;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// <c>mysqlbinlog</c> on one node after another, with the account for readers of changes: each time it goes on behind the transactions that
-/// it has printed whole. What it has seen of the table <c>orders.orders</c> is in <see cref="Orders"/>.
+/// Runs <c>mysqlbinlog</c> on one node after another, with the CDC account. Each run resumes after the transactions that were printed
+/// completely. <see cref="Orders"/> collects the rows of <c>orders.orders</c>.
 /// </summary>
-/// <param name="before">Transactions that it does not read.</param>
+/// <param name="before">Transactions to skip.</param>
 internal sealed partial class ChangeReader(Terminal terminal, GtidSet before)
 {
     private GtidSet _seen = before;
@@ -18,11 +18,11 @@ internal sealed partial class ChangeReader(Terminal terminal, GtidSet before)
     public ConcurrentQueue<long> Orders { get; } = new();
 
     /// <summary>Reads until the server ends it or <paramref name="enough"/> is cancelled.</summary>
-    /// <returns>What the program said in the end.</returns>
+    /// <returns>The program's error output.</returns>
     public async Task<string> ReadAsync(int node, CancellationToken enough)
     {
         var options = $"cdc{node.ToString(CultureInfo.InvariantCulture)}.cnf";
-        // Any file that the server has: where to begin is said by the GTIDs.
+        // Any of the server's files will do: the GTIDs determine the start position.
         var file = (await terminal.RunAsync($"mysql --defaults-file={options} -N -e 'SHOW BINARY LOGS'")).Split('\t')[0];
         using var program = terminal.Start(
             $"exec mysqlbinlog --defaults-file={options} --read-from-remote-source=BINLOG-DUMP-GTIDS --exclude-gtids='{_seen}' --stop-never"

@@ -4,13 +4,13 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
 
-/// <summary>What people have in front of them who work with the cluster of these tests.</summary>
+/// <summary>A user's terminal for the test cluster.</summary>
 internal static class ClusterTerminal
 {
     public const int ToTheLeader = 6446;
     public const int ToAFollower = 6447;
 
-    /// <summary>The address that people were told; the proxy of that node leads on.</summary>
+    /// <summary>The address that users connect to. That node's proxy routes the connection.</summary>
     public static readonly string Host = SandboxCluster.AddressOf(1);
 
     /// <summary>Makes <c>app.cnf</c>, the option file of the application's account.</summary>
@@ -38,7 +38,7 @@ internal static class ClusterTerminal
 
     public static Task RemoveAsync(string kind) => SandboxCluster.RunAsync("user", "remove", Named(kind));
 
-    /// <summary>A switchover, then a kill of the new leader, which is never <see cref="Host"/>. Each ends with a whole cluster.</summary>
+    /// <summary>A switchover, then a kill of the new leader, which is never <see cref="Host"/>. Each ends with a healthy cluster.</summary>
     public static Func<Task>[] ChangesOfLeader(SandboxCluster cluster)
     {
         var next = 0;
@@ -66,7 +66,7 @@ internal static class ClusterTerminal
     public static Task<string> SqlAsync(this Terminal terminal, string options, string sql) =>
         terminal.RunAsync($"mysql --defaults-file={options} --default-character-set=utf8mb4 --batch <<'SQL'\n{sql}\nSQL");
 
-    /// <summary>Every node shows the same for a query, behind all that the leader has committed now.</summary>
+    /// <summary>Asserts a query's result on every node, after the node has applied all that the leader has committed so far.</summary>
     public static async Task HoldAsync(this Terminal terminal, string query, string expected)
     {
         var all = (await terminal.SqlAsync("app.cnf", "SELECT REPLACE(@@gtid_executed, '\\n', '')")).Split('\n')[1];

@@ -5,11 +5,11 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
 
-/// <summary>What <c>mysqlha dsn</c> prints is taken by the drivers as it stands, and encrypts.</summary>
+/// <summary>Drivers accept the output of <c>mysqlha dsn</c> unchanged, and encrypt the connection.</summary>
 [Collection(ClusterRoom.Name)]
 public sealed class DriverStringTests(SandboxCluster cluster)
 {
-    /// <summary>How a program in each language opens such a connection, asks <c>ASKED</c> and shows the answer.</summary>
+    /// <summary>For each driver, a program that connects, runs the query in <c>ASKED</c> and prints the result.</summary>
     private static readonly Dictionary<string, string> Code = new()
     {
         ["python"] = Python("mysql.connector"),
@@ -36,7 +36,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         }
     }
 
-    /// <summary>But that of Node.js, which verifies names and no addresses.</summary>
+    /// <summary>Excludes the Node.js driver, which verifies host names but not IP addresses.</summary>
     [ProgramFact("php")]
     [Trait("Length", "long")]
     public async Task Each_string_with_the_clusters_authority_opens_no_connection_to_a_server_of_another()
@@ -61,7 +61,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         (terminal["MYSQL_PWD"], terminal["ASKED"]) = (client.Password, "SHOW STATUS LIKE 'Ssl_cipher'");
         var (exit, printed, errors) = await MysqlhaProgram.RunAsync(["dsn", "--driver", driver, "--user", client.User, .. more]);
         Assert.True(exit == 0, errors);
-        // MySQL's own client would ask for the password, and takes it from the environment.
+        // MySQL's client would prompt for the password; without the option it reads the environment.
         terminal["DSN"] = printed.Trim().Replace(" --password", "", StringComparison.Ordinal)
             .Replace("PASSWORD", client.Password, StringComparison.Ordinal);
     }
@@ -75,7 +75,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         return certificate.ExportCertificatePem();
     }
 
-    /// <summary>The first error that most people meet, in docs/clients.md by its number.</summary>
+    /// <summary>The first error that most users get. docs/clients.md lists it by number.</summary>
     [ProgramFact("php")]
     [Trait("Length", "long")]
     public async Task Drivers_that_do_not_encrypt_by_themselves_read_3159()

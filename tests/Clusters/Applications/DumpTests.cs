@@ -25,7 +25,7 @@ public sealed class DumpTests(SandboxCluster cluster)
         CopyFilter(terminal);
 
         _ = await terminal.RunAsync("mysqldump --defaults-file=old.cnf shop >shop.sql");
-        // As MySQL 5.7 and MariaDB have it.
+        // Imitate a dump from MySQL 5.7 or MariaDB.
         _ = await terminal.RunAsync("sed -i \"s/SET sql_mode  *= '/&NO_AUTO_CREATE_USER,/\" shop.sql");
         _ = await terminal.SqlAsync("app.cnf", "CREATE DATABASE shop");
         var (exit, _, errors) = await terminal.TryAsync("mysql --defaults-file=app.cnf shop <shop.sql");
@@ -34,7 +34,7 @@ public sealed class DumpTests(SandboxCluster cluster)
         await terminal.HoldAsync(ForeignServer.Contents, await terminal.SqlAsync("old.cnf", ForeignServer.Contents));
         await terminal.HoldAsync(OldEngines, "COUNT(*)\n0\n");
         await Eventually.HoldsAsync(
-            "the tables that are InnoDB's now are listed",
+            "the tables converted to InnoDB are listed",
             async () => string.Join(' ', await cluster.EventsAsync(leader, "engine-replaced"))
                 .Contains("shop.old (MyISAM)", StringComparison.Ordinal));
 
@@ -124,7 +124,7 @@ public sealed class DumpTests(SandboxCluster cluster)
             "mysqldump --defaults-file=old.cnf --databases shop --routines --events | sed -E -f dump.sed | mysql --defaults-file=app.cnf");
         var expected = await terminal.SqlAsync("old.cnf", Everything);
         await terminal.HoldAsync(Everything, expected);
-        // Whose things they are, as they were loaded.
+        // The account that loaded the objects is now their definer.
         var definer = $"'{cluster.Client!.User}'@'%'";
         _ = await terminal.SqlAsync("old.cnf", $"CREATE USER {definer}; GRANT ALL ON *.* TO {definer}");
         _ = await terminal.AccountAsync("backup", ClusterTerminal.Host, ClusterTerminal.ToAFollower);
@@ -139,7 +139,7 @@ public sealed class DumpTests(SandboxCluster cluster)
             foreach (var dump in dumps)
             {
                 _ = await terminal.RunAsync($"{dump} >shop.sql");
-                // As a server that is new: a dump brings GTIDs.
+                // Reset the server, because the dump contains GTIDs.
                 _ = await terminal.SqlAsync("old.cnf", "DROP DATABASE shop; RESET BINARY LOGS AND GTIDS");
                 _ = await terminal.RunAsync("mysql --defaults-file=old.cnf <shop.sql");
                 Assert.Equal(expected, await terminal.SqlAsync("old.cnf", Everything));
@@ -147,7 +147,7 @@ public sealed class DumpTests(SandboxCluster cluster)
 
             _ = await terminal.SqlAsync("app.cnf", NoColumnThatMydumperLeavesOut);
             await terminal.HoldAsync(Everything, expected);
-            // A follower's appliers count as long queries there.
+            // mydumper counts a follower's appliers as long queries.
             _ = await terminal.RunAsync(
                 "mydumper --defaults-file=backup.cnf --ssl --long-query-guard=99999999 --database=shop --triggers --outputdir=parts");
             _ = await terminal.SqlAsync("old.cnf", "DROP DATABASE shop; CREATE DATABASE shop");

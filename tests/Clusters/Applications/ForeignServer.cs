@@ -5,7 +5,7 @@ using MySqlHa.Tests.Clusters.Acceptance;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// Somebody's single server before the move into a cluster: with GTIDs, tables of old engines, and things whose definers the cluster does
+/// A single server before its migration into a cluster. It has GTIDs, tables of old engines, and objects whose definers the cluster does
 /// not know. Its option file is <c>old.cnf</c>.
 /// </summary>
 internal sealed class ForeignServer : IAsyncDisposable
@@ -14,7 +14,7 @@ internal sealed class ForeignServer : IAsyncDisposable
 
     private ForeignServer(Process server) => _server = server;
 
-    /// <summary>All that people see of the shop's data, whatever engine and definer it has.</summary>
+    /// <summary>Selects all visible data of the shop, regardless of engine and definer.</summary>
     public const string Contents =
         """
         SELECT id, name, note, HEX(picture) FROM shop.customers ORDER BY id;
@@ -24,7 +24,7 @@ internal sealed class ForeignServer : IAsyncDisposable
         SELECT trigger_name, action_statement FROM information_schema.triggers WHERE trigger_schema = 'shop' ORDER BY 1;
         """;
 
-    /// <summary>What a dump has only where it is asked for it.</summary>
+    /// <summary>Selects routines and events, which a dump includes only on request.</summary>
     public const string Code =
         """
         SELECT routine_name, routine_definition FROM information_schema.routines WHERE routine_schema = 'shop' ORDER BY 1;

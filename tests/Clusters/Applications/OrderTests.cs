@@ -8,8 +8,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// Small applications in several languages, which do what docs/clients.md asks of them: connect anew, and run the transaction again. They
-/// write through a switchover and while the leader is killed, and no order that one was told is committed is missing on any node.
+/// Small applications in several languages follow docs/clients.md: they reconnect and retry the transaction. They write through a
+/// switchover and a kill of the leader, and every confirmed order must be on every node.
 /// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
@@ -56,7 +56,7 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
         _ = await cluster.ReadyAsync(within: 60);
         foreach (var program in programs)
         {
-            // One may have been committed without an answer when the program was ended.
+            // One more order may have been committed without a reply when the program was stopped.
             await terminal.HoldAsync(
                 "SELECT COUNT(*) FROM orders.orders JOIN orders.items USING (shop, number)"
                     + $" WHERE shop = '{program.Shop}' AND number <= {program.Last}",
@@ -69,7 +69,7 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
             programs.SelectMany(p => p.Errors.Select(e => (p.Shop, Error: e))).DistinctBy(e => (e.Shop, e.Error.Number)),
             e => Assert.True(
                 Regex.IsMatch(known, $@"(?<!\w){Regex.Escape(e.Error.Number)}(?!\w)"),
-                $"docs/clients.md has no row for what {e.Shop} was told: {e.Error.Number} {e.Error.Text}"));
+                $"docs/clients.md has no row for an error that {e.Shop} received: {e.Error.Number} {e.Error.Text}"));
     }
 
     private static Task GoOnAsync(IEnumerable<WritingProgram> programs) =>

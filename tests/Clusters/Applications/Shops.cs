@@ -27,7 +27,7 @@ internal static class Shops
     };
 
     /// <summary>Makes their tables.</summary>
-    /// <returns>A terminal whose environment tells them where the cluster is.</returns>
+    /// <returns>A terminal whose environment has the cluster's connection settings.</returns>
     public static async Task<Terminal> PrepareAsync(SandboxCluster cluster)
     {
         var terminal = ClusterTerminal.Of(cluster);

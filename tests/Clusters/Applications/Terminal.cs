@@ -6,8 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// A shell in a folder of its own, with MySQL's clients and the programs of others on its path: what tests write here are the commands that
-/// people type. Passwords are in option files and in the environment.
+/// A shell in its own folder, with MySQL's clients and third-party programs on its path, so that tests run the commands that users type.
+/// Passwords are in option files and in the environment.
 /// </summary>
 internal sealed class Terminal : IDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class Terminal : IDisposable
         _folder.File(name),
         ["[client]", $"user={user}", $"password=\"{password}\"", $"host={host}", $"port={port}", .. more]);
 
-    /// <summary>Runs a command line that is to succeed, and returns what it printed.</summary>
+    /// <summary>Runs a command line that must succeed, and returns its output.</summary>
     public async Task<string> RunAsync(string command, double within = 120)
     {
         var (exit, output, errors) = await TryAsync(command, within);
@@ -40,7 +40,7 @@ internal sealed class Terminal : IDisposable
         return output;
     }
 
-    /// <summary>Runs a command line; of a pipe the first failure counts.</summary>
+    /// <summary>Runs a command line. A pipeline fails if any of its commands fails.</summary>
     public async Task<(int Exit, string Output, string Errors)> TryAsync(string command, double within = 120)
     {
         using var process = Start(command);
@@ -59,7 +59,7 @@ internal sealed class Terminal : IDisposable
         return (process.ExitCode, await output, await errors);
     }
 
-    /// <summary>Starts a command line and leaves it to the caller, who ends it.</summary>
+    /// <summary>Starts a command line. The caller must stop it.</summary>
     public Process Start(string command)
     {
         var start = new ProcessStartInfo("bash", ["-o", "pipefail", "-c", command])

@@ -16,7 +16,7 @@ public sealed class ToolTests(SandboxCluster cluster)
 
     private const string Sums = "CHECKSUM TABLE sbtest.sbtest1, sbtest.sbtest2";
 
-    /// <summary>It can encrypt, but then wants a certificate that bears the name of the host: docs/accounts.md says what to do.</summary>
+    /// <summary>sysbench can encrypt, but then needs a certificate with the host's name. See docs/accounts.md.</summary>
     [ProgramFact("sysbench")]
     public Task Sysbench_prepares_and_runs_while_the_cluster_lets_clients_in_that_do_not_encrypt() => WithSysbenchAsync(
         async terminal => Assert.Matches(@"transactions: +20\d ", await terminal.RunAsync($"{Sysbench} --events=200 run")));

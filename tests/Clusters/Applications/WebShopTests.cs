@@ -7,8 +7,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// The web application of docs/clients.md takes orders by MySqlConnector and by EF Core while the leader changes. Its customers see no
-/// error, no order that was answered is missing on any node, and none is written twice: that would be an error by its key.
+/// The web application from docs/clients.md takes orders with MySqlConnector and EF Core while the leader changes. Customers see no error,
+/// every confirmed order is on every node, and none is written twice, which would be a duplicate key error.
 /// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed class WebShopTests(SandboxCluster cluster)
@@ -79,7 +79,7 @@ public sealed class WebShopTests(SandboxCluster cluster)
         }
     }
 
-    /// <summary>As <c>mysqlha dsn</c> prints it, with what EF Core needs.</summary>
+    /// <summary>The output of <c>mysqlha dsn</c>, plus the option that EF Core needs.</summary>
     private async Task<string> ConnectionStringAsync(string authority)
     {
         var account = cluster.Client!;

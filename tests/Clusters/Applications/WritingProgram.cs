@@ -6,8 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// A program that takes orders, as an application would, until it is ended. It prints the number of each order whose commit was answered,
-/// and <c>error NUMBER TEXT</c> for each error that its driver raised.
+/// A program that takes orders until it is stopped. It prints the number of each order whose commit was confirmed, and <c>error NUMBER
+/// TEXT</c> for each error that its driver raised.
 /// </summary>
 internal sealed class WritingProgram : IAsyncDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class WritingProgram : IAsyncDisposable
     private readonly ConcurrentQueue<string> _others = new();
     private long _last;
 
-    /// <param name="shop">What its rows are marked with.</param>
+    /// <param name="shop">The name that marks this program's rows.</param>
     public WritingProgram(Terminal terminal, string shop, string command)
     {
         (Shop, _process) = (shop, terminal.Start($"exec {command}"));
@@ -26,13 +26,13 @@ internal sealed class WritingProgram : IAsyncDisposable
 
     public string Shop { get; }
 
-    /// <summary>The last order that it was told is committed; all before it are too.</summary>
+    /// <summary>The last confirmed order. All earlier ones are committed too.</summary>
     public long Last => Interlocked.Read(ref _last);
 
-    /// <summary>What its driver raised: a number or a word, and a text.</summary>
+    /// <summary>The driver's errors, each with a number or name, and a text.</summary>
     public IEnumerable<(string Number, string Text)> Errors => _errors.Select(e => e.Split(' ', 3)).Select(e => (e[1], e[^1]));
 
-    /// <summary>Waits until so many more orders are committed.</summary>
+    /// <summary>Waits until this many more orders are committed.</summary>
     public async Task MoreAsync(int orders, double within)
     {
         var (since, from) = (Stopwatch.GetTimestamp(), Last);
@@ -41,7 +41,7 @@ internal sealed class WritingProgram : IAsyncDisposable
             Assert.False(_process.HasExited, $"{Shop} ended: {Told()}");
             Assert.True(
                 Stopwatch.GetElapsedTime(since).TotalSeconds < within,
-                $"{Shop}: no {orders} orders more behind {from} within {within} s: {Told()}");
+                $"{Shop}: fewer than {orders} orders after {from} within {within} s: {Told()}");
             await Task.Delay(20);
         }
     }

@@ -13,9 +13,9 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>Ours: an agent on each host, which starts its guard and its mysqld.</summary>
-/// <param name="settings">Of mysqld, beside its agent's own; null: none.</param>
-/// <param name="backsUp">Its backups go to a folder in memory, which stands for another disk or a bucket.</param>
+/// <summary>MySqlHaStack: an agent on each host, which starts its guard and its mysqld.</summary>
+/// <param name="settings">Optional mysqld settings, in addition to the agent's.</param>
+/// <param name="backsUp">Enables backups to an in-memory folder, which stands in for another disk or a bucket.</param>
 internal sealed class AgentCluster(
     BenchmarkNetwork network, string home, string timing, IReadOnlyDictionary<string, string>? settings = null, bool backsUp = false)
     : BenchmarkedCluster(network, home)
@@ -23,7 +23,7 @@ internal sealed class AgentCluster(
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(1) };
     private ClientAccount? _client;
 
-    /// <summary>The key of that name in agent.yaml.</summary>
+    /// <summary>The value of <c>memory</c> in agent.yaml.</summary>
     public string Memory { get; init; } = "small";
 
     public string BackupFolder => BackupFolderOf(Path.GetDirectoryName(Home)!);
@@ -70,7 +70,7 @@ internal sealed class AgentCluster(
 
     protected override void RestartMysqld(int node)
     {
-        // Its agent does.
+        // The agent restarts mysqld.
     }
 
     public override Task SwitchoverAsync(int from, int to) =>
@@ -130,8 +130,8 @@ internal sealed class AgentCluster(
     }
 
     /// <summary>
-    /// A new cluster loads the named time zones in one large transaction, which no measurement should meet. A machine without them has
-    /// nothing to wait for, so the end of the time is no failure.
+    /// A new cluster loads the named time zones in one large transaction, which must not overlap a measurement. A timeout is no failure,
+    /// because the machine may have no time zone data.
     /// </summary>
     private async Task UntilZonesAreLoadedAsync()
     {

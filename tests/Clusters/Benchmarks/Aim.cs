@@ -1,18 +1,18 @@
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What a number should be.</summary>
-/// <param name="Text">For people: <c>at least 1.2</c>.</param>
-/// <param name="IsLeast">The number should not be smaller than the bound; otherwise it should not be larger.</param>
+/// <summary>The target for a measurement.</summary>
+/// <param name="Text">The display text, such as <c>at least 1.2</c>.</param>
+/// <param name="IsLeast">True for a lower bound, false for an upper bound.</param>
 internal sealed record Aim(string Text, double Bound, bool IsLeast)
 {
-    /// <summary>The aim is about the number of ours itself, not about its ratio to another one.</summary>
+    /// <summary>The target applies to MySqlHaStack's value itself, not to its ratio to another value.</summary>
     public bool IsAbsolute { get; init; }
 
     /// <summary>
-    /// Whether the aim is met. Runs that lie on both sides of it, or on another side than the whole, cannot tell.
+    /// Decides whether the target is met. The result is inconclusive if the runs and the overall value are not all on the same side.
     /// </summary>
-    /// <param name="whole">The number of all runs together.</param>
-    /// <param name="runs">That of each run, at least one.</param>
+    /// <param name="whole">The value over all runs.</param>
+    /// <param name="runs">The value of each run; at least one.</param>
     public string Judge(double whole, IReadOnlyList<double> runs)
     {
         var met = runs.Append(whole).Select(value => IsLeast ? value >= Bound : value <= Bound).Distinct().ToList();

@@ -8,34 +8,35 @@ using MySqlHa.Tests.Servers.RealMysqld;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// How fast a base copy is restored, beside a CLONE of the same data, and what clients and the agent notice while one is made.
+/// Measures the restore speed of a base copy against a CLONE of the same data, and the cost of a copy to clients and the agent.
 /// </summary>
-/// <param name="folder">On the disk that the data directories are on.</param>
+/// <param name="folder">A folder on the same disk as the data directories.</param>
 internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster, string folder)
 {
-    /// <summary>Of the measurement as a whole, and of the size of a copy in MB.</summary>
+    /// <summary>The key of the whole measurement, and of the copy's size in MB.</summary>
     public const string Copy = "base copy";
 
     private const int Fills = 25;
-    private const int Copies = 3; // the median commit of a few seconds differs by 10 % from that of the next ones
+    private const int Copies = 3; // median commit latency varies by 10 % between windows of a few seconds
     private const string More = "filled.more";
 
-    /// <summary>Ten, each with a random pause after its row: about 200 rows a second.</summary>
+    /// <summary>Ten writers, each with a random pause after its row: about 200 rows a second.</summary>
     private const int Writers = 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(48);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
 
-    /// <summary>Without other work, before and after each copy and the proof.</summary>
+    /// <summary>The baseline period without other work, before and after each copy and the verification.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(15);
 
-    /// <summary>Between two questions to the cluster. They are rare, because this process measures commits meanwhile.</summary>
+    /// <summary>Polls are rare, because this process measures commits at the same time.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// clone, restore: MB of data a second. without, during, proof: milliseconds of the median commit without other work, while a copy is
-    /// made, and while it is proved. memory before, memory during: MiB of the agent that makes it, the most there was. larger copy, memory
-    /// larger: the same for a copy with three times as many rows.
+    /// clone, restore: MB of data per second.
+    /// without, during, proof: median commit latency in ms without other work, during a copy, and during its verification.
+    /// memory before, memory during: MiB of the copying agent before the copy, and at its peak.
+    /// larger copy, memory larger: size and peak memory for a copy with three times as many rows.
     /// </summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync()
     {
@@ -51,7 +52,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var (id, copy) = (await BaseCopies.ListAsync(vault, CancellationToken.None))[^1];
         var size = copy.Files.Sum(f => f.Length) / 1e6;
         var clone = new Sample([await CloneAsync(copied), await CloneAsync(copied), await CloneAsync(copied)]).Median;
-        // The first time much of this process is compiled, which an agent is already.
+        // The first restore JIT-compiles much of this process, whereas an agent is precompiled.
         _ = await RestoreAsync(vault, id, copy);
         var restore = new Sample(
             [await RestoreAsync(vault, id, copy), await RestoreAsync(vault, id, copy), await RestoreAsync(vault, id, copy)]).Median;
@@ -64,7 +65,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
             _ = await SandboxCluster.DoAsync(connection, $"DROP TABLE {More}", within: 120);
         }
 
-        // They take memory. With the first one, which is small, no further one is due.
+        // Copies take memory. Keep the first, small one, so that no new copy becomes due.
         foreach (var made in (await BaseCopies.IdsAsync(vault, CancellationToken.None)).Skip(1))
         {
             await CopyManifests.DeleteAsync(vault, made, CancellationToken.None);
@@ -80,7 +81,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     }
 
     /// <summary>
-    /// Waits for what a cluster does by itself once a day, the first copy and its comparison, so that it does not come between.
+    /// Waits for the cluster's daily tasks, the first copy and its comparison, so that they do not disturb the measurement.
     /// </summary>
     private async Task<BackupVault> FirstAsync(FolderStorage storage, int copied)
     {
@@ -93,7 +94,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         return vault;
     }
 
-    /// <summary>Some hundred MB, of which compression saves a quarter. Data of an earlier run is used again.</summary>
+    /// <summary>Inserts a few hundred MB that compress by a quarter. Reuses the data of an earlier run.</summary>
     private async Task FillAsync(int leader, int copied, string table, int fills)
     {
         var lastRow = $"SELECT COALESCE(MAX(id), 0) FROM {table}";
@@ -118,7 +119,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         await BenchmarkedCluster.UntilAsync("the follower has all data", within: 300, async () => await ReadAsync(copied, lastRow) >= last);
     }
 
-    /// <summary>Has a base copy made. Returns the most memory that the agent had meanwhile.</summary>
+    /// <summary>Requests a base copy and returns the agent's peak memory during it.</summary>
     private async Task<double> CopyAsync(BackupVault vault, int copied, LiveProcess agent)
     {
         async Task<int> CountAsync() => (await BaseCopies.IdsAsync(vault, CancellationToken.None)).Count;
@@ -150,7 +151,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         });
     }
 
-    /// <summary>Seconds of a CLONE to the same disk, without the limit that a base copy has.</summary>
+    /// <summary>Seconds of a CLONE to the same disk, without the rate limit of a base copy.</summary>
     private async Task<double> CloneAsync(int node)
     {
         var directory = Path.Combine(Directory.CreateDirectory(folder).FullName, "cloned");

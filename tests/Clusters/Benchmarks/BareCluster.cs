@@ -9,18 +9,17 @@ using MySqlHa.Tests.Servers.RealMysqld;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// mysqlds without an agent. Their settings are those that an agent gives its own, durability and memory among them, but that clients are
-/// let in from the start.
+/// Servers without an agent. They use the agent's mysqld settings, including durability and memory, but accept clients from the start.
 /// </summary>
 internal abstract class BareCluster(BenchmarkNetwork network, string home) : BenchmarkedCluster(network, home)
 {
     private const string User = "app";
     private const string Password = "app";
 
-    /// <summary>What this kind of cluster adds to a node's settings, as lines of my.cnf.</summary>
+    /// <summary>Additional my.cnf lines for this kind of cluster.</summary>
     protected abstract IEnumerable<string> Settings(int node);
 
-    /// <summary>Makes data directories where there are none, and the settings; starts all servers, waits until they answer.</summary>
+    /// <summary>Creates missing data directories, writes the settings, starts all servers and waits until they respond.</summary>
     protected async Task StartServersAsync()
     {
         foreach (var node in Nodes)
@@ -51,14 +50,14 @@ internal abstract class BareCluster(BenchmarkNetwork network, string home) : Ben
     protected void StartMysqld(int node)
     {
         var options = Options(node);
-        // The lock names the process that was killed, and its number may be another one's by now.
+        // The lock file names the killed process, whose pid may have been reused.
         File.Delete(options.Socket);
         File.Delete(options.Socket + ".lock");
         string[] program = [options.Command, $"--defaults-file={ConfigFile(node)}", $"--datadir={options.DataDirectory}"];
         Network.Start(node, Path.Combine(Folder(node), "mysqld.out"), program);
     }
 
-    /// <summary>An open connection of the server's own administrator, over its socket.</summary>
+    /// <summary>Opens a root connection over the server's socket.</summary>
     protected async Task<DbConnection> RootAsync(int node) =>
         await SandboxCluster.OpenAsync(MysqlDriver.Local(Options(node).Socket, "root", ""), within: 2);
 
@@ -79,7 +78,7 @@ internal abstract class BareCluster(BenchmarkNetwork network, string home) : Ben
         ReplicaNetTimeoutSeconds = 2,
     };
 
-    /// <summary>One fresh data directory with the accounts, from which all are copied; its history begins after them.</summary>
+    /// <summary>A fresh data directory with the accounts and an empty binary log, which is copied for each node.</summary>
     private async Task<string> TemplateAsync()
     {
         var template = Path.Combine(Home, "template");

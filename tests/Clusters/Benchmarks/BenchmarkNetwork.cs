@@ -10,12 +10,12 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// Three hosts, each a network namespace with one address, on one bridge; the client is outside, on the bridge. Whatever is measured
-/// runs in them, so that a host is lost and cut off the same way for all. Addresses are of the range that is set aside for benchmarks.
+/// Three hosts on one bridge, each a network namespace with one address; the client is outside, on the bridge. Every measured system runs
+/// on these hosts, so all get the same failures and partitions. The addresses are in the range reserved for benchmarks.
 /// </summary>
 internal sealed class BenchmarkNetwork : IAsyncDisposable
 {
-    /// <summary>Of the bridge; each host's namespace and link have it with the host's number.</summary>
+    /// <summary>The bridge's name. Each host's namespace and link append the host's number to it.</summary>
     private const string Name = "habench";
     private const string Prefix = "198.18.101";
 
@@ -28,7 +28,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
     /// <summary>The namespace of a host, as ip knows it.</summary>
     public static string Host(int node) => Name + Digits(node);
 
-    /// <summary>Makes it anew; what a run before left is ended.</summary>
+    /// <summary>Recreates the network, and kills any processes left by an earlier run.</summary>
     public static async Task<BenchmarkNetwork> UpAsync()
     {
         var network = new BenchmarkNetwork();
@@ -49,13 +49,13 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
         return network;
     }
 
-    /// <summary>Pulls the host's cable: nothing arrives any more, and nobody is told.</summary>
+    /// <summary>Takes the host's link down, so that packets are dropped silently.</summary>
     public Task CutAsync(int node) => IpAsync("link", "set", Host(node), "down");
 
     public Task HealAsync(int node) => IpAsync("link", "set", Host(node), "up");
 
-    /// <summary>Something of one more host of clients; that host is gone without a word when this returns.</summary>
-    /// <param name="open">Is given its address.</param>
+    /// <summary>Opens something from an additional client address, then silently removes that address.</summary>
+    /// <param name="open">Receives the address.</param>
     public static async Task<T> GoneAsync<T>(Func<string, Task<T>> open)
     {
         const string Address = $"{Prefix}.253";
@@ -71,7 +71,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// A TCP socket of a host. It stays there, because a socket belongs to the network in which its thread was when it was made.
+    /// Creates a TCP socket on a host. A socket stays in the network namespace that its thread was in at its creation.
     /// </summary>
     public static Socket SocketOf(int node)
     {
@@ -88,21 +88,21 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a program on a host: a session of its own, nothing on stdin, what it prints appended to a file.</summary>
+    /// <summary>Starts a program on a host in its own session, with empty input and its output appended to a file.</summary>
     public void Start(int node, string log, params string[] program)
     {
         const string Detached = "log=$1; shift; exec setsid \"$@\" </dev/null >>\"$log\" 2>&1";
         using var process = Process.Start("ip", ["netns", "exec", Host(node), "/bin/sh", "-c", Detached, "sh", log, .. program]);
     }
 
-    /// <summary>Runs a program on a host to its end; throws with its last words where it fails.</summary>
+    /// <summary>Runs a program on a host until it exits. Throws with the end of its output if it fails.</summary>
     public Task RunAsync(int node, params string[] program) => IpAsync(["netns", "exec", Host(node), .. program]);
 
     public async Task<IReadOnlyList<LiveProcess>> ProcessesAsync(int node) =>
         [.. (await Shell.MustAsync("ip", "netns", "pids", Host(node))).Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(pid => LiveProcess.Read(int.Parse(pid, CultureInfo.InvariantCulture))).OfType<LiveProcess>()];
 
-    /// <summary>SIGKILL to all of a host's processes that fit; returns when they are gone.</summary>
+    /// <summary>Sends SIGKILL to all matching processes of a host, and waits until they have exited.</summary>
     public async Task KillAsync(int node, Func<LiveProcess, bool> which)
     {
         var since = Stopwatch.GetTimestamp();
@@ -114,7 +114,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends all that runs on a node, and what that starts meanwhile: an agent whose mysqld ends starts another.</summary>
+    /// <summary>Kills all processes on a node, including newly started ones: an agent restarts its mysqld.</summary>
     public async Task EmptyAsync(int node)
     {
         while ((await ProcessesAsync(node)).Any(p => p.Alive))
@@ -133,7 +133,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
 
         foreach (var link in Numbers.Select(Host).Append(Name).Where(l => Directory.Exists($"/sys/class/net/{l}")))
         {
-            // With its namespace a link goes by itself, a little later.
+            // A link also disappears by itself, shortly after its namespace.
             _ = await Shell.RunAsync("ip", ["link", "delete", link]);
         }
     }

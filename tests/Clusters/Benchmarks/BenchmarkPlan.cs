@@ -2,19 +2,19 @@ using System.Globalization;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What tests/benchmark was asked for, as it hands it on.</summary>
+/// <summary>The options of tests/benchmark, passed in environment variables.</summary>
 internal static class BenchmarkPlan
 {
-    /// <summary>Where the raw numbers are kept; null: no benchmark was asked for.</summary>
+    /// <summary>The folder for the raw numbers, or null if no benchmark was requested.</summary>
     public static string? Folder { get; } = Text("FOLDER");
 
-    /// <summary>How often each thing is measured. 0: nothing, only the report is made.</summary>
+    /// <summary>The number of runs. With 0, only the report is generated.</summary>
     public static int Runs { get; } = Number("RUNS", 5);
 
-    /// <summary>Only what has all of these in its name is measured.</summary>
+    /// <summary>A measurement runs only if its name contains all of these words.</summary>
     public static IReadOnlyList<string> Words { get; } = (Text("WORDS") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Of clusters that nobody uses, all runs together.</summary>
+    /// <summary>How long an idle cluster is measured, summed over all runs.</summary>
     public static TimeSpan Rest { get; } = TimeSpan.FromSeconds(Number("REST", 60));
 
     /// <summary>The program of the agent, compiled as it is on machines.</summary>
@@ -23,7 +23,7 @@ internal static class BenchmarkPlan
     /// <summary>
     /// A program that tools/fetch-balancer finds or fetches: the one that a variable names, else the repository's own.
     /// </summary>
-    /// <exception cref="FileNotFoundException">There is none: what needs it cannot be measured.</exception>
+    /// <exception cref="FileNotFoundException">The program is missing, so its measurements cannot run.</exception>
     public static string Program(string variable, string name)
     {
         var own = Path.Combine(Unit.House.Repository.Root, ".tools", name, "bin", name.Replace("-", "", StringComparison.Ordinal));
@@ -32,7 +32,7 @@ internal static class BenchmarkPlan
             : throw new FileNotFoundException($"there is no {name} here: tools/fetch-balancer {name} says why");
     }
 
-    /// <summary>Progress is told there, a line for each number.</summary>
+    /// <summary>Appends a line to the progress log, which has one for each number.</summary>
     public static void Tell(string line)
     {
         if (Text("LOG") is { } log)

@@ -45,7 +45,7 @@ internal static partial class BenchmarkReport
         Save($"../{name}.md", Fill(template, name, machine, raw));
     }
 
-    /// <summary>Throws <see cref="FormatException"/> for a brace that names nothing.</summary>
+    /// <summary>Throws <see cref="FormatException"/> for an unknown placeholder.</summary>
     public static string Fill(
         string template, string folder, IReadOnlyList<(string Name, string Value)> machine, IReadOnlyList<RawNumber> raw) =>
         Brace().Replace(Kept(template, raw), match => match.Groups[1].Value switch
@@ -87,7 +87,7 @@ internal static partial class BenchmarkReport
     public static Sample Of(IReadOnlyList<RawNumber> raw, string system, string kind, string of) =>
         new(raw.Where(n => n.System == system && n.Kind == kind && n.Of == of && n.Value is not null).Select(n => n.Value!.Value));
 
-    /// <summary>The template without what is about numbers that are not there.</summary>
+    /// <summary>Removes the template's sections about numbers that were not measured.</summary>
     private static string Kept(string template, IReadOnlyList<RawNumber> raw) => Part().Replace(
         template, part => raw.Any(n => n.Kind == part.Groups[1].Value && n.Value is not null) ? part.Groups[2].Value : "");
 
@@ -154,7 +154,7 @@ internal static partial class BenchmarkReport
             select ($"{fault.Name}: {contender.Name}", kinds.Select(kind => Of(raw, contender.Id, kind, fault.Name).ToString())));
     }
 
-    /// <summary>A leader that was lost while its followers were behind.</summary>
+    /// <summary>The table for a leader that was lost while its followers were behind.</summary>
     private static string Lags(IReadOnlyList<RawNumber> raw)
     {
         var kinds = new[] { "lag", "gap", "return" };
@@ -165,7 +165,7 @@ internal static partial class BenchmarkReport
                 .Select(line => (line.Name, line.Cells.Select(cell => cell.ToString()))));
     }
 
-    /// <summary>Percent of a core and MiB, of each kind of process.</summary>
+    /// <summary>The CPU (percent of a core) and memory (MiB) of each kind of process.</summary>
     private static string Costs(IReadOnlyList<RawNumber> raw, string when)
     {
         string Cell(Contender contender, string process)
@@ -194,7 +194,7 @@ internal static partial class BenchmarkReport
                 + string.Join("; ", lost.Select(n => $"{n.System}, {n.Of}, run {n.Run}: {n.Value}")) + ".";
     }
 
-    /// <summary>What failed and was not measured well at another try.</summary>
+    /// <summary>Lists the measurements that failed and did not succeed on a retry.</summary>
     private static string Failures(IReadOnlyList<RawNumber> raw)
     {
         var measured = raw.Where(n => n.Value is not null).Select(n => n with { Value = null, Note = "" }).ToHashSet();

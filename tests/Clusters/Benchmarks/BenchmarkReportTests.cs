@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What is made of raw numbers, without measuring any.</summary>
+/// <summary>Generates reports from given raw numbers, without measuring anything.</summary>
 public sealed class BenchmarkReportTests
 {
     private static readonly (string, string)[] Machine = [("date", "2026-11-22")];

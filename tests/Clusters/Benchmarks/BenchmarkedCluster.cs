@@ -5,8 +5,8 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>Nodes of one kind, one on each host: what is measured. At most one of them runs at a time.</summary>
-/// <param name="home">Its nodes' folders are below it; they are kept from one start to the next.</param>
+/// <summary>A measured cluster, with one node on each host. At most one cluster runs at a time.</summary>
+/// <param name="home">The parent of the nodes' folders, which are kept between starts.</param>
 internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home)
 {
     protected BenchmarkNetwork Network { get; } = network;
@@ -15,21 +15,21 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
 
     public virtual IReadOnlyList<int> Nodes => BenchmarkNetwork.Numbers;
 
-    /// <summary>Starts all nodes; they become a cluster by themselves or with what an operator would do.</summary>
+    /// <summary>Starts all nodes, and performs any operator steps needed to form a cluster.</summary>
     public abstract Task StartAsync();
 
-    /// <summary>Starts a node that was killed as a whole, and does what it takes to have it back in the cluster.</summary>
+    /// <summary>Starts a node whose processes were all killed, and makes it rejoin the cluster.</summary>
     public abstract void StartNode(int node);
 
-    /// <summary>What an init system does when mysqld has ended: at once.</summary>
+    /// <summary>Restarts mysqld immediately, as an init system would.</summary>
     protected abstract void RestartMysqld(int node);
 
     public abstract Task SwitchoverAsync(int from, int to);
 
-    /// <summary>Of the writable node that all others follow; 0: not so.</summary>
+    /// <summary>Returns the writable node that all others follow, or 0 if there is none.</summary>
     public abstract Task<int> WholeAsync();
 
-    /// <summary>Whether a node is again a follower in good order.</summary>
+    /// <summary>Whether a node is a healthy follower again.</summary>
     public abstract Task<bool> FollowsAsync(int node, int leader);
 
     /// <summary>A connection of an application, not yet open.</summary>
@@ -37,11 +37,11 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
 
     public Task<DbConnection> ConnectAsync(int node, double within) => SandboxCluster.OpenAsync(Application(node), within);
 
-    /// <summary>Through a node's proxy to the leader.</summary>
+    /// <summary>Connects to the leader through a node's proxy.</summary>
     public virtual Task<DbConnection> ConnectThroughAsync(int node, double within) =>
         throw new NotSupportedException("this cluster has no proxy of its own");
 
-    /// <summary>Which node a connection came to.</summary>
+    /// <summary>Returns the node that serves a connection.</summary>
     public Task<int> WhoseAsync(DbConnection connection) => SandboxCluster.WhoseAsync(connection, Nodes, BenchmarkNetwork.Address);
 
     public async Task KillMysqldAsync(int node)
@@ -56,7 +56,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
 
     public Task HealAsync(int node) => Network.HealAsync(node);
 
-    /// <summary>Ends it all at once, and heals what was cut.</summary>
+    /// <summary>Kills all processes and restores all links.</summary>
     public virtual async Task EndAsync()
     {
         foreach (var node in Nodes)
@@ -66,7 +66,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
         }
     }
 
-    /// <summary>Removes all it has on disk: the next start makes it anew.</summary>
+    /// <summary>Deletes the cluster's files, so that the next start recreates it.</summary>
     public virtual void Forget()
     {
         if (Directory.Exists(Home))
@@ -75,7 +75,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
         }
     }
 
-    /// <summary>Waits until all is well; returns the leader's number.</summary>
+    /// <summary>Waits until the cluster is healthy; returns the leader's number.</summary>
     public async Task<int> ReadyAsync(double within)
     {
         var leader = 0;
@@ -83,7 +83,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
         return leader;
     }
 
-    /// <summary>Waits for a condition; whatever cannot be asked yet is not so yet.</summary>
+    /// <summary>Waits for a condition. A failed request counts as false.</summary>
     public static async Task UntilAsync(string what, double within, Func<Task<bool>> condition)
     {
         var since = Stopwatch.GetTimestamp();

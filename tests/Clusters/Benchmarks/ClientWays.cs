@@ -4,8 +4,8 @@ using MySqlHa.Sandbox;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// The ways from a client to the leader: the same host, which does not lead, has the agent's proxy, HAProxy and MySQL Router; the fourth
-/// way needs none of them.
+/// The four routes from a client to the leader: the agent's proxy, HAProxy and MySQL Router, all on the same follower's host, and a direct
+/// connection.
 /// </summary>
 internal sealed class ClientWays(BenchmarkNetwork network, AgentCluster cluster, int leader, string folder)
 {
@@ -15,14 +15,14 @@ internal sealed class ClientWays(BenchmarkNetwork network, AgentCluster cluster,
 
     public int Leader { get; } = leader;
 
-    /// <summary>Where the proxies run.</summary>
+    /// <summary>The node that runs the proxies.</summary>
     public int Host { get; } = cluster.Nodes.First(n => n != leader);
 
     private string HaproxyFile => Path.Combine(folder, "haproxy.cfg");
 
     private string RouterFile => Path.Combine(folder, "mysqlrouter.conf");
 
-    /// <summary>Starts HAProxy and MySQL Router anew, before the node that leads now.</summary>
+    /// <summary>Restarts HAProxy and MySQL Router in front of the current leader.</summary>
     public static async Task<ClientWays> OpenAsync(BenchmarkNetwork network, AgentCluster cluster, string folder)
     {
         var ways = new ClientWays(network, cluster, await cluster.ReadyAsync(within: 60), folder);
@@ -65,7 +65,7 @@ internal sealed class ClientWays(BenchmarkNetwork network, AgentCluster cluster,
     public int Port(Contender way) =>
         way == Contender.OwnProxy ? 6446 : way == Contender.Haproxy ? HaproxyPort : way == Contender.Router ? RouterPort : 3306;
 
-    /// <summary>CPU seconds so far and MiB now of a way's process: of ours the whole agent. Nought where there is none.</summary>
+    /// <summary>The CPU seconds and current MiB of a route's process (the whole agent for its proxy), or zero if it has none.</summary>
     public (double Seconds, double Mebibytes) Cost(Contender way) =>
         _processes.TryGetValue(way, out var process) ? ProcessCost.Of(process) : default;
 
@@ -73,7 +73,7 @@ internal sealed class ClientWays(BenchmarkNetwork network, AgentCluster cluster,
 
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    // As many threads as it takes by itself; no checks: nothing fails here.
+    // The default number of threads. No health checks, because nothing fails here.
     private string Haproxy =>
         $"""
         global
@@ -90,7 +90,7 @@ internal sealed class ClientWays(BenchmarkNetwork network, AgentCluster cluster,
 
         """;
 
-    // As many connections as the others may have; a client that says nothing is counted as an error, and its host shut out after 100.
+    // The same connection limit as the others. By default, a silent client counts as an error, and 100 errors block its host.
     private string Router =>
         $"""
         [DEFAULT]

@@ -1,8 +1,8 @@
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// A number of ours beside that of others, held against an aim. Each run measures all of them, so they are compared run by run: a slow
-/// machine is slow for all.
+/// Compares a value of MySqlHaStack with other systems and with a target. Each run measures all systems, so they are compared run by run,
+/// and a slow machine affects all equally.
 /// </summary>
 /// <param name="Others">The best of them counts.</param>
 internal sealed record Comparison(string Name, Figure Ours, Aim Aim, params IReadOnlyList<Figure> Others)
@@ -45,7 +45,7 @@ internal sealed record Comparison(string Name, Figure Ours, Aim Aim, params IRea
             OfBackup("the first size", "memory during", " MiB")),
     ];
 
-    /// <summary>The cells behind the name; null: it was not measured, or never in the same run.</summary>
+    /// <summary>The table cells after the name, or null if the values were never measured in the same run.</summary>
     public IReadOnlyList<string>? Cells(IReadOnlyList<RawNumber> raw)
     {
         var (own, ownRuns) = (Ours.In(raw), Ours.ByRun(raw));

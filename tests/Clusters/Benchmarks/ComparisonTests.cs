@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What is said of an aim, without measuring anything.</summary>
+/// <summary>Checks the verdicts on targets, without measuring anything.</summary>
 public sealed class ComparisonTests
 {
     private const string Heads = "|  | MySqlHaStack | compared with | ratio | aim | result |\n| --- | --- | --- | --- | --- | --- |";
@@ -66,7 +66,7 @@ public sealed class ComparisonTests
 
     private static string Table(IReadOnlyList<RawNumber> raw) => BenchmarkReport.Fill("{comparison-table}", "f", [], raw);
 
-    /// <summary>A number of each run, from the first.</summary>
+    /// <summary>One value for each run, starting with run 1.</summary>
     private static IEnumerable<RawNumber> Runs(string system, string kind, string of, params double[] values) =>
         values.Select((value, i) => new RawNumber(i + 1, system, kind, of, value));
 }

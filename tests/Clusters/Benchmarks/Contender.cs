@@ -1,9 +1,9 @@
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>Something that is measured.</summary>
-/// <param name="Id">In the raw numbers, and for words given to tests/benchmark.</param>
-/// <param name="Name">For people.</param>
-/// <param name="Colour">By which a plot tells whose it is: a class of its style.</param>
+/// <summary>A measured system or route.</summary>
+/// <param name="Id">The key in the raw numbers, also matched by the arguments of tests/benchmark.</param>
+/// <param name="Name">The display name.</param>
+/// <param name="Colour">The CSS class in plots.</param>
 internal sealed record Contender(string Id, string Name, string Colour)
 {
     public static Contender Lan { get; } = new("ours-lan", "MySqlHaStack, lan", "ours");
@@ -17,13 +17,13 @@ internal sealed record Contender(string Id, string Name, string Colour)
     public static Contender Single { get; } = new("single", "one server, no replication", "alone");
 
     /// <summary>
-    /// For what is measured of the way to a leader: its servers let clients in without TLS, and many of them. Its lease is three times as
-    /// long: no change of leader is to come between, though a thousand clients at full speed leave its agents little of the machine.
+    /// For measuring routes to the leader: its servers accept many clients, without TLS. Its lease is three times as long, to avoid a
+    /// failover while a thousand clients at full speed starve the agents.
     /// </summary>
     public static Contender LanPlain { get; } = new("ours-lan-plain", "MySqlHaStack, clients without TLS", "ours");
 
     /// <summary>
-    /// For what backups cost. Its lease is longer too, because all nodes, their copies and their restores share one machine.
+    /// For measuring backups. Its lease is longer too, because all nodes, their copies and their restores share one machine.
     /// </summary>
     public static Contender BackedUp { get; } = new("ours-backup", "MySqlHaStack, with backups", "ours");
 
@@ -41,12 +41,12 @@ internal sealed record Contender(string Id, string Name, string Colour)
 
     public static Contender Direct { get; } = new("direct", "direct to the leader", "alone");
 
-    /// <summary>How clients may come to a leader: measured side by side on one cluster.</summary>
+    /// <summary>The routes from clients to the leader, measured side by side on one cluster.</summary>
     public static IReadOnlyList<Contender> Ways { get; } = [OwnProxy, Haproxy, Router, Direct];
 
     /// <summary>
-    /// What is known to make a failover of Group Replication shorter (no time between suspicion and expulsion), and commits cheaper with
-    /// one primary (one consensus leader). The five seconds before a suspicion cannot be set.
+    /// Settings known to shorten Group Replication's failover (no delay between suspicion and expulsion) and to make commits cheaper with
+    /// one primary (a single consensus leader). The five seconds before a suspicion are not configurable.
     /// </summary>
     public static IReadOnlyList<string> GroupTuning { get; } =
     [
@@ -57,7 +57,7 @@ internal sealed record Contender(string Id, string Name, string Colour)
     /// <summary>Without followers there is nothing to fail over to.</summary>
     public bool FailsOver => this != Single && !Races && !BacksUp && !ShowsSizing;
 
-    /// <summary>Whether the ways to its leader are measured, and nothing else.</summary>
+    /// <summary>Whether the routes to its leader are measured, and nothing else.</summary>
     public bool Races => this == LanPlain;
 
     /// <summary>Whether its backups are measured, and nothing else.</summary>
@@ -66,10 +66,10 @@ internal sealed record Contender(string Id, string Name, string Colour)
     /// <summary>Whether the effect of its memory is measured, and nothing else.</summary>
     public bool ShowsSizing => this == Small || this == Sized;
 
-    /// <summary>One address for clients, part of what is measured.</summary>
+    /// <summary>Whether the measured system includes a single address for clients.</summary>
     public bool HasProxy => this == Lan || this == Fast;
 
-    /// <summary>The timings differ in leases only: commits do not see them.</summary>
+    /// <summary>Whether writes are measured. One timing is enough: timings differ only in leases, which do not affect commits.</summary>
     public bool Writes => this != Fast && !Races && !BacksUp && !ShowsSizing;
 
     public BenchmarkedCluster Cluster(BenchmarkNetwork network, string home)

@@ -4,12 +4,12 @@ using MySqlHa.Sandbox;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>How many threads of a process could run and had no core, on average over a second.</summary>
+/// <summary>The number of runnable threads of a process that waited for a core, averaged over a second.</summary>
 internal static class CoreQueue
 {
     private static readonly TimeSpan Span = TimeSpan.FromSeconds(1);
 
-    /// <summary>Of the second that begins a second from now: by then all that begins with a load has begun.</summary>
+    /// <summary>Waits a second for the load to ramp up, then measures for a second.</summary>
     public static async Task<double> LookAsync(LiveProcess process)
     {
         await Task.Delay(Span);
@@ -20,7 +20,8 @@ internal static class CoreQueue
     }
 
     /// <summary>
-    /// Seconds of each thread: the second number of its schedstat, in nanoseconds (the kernel's Documentation/scheduler/sched-stats).
+    /// The seconds that each thread has waited: the second field of its schedstat, which is in nanoseconds (see the kernel's
+    /// Documentation/scheduler/sched-stats).
     /// </summary>
     private static Dictionary<string, double> Waits(LiveProcess process)
     {
@@ -34,7 +35,7 @@ internal static class CoreQueue
             }
             catch (IOException)
             {
-                // It ended between two looks.
+                // The thread has exited since it was listed.
             }
         }
 

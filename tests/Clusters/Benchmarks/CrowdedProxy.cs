@@ -6,9 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// As many clients as one agent's proxy takes, up to ten thousand, none of which comes to the end of its login; some that stop reading in
-/// the middle of an answer; some whose host is gone without a word. Beside them one client that works: what it notices, and how much
-/// memory the agent has.
+/// Fills one agent's proxy with as many clients as it accepts, up to ten thousand. Most never complete their login, some stop reading in
+/// the middle of a result, and some lose their host silently. Measures the latency of one working client and the agent's memory.
 /// </summary>
 internal sealed class CrowdedProxy(BenchmarkNetwork network, AgentCluster cluster, string folder)
 {
@@ -17,12 +16,12 @@ internal sealed class CrowdedProxy(BenchmarkNetwork network, AgentCluster cluste
     private const int Gone = 100;
     private const int Answers = 1500;
 
-    /// <summary>Of the working client, and of what else the measurement needs.</summary>
+    /// <summary>Connections reserved for the working client and the measurement itself.</summary>
     private const int Spare = 10;
 
     /// <summary>
-    /// crowd: how many clients at once; milliseconds in which 99 of 100 queries of the working client were answered, alone and in the
-    /// crowd; the agent's MiB before, in the crowd and after it; seconds until the last client whose host is gone was let go.
+    /// Returns, as kind "crowd": the number of concurrent clients; the working client's 99th percentile in ms, alone and in the crowd; the
+    /// agent's MiB before, during and after; and the seconds until the last connection of the lost host was closed.
     /// </summary>
     public async Task<IReadOnlyList<(string System, string Kind, string Of, double Value)>> MeasureAsync()
     {
@@ -68,7 +67,7 @@ internal sealed class CrowdedProxy(BenchmarkNetwork network, AgentCluster cluste
     private static async Task<ProxyView> ViewAsync(ClientWays ways) =>
         (await AgentCluster.ViewAsync(ways.Host)).Proxy ?? throw new InvalidOperationException("the agent has no proxy");
 
-    /// <summary>Milliseconds in which 99 of 100 queries are answered, one after the other.</summary>
+    /// <summary>The 99th percentile latency of sequential queries, in milliseconds.</summary>
     private static double Most(DbConnection worker)
     {
         using var command = worker.CreateCommand();

@@ -4,11 +4,11 @@ using System.Text;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// A picture as SVG: panels one below the other, a line for each contender, each run a dot, their median a stroke with its number. It
-/// has a background of its own, for a dark page and for a light one.
+/// An SVG plot of stacked panels with a row for each contender, a dot for each run, and a labelled stroke for the median. It sets its own
+/// background for dark and light pages.
 /// </summary>
-/// <param name="unit">Behind each number of the axis: s, or nothing.</param>
-/// <param name="logarithmic">Each step of the axis ten times the one before; else it begins at nought, and medians have bars.</param>
+/// <param name="unit">The suffix of each axis label: s, or nothing.</param>
+/// <param name="logarithmic">The axis steps in powers of ten. Otherwise it starts at zero, and medians have bars.</param>
 internal sealed class DotPlot(string title, string unit, bool logarithmic)
 {
     private const int Width = 780;
@@ -132,7 +132,7 @@ internal sealed class DotPlot(string title, string unit, bool logarithmic)
         return [.. Enumerable.Range(first, last - first + 1).Select(power => Math.Pow(10, power))];
     }
 
-    /// <summary>From nought in four to eight equal steps of 1, 2 or 5 times a power of ten.</summary>
+    /// <summary>Ticks from zero, in four to eight equal steps of 1, 2 or 5 times a power of ten.</summary>
     private static List<double> Steps(double most)
     {
         var power = Math.Pow(10, Math.Floor(Math.Log10(Math.Max(most, 1) / 4)));

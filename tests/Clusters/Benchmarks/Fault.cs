@@ -3,12 +3,12 @@ using MySqlHa.Tests.Clusters.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What a leader is struck by, and how its node is given back.</summary>
-/// <param name="Mend">Null: nothing is to be done, the node comes back from the blow itself.</param>
+/// <summary>A fault of the leader, and its repair.</summary>
+/// <param name="Mend">Null if the node recovers by itself.</param>
 internal sealed record Fault(
     string Name, Func<BenchmarkedCluster, int, Task> Strike, Func<BenchmarkedCluster, int, Task>? Mend = null)
 {
-    // Of each writer while the old leader returns: on one machine three nodes and writers at full speed leave nothing to catch up with.
+    // Each writer's pause while the old leader rejoins. On one machine, writers at full speed would leave it no capacity to catch up.
     private static readonly TimeSpan Slowly = TimeSpan.FromMilliseconds(100);
 
     public static Fault MysqldKilled { get; } = new("mysqld killed", (cluster, leader) => cluster.KillMysqldAsync(leader)) { Times = 3 };
@@ -31,24 +31,24 @@ internal sealed record Fault(
         "switchover", (cluster, leader) => cluster.SwitchoverAsync(leader, (leader % cluster.Nodes.Count) + 1))
     { Times = 5, Planned = true };
 
-    /// <summary>The same, for writers that keep a connection to every node.</summary>
+    /// <summary>A switchover with writers that keep a connection to every node.</summary>
     public static Fault StandingSwitchover { get; } = Switchover with { Name = "switchover, standing connections", Standing = true };
 
-    /// <summary>The same, for writers that know one address only: a proxy's.</summary>
+    /// <summary>A switchover with writers that know one address only: a proxy's.</summary>
     public static Fault ProxiedSwitchover { get; } = Switchover with { Name = "switchover, through one port", Proxied = true };
 
     /// <summary>
-    /// The same under a load that followers cannot keep up with. The next leader first applies what it received, so it may take long, and
-    /// the old one may be back sooner.
+    /// Kills mysqld under a load that followers cannot keep up with. The next leader must first apply its backlog, which may take longer
+    /// than the old leader's restart.
     /// </summary>
     public static Fault MysqldKilledWithLag { get; } =
         MysqldKilled with { Name = "mysqld killed, followers behind", HasLag = true, Timeout = 2, Longest = 300, Times = 1 };
 
-    /// <summary>All that are measured with followers that keep up.</summary>
+    /// <summary>All faults that are measured with followers that keep up.</summary>
     public static IReadOnlyList<Fault> All { get; } =
         [MysqldKilled, NodeKilled, NodeCut, Switchover, StandingSwitchover, ProxiedSwitchover];
 
-    /// <summary>Only a cluster that has proxies can be struck by it.</summary>
+    /// <summary>The fault applies only to clusters with proxies.</summary>
     public bool Proxied { get; init; }
 
     /// <summary>Its pause is so short that ordinary pauses matter, so <see cref="Pauses"/> are measured too.</summary>
@@ -56,28 +56,31 @@ internal sealed record Fault(
 
     private bool Standing { get; init; }
 
-    /// <summary>Followers are made to lag before it.</summary>
+    /// <summary>Followers are made to lag before the fault.</summary>
     private bool HasLag { get; init; }
 
     /// <summary>
-    /// Seconds: of a cut-off node nothing comes, and what writers wait for it in vain is no part of a failover. Far above what any answer
-    /// or login takes otherwise.
+    /// The writers' timeout in seconds. A cut-off node never replies, and waiting for it should not count as failover time. The value is
+    /// far above any normal reply or login.
     /// </summary>
     private double Timeout { get; init; } = 0.25;
 
-    /// <summary>Seconds within which each part of it has to be over.</summary>
+    /// <summary>The time limit of each phase, in seconds.</summary>
     private double Longest { get; init; } = 90;
 
-    /// <summary>How often a run measures it: what is over in milliseconds is scattered by whatever else the machine does.</summary>
+    /// <summary>Repetitions per run. Other activity on the machine adds noise to events that take only milliseconds.</summary>
     private int Times { get; init; } = 1;
 
     /// <summary>
-    /// Strikes the leader under four writers. gap: the longest time without an acknowledged write until another node acknowledges.
-    /// return: until the old leader follows in good order, from when its node was given back (from the blow, where nothing is to be done),
-    /// with forty writes a second meanwhile. stall: the longest time without an acknowledged write in that time. lost: acknowledged rows
-    /// that the new leader does not have. Of writers through one port also: statements that were refused and that ended without an answer
-    /// since the blow, and the seconds that a login of the same client takes when nothing else goes on. lag: seconds that the best follower
-    /// was behind when the leader was struck, where it was made to be.
+    /// Injects the fault into the leader under four writers, and returns:
+    /// gap: the longest time without an acknowledged write until another node acknowledges.
+    /// return: the time from the repair (or the fault, if it needs none) until the old leader is a healthy follower, at forty writes per
+    /// second.
+    /// stall: the longest time without an acknowledged write during the return.
+    /// lost: acknowledged rows that the new leader lacks.
+    /// refused, unanswered, login (only through a proxy): statements since the fault that were refused or got no reply, and the seconds
+    /// that the same client's login takes on an idle cluster.
+    /// lag (only with forced lag): the best follower's lag in seconds at the time of the fault.
     /// </summary>
     public async Task<IReadOnlyList<(string Kind, double Value)>> MeasureAsync(BenchmarkedCluster cluster)
     {
@@ -110,7 +113,8 @@ internal sealed record Fault(
             ? await WritersProbe.StartAsync(
                 cluster.ConnectThroughAsync, [cluster.Nodes[0]], cluster.Nodes[0], whose: cluster.WhoseAsync, timeout: Timeout)
             : await WritersProbe.StartAsync(cluster.ConnectAsync, cluster.Nodes, leader, standing: Standing, timeout: Timeout);
-        // As steady as a service that nobody touches. The random part keeps the event from meeting periodic work in every run, or in none.
+        // Let the service reach a steady state. The random part keeps the fault from coinciding with periodic work in every run, or in
+        // none.
         await Task.Delay(Planned ? Random.Shared.Next(1500, 2500) : 1000);
         await using var load = HasLag ? await SerialLoad.StartAsync(cluster, leader) : null;
         var lag = load is null ? 0 : await load.UntilBehindAsync(probe, cluster.Nodes.Where(n => n != leader));
@@ -118,7 +122,7 @@ internal sealed record Fault(
         await Strike(cluster, leader);
         if (HasLag)
         {
-            // Whichever node it is. What was answered before the end of mysqld does not count.
+            // Any node may lead next. Replies from before mysqld exited do not count.
             await probe.ProgressAsync(Stopwatch.GetTimestamp(), Longest);
         }
         else
@@ -146,7 +150,7 @@ internal sealed record Fault(
         await probe.StopAsync();
         if (HasLag)
         {
-            // What is measured next, and the next start of the cluster, begin with followers that have all rows.
+            // The next measurement and the next cluster start need followers that have all rows.
             await BenchmarkedCluster.UntilAsync("the followers have caught up", Longest, async () =>
                 (await Task.WhenAll(cluster.Nodes.Select(probe.LagAsync))).Max() == 0);
         }

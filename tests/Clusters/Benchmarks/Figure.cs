@@ -1,7 +1,7 @@
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>One thing that every run measures.</summary>
-/// <param name="Name">Whose number it is, for people.</param>
+/// <summary>A value that every run measures.</summary>
+/// <param name="Name">The display name.</param>
 /// <param name="Unit">Follows the number, with its space.</param>
 internal sealed record Figure(string Name, string System, string Kind, string Of, string Unit = "")
 {

@@ -6,12 +6,12 @@ using MySqlHa.Model;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// What no cluster on this machine can be faster than: a commit is flushed to the disk and goes to another host and back, and a node that
-/// does not answer keeps its lease until that expires.
+/// Lower bounds for any cluster on this machine: a commit needs a disk flush and a round trip to another host, and an unresponsive node
+/// keeps its lease until it expires.
 /// </summary>
 internal static class Floor
 {
-    /// <summary>In the raw numbers.</summary>
+    /// <summary>The key in the raw numbers.</summary>
     public const string Id = "machine";
 
     private const int Times = 500;
@@ -29,7 +29,7 @@ internal static class Floor
         new("lease with `fast` timing", Id, "lease", "fast", " s"),
     ];
 
-    /// <param name="folder">On the disk that the data directories are on.</param>
+    /// <param name="folder">A folder on the same disk as the data directories.</param>
     public static async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync(string folder)
     {
         var (flush, trip) = (Flush(folder), await RoundTripAsync());

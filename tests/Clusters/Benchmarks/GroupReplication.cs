@@ -7,20 +7,20 @@ using MySqlHa.Tests.Clusters.Acceptance;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// MySQL Group Replication with one primary. It has no agent: what an operator or an init system must do is done here, at once. A mysqld
-/// that was killed is started again, and START GROUP_REPLICATION is given as soon as it answers, again and again until it is taken.
+/// MySQL Group Replication with one primary. It has no agent, so this class acts as operator and init system, without delay. It restarts a
+/// killed mysqld and, as soon as that responds, repeats START GROUP_REPLICATION until it succeeds.
 /// </summary>
-/// <param name="tuning">Settings beside those without which there is no group, as lines of my.cnf.</param>
+/// <param name="tuning">Lines of my.cnf in addition to those that a group requires.</param>
 internal sealed class GroupReplication(BenchmarkNetwork network, string home, params string[] tuning) : BareCluster(network, home)
 {
-    /// <summary>The account by which a member that joins fetches what it lacks.</summary>
+    /// <summary>The account with which a joining member fetches missing transactions.</summary>
     public const string Recovery = "recovery";
     private const int Port = 33061;
     private const string GroupName = "9a5e6b1c-3d52-4c1e-8f07-5b1f0c2d7a10";
     private const string Members = "performance_schema.replication_group_members";
     private readonly Dictionary<int, CancellationTokenSource> _joining = [];
 
-    // Read-only until the group opens its primary: a server that was started again and is not back yet would take writes of its own.
+    // Servers stay read-only until the group opens its primary. Otherwise a restarted server would accept writes before it rejoins.
     protected override IEnumerable<string> Settings(int node) =>
     [
         "plugin_load_add = group_replication.so",
@@ -36,7 +36,7 @@ internal sealed class GroupReplication(BenchmarkNetwork network, string home, pa
     public override async Task StartAsync()
     {
         await StartServersAsync();
-        // A member that has more transactions than the group cannot join it, so the one with the most begins.
+        // A member that has more transactions than the group cannot join it, so the one with the most bootstraps the group.
         var counts = await Task.WhenAll(Nodes.Select(async node =>
         {
             await using var root = await RootAsync(node);

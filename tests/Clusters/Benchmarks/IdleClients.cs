@@ -4,15 +4,15 @@ using System.Net.Sockets;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// Clients that connected, read the beginning of the server's greeting, and say nothing: each a login that never comes to its end.
+/// Clients that connect, read the start of the server's greeting and send nothing, so their logins never complete.
 /// </summary>
 internal sealed class IdleClients : IDisposable
 {
     private const int AtOnce = 64;
     private readonly List<Socket> _sockets = [];
 
-    /// <param name="from">The address they have; null: whichever.</param>
-    /// <exception cref="IOException">One was not greeted by a server within ten seconds.</exception>
+    /// <param name="from">The source address, or null for any.</param>
+    /// <exception cref="IOException">A client got no server greeting within ten seconds.</exception>
     public static async Task<IdleClients> OpenAsync(string host, int port, int count, string? from = null)
     {
         var clients = new IdleClients();

@@ -5,8 +5,8 @@ using MySqlHa.Sandbox;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// sysbench's own oltp_point_select, from outside of all hosts: one row by its primary key, a prepared statement, each connection one
-/// query after the other.
+/// Runs sysbench's oltp_point_select from outside the hosts. Each connection sequentially selects single rows by primary key, with a
+/// prepared statement.
 /// </summary>
 internal sealed class LoadGenerator
 {
@@ -14,7 +14,7 @@ internal sealed class LoadGenerator
     private readonly string _options;
     private readonly int _rows;
 
-    /// <param name="folder">Holds the password: not on a command line.</param>
+    /// <param name="folder">The folder for the file that keeps the password off the command line.</param>
     public LoadGenerator(string folder, ClientAccount account, int rows = 10_000)
     {
         _rows = rows;
@@ -34,7 +34,7 @@ internal sealed class LoadGenerator
             """);
     }
 
-    /// <summary>Makes its table anew in the schema sbtest.</summary>
+    /// <summary>Recreates the table in the schema sbtest.</summary>
     public async Task PrepareAsync(string host, int port)
     {
         _ = await RunAsync(host, port, "cleanup", null);
@@ -42,7 +42,7 @@ internal sealed class LoadGenerator
     }
 
     /// <param name="pace">
-    /// Queries a second of all connections together, each from when it was due (sysbench's --rate); 0: as many as they can.
+    /// Total queries per second, each timed from when it was due (sysbench's --rate); 0 for unlimited.
     /// </param>
     /// <param name="begun">Called when all are connected and the queries begin.</param>
     /// <param name="ended">Called when the last one was answered.</param>

@@ -3,15 +3,15 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What sysbench said at its end.</summary>
-/// <param name="Queries">All of its run.</param>
-/// <param name="PerSecond">Of these.</param>
-/// <param name="Half">Milliseconds within which half of the queries were answered.</param>
-/// <param name="Most">Milliseconds within which 99 of 100 were.</param>
+/// <summary>The final report of sysbench.</summary>
+/// <param name="Queries">The total number of queries.</param>
+/// <param name="PerSecond">Queries per second.</param>
+/// <param name="Half">The median latency in milliseconds.</param>
+/// <param name="Most">The 99th percentile latency in milliseconds.</param>
 internal sealed partial record LoadResult(long Queries, double PerSecond, double Half, double Most)
 {
     /// <summary>
-    /// From what it prints with <c>--percentile=99 --histogram</c>. Throws <see cref="FormatException"/> with its last line.
+    /// Parses the output of <c>--percentile=99 --histogram</c>, or throws <see cref="FormatException"/> with its last line.
     /// </summary>
     public static LoadResult Parse(string text)
     {

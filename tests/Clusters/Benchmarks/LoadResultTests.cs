@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What is read of a load generator's words.</summary>
+/// <summary>Parsing of the load generator's output.</summary>
 public sealed class LoadResultTests
 {
     private const string Said =

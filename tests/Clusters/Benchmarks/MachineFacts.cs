@@ -6,12 +6,12 @@ using MySqlHa.Tests.Servers.RealMysqld;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What a machine is, as far as the numbers depend on it; no name of it. Kept beside the raw numbers.</summary>
+/// <summary>The machine's properties that affect the results, without its name. Stored next to the raw numbers.</summary>
 internal static partial class MachineFacts
 {
     public const string FileName = "machine.tsv";
 
-    /// <summary>As they were when the numbers were measured; looked up where nothing was yet.</summary>
+    /// <summary>Loads the facts stored with the measurements, or detects them if there are none yet.</summary>
     public static IReadOnlyList<(string Name, string Value)> LoadOrLook(string folder)
     {
         var file = Path.Combine(folder, FileName);
@@ -29,7 +29,7 @@ internal static partial class MachineFacts
         yield return ("date", DateTime.UtcNow.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture));
         yield return ("processor", $"{Processor()}, {Environment.ProcessorCount} cores, {RuntimeInformation.ProcessArchitecture}");
         yield return ("memory", string.Create(CultureInfo.InvariantCulture, $"{memory:0} GiB"));
-        // Without what a distribution or a provider adds to it.
+        // Omit the suffix of the distribution or provider.
         yield return ("kernel", $"Linux {File.ReadAllText("/proc/sys/kernel/osrelease").Trim().Split('-')[0]}");
         yield return ("MySQL", Version());
         yield return (".NET", Environment.Version.ToString());

@@ -15,7 +15,7 @@ internal static class MemoryCosts
     private const int Readers = 8;
     private const int Seconds = 6;
 
-    /// <summary>sysbench speaks no TLS without certificates of its own.</summary>
+    /// <summary>sysbench cannot use TLS without its own certificates.</summary>
     public static IReadOnlyDictionary<string, string> Settings { get; } =
         new Dictionary<string, string> { ["require_secure_transport"] = "OFF" };
 

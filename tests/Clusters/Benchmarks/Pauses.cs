@@ -12,9 +12,11 @@ internal sealed class Pauses(IEnumerable<(long At, int Node)> acknowledged)
     private readonly List<(long At, int Node)> _rows = [.. acknowledged.Order()];
 
     /// <summary>
-    /// In seconds. change: from the last acknowledgement until the first one of another node. window: how long the switchover was watched.
-    /// before: the longest pause in that time shifted back by a second, as far as it lies before the switchover. InnoDB flushes pages once
-    /// a second and delays commits then, so both times have the same chance to meet that.
+    /// Returns, in seconds:
+    /// change: from the old leader's last acknowledgement to another node's first.
+    /// window: how long the switchover was observed.
+    /// before: the longest pause in the same window one second earlier, cut off at the start of the switchover. InnoDB delays commits once
+    /// a second to flush pages, so both windows are equally likely to include a flush.
     /// </summary>
     public IReadOnlyList<(string Kind, double Value)> Of(int leader, long began, long ended)
     {

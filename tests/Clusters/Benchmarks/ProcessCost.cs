@@ -4,14 +4,14 @@ using MySqlHa.Sandbox;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>What the processes of a cluster have used so far, summed by what they are.</summary>
+/// <summary>The resource usage of a cluster's processes so far, summed by kind.</summary>
 internal sealed class ProcessCost
 {
     private const double TicksPerSecond = 100; // USER_HZ, the same on all machines that .NET knows
     private readonly Dictionary<string, (double Seconds, double Mebibytes)> _used = [];
     private readonly long _at = Stopwatch.GetTimestamp();
 
-    /// <param name="leader">Its processes are summed apart; of the others' the mean is told.</param>
+    /// <param name="leader">This node's processes are summed separately; those of the other nodes are averaged.</param>
     public static async Task<ProcessCost> LookAsync(BenchmarkNetwork network, IReadOnlyList<int> nodes, int leader)
     {
         var cost = new ProcessCost();
@@ -28,7 +28,7 @@ internal sealed class ProcessCost
         return cost;
     }
 
-    /// <summary>CPU seconds that a process has used so far, and MiB resident now. Throws <see cref="IOException"/>: it ended.</summary>
+    /// <summary>The CPU seconds and resident MiB of a process. Throws <see cref="IOException"/> if it has exited.</summary>
     public static (double Seconds, double Mebibytes) Of(LiveProcess process)
     {
         var stat = File.ReadAllText($"/proc/{process.Pid}/stat");
@@ -37,7 +37,7 @@ internal sealed class ProcessCost
         return (seconds, Number(fields[21]) * Environment.SystemPageSize / 1048576);
     }
 
-    /// <summary>Percent of a core since an earlier look, and resident memory now, of each kind of process.</summary>
+    /// <summary>Percent of a core since an earlier reading, and resident memory now, of each kind of process.</summary>
     public IEnumerable<(string Of, double Percent, double Mebibytes)> Since(ProcessCost before)
     {
         var seconds = Stopwatch.GetElapsedTime(before._at, _at).TotalSeconds;
@@ -56,7 +56,7 @@ internal sealed class ProcessCost
         }
         catch (IOException)
         {
-            // It ended between two looks.
+            // The process has exited since it was listed.
         }
     }
 

@@ -4,8 +4,8 @@ using MySqlHa.Tests.Clusters.Acceptance;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// Ours, HAProxy and MySQL Router on one host, before the same leader, and the way without any: in turns of a few seconds, so that a
-/// machine that gets slower does so for all; the median of the turns is kept.
+/// Compares the agent's proxy, HAProxy and MySQL Router on one host, and a direct connection, all to the same leader. They take turns of a
+/// few seconds, so that a slowdown of the machine affects all equally. The median of the turns is stored.
 /// </summary>
 internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, string folder)
 {
@@ -16,8 +16,8 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
     public static IReadOnlyList<int> Connections { get; } = [1, 64, 1000];
 
     /// <summary>
-    /// As sysbench speaks no TLS without certificates of its own, and the bytes are what is carried. Logins that never end are kept for
-    /// as long as a measurement needs them.
+    /// TLS is optional, because sysbench cannot use it without its own certificates and the proxies only forward bytes. Incomplete logins
+    /// stay open for as long as a measurement needs them.
     /// </summary>
     public static IReadOnlyDictionary<string, string> Settings { get; } = new Dictionary<string, string>
     {
@@ -31,9 +31,13 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
         connections == 1 ? "1 connection" : connections.ToString(CultureInfo.InvariantCulture) + " connections";
 
     /// <summary>
-    /// At full speed: queries: a second. half, most: milliseconds within which half of them were answered, and 99 of 100. effort:
-    /// microseconds of CPU that the way's process took for one. queue: mysqld's threads that waited for a core, on average. proxy: our
-    /// queries a second as a share of HAProxy's. Then at pace, a third of what the slowest way carried: calm-half, calm-most.
+    /// Returns, at full speed:
+    /// queries: queries per second.
+    /// half, most: median and 99th percentile latency in ms.
+    /// effort: CPU microseconds of the route's process per query.
+    /// queue: the average number of mysqld threads that waited for a core.
+    /// proxy: the agent's throughput as a share of HAProxy's.
+    /// calm-half and calm-most are the latencies at a fixed rate (pace), a third of the slowest route's throughput.
     /// </summary>
     public async Task<IReadOnlyList<(string System, string Kind, string Of, double Value)>> LoadAsync(int connections)
     {
@@ -62,7 +66,7 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
         ];
     }
 
-    /// <param name="pace">Queries a second of all connections together; 0: as many as they can.</param>
+    /// <param name="pace">Total queries per second; 0 for unlimited.</param>
     private async Task<Turns> RaceAsync(ClientWays ways, LoadGenerator load, int connections, int pace)
     {
         var mysqld = (await network.ProcessesAsync(ways.Leader)).Single(process => process.Name == "mysqld");
@@ -91,7 +95,7 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
     }
 
     /// <summary>
-    /// memory: MiB of each way's process without clients and with a thousand at rest. proxy: MiB that ours took for these.
+    /// memory: MiB of each route's process with no clients and with a thousand idle ones. proxy: the agent's additional MiB for them.
     /// </summary>
     public async Task<IReadOnlyList<(string System, string Kind, string Of, double Value)>> RestAsync()
     {
@@ -124,7 +128,7 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
         return load;
     }
 
-    /// <param name="Effort">Microseconds of CPU of the way's process for a query.</param>
+    /// <param name="Effort">CPU microseconds of the route's process per query.</param>
     /// <param name="Queue">mysqld's threads that waited for a core, on average.</param>
     private sealed record Turn(LoadResult Result, double Effort, double Queue);
 

@@ -3,8 +3,7 @@ using System.Globalization;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// All numbers of a benchmark, in one file of tab-separated lines to which each is appended as soon as it is known: a benchmark that was
-/// broken off goes on where it was.
+/// All numbers of a benchmark, in one tab-separated file. Each is appended as soon as it is known, so an interrupted benchmark can resume.
 /// </summary>
 internal sealed class RawNumbers
 {
@@ -13,7 +12,7 @@ internal sealed class RawNumbers
     private readonly string _file;
     private readonly List<RawNumber> _all;
 
-    /// <summary>Reads what is there. Throws <see cref="FormatException"/> naming the first line that is none.</summary>
+    /// <summary>Reads the existing numbers. Throws <see cref="FormatException"/> with the first invalid line.</summary>
     public RawNumbers(string folder)
     {
         _ = Directory.CreateDirectory(folder);

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
 /// Sessions that create and drop tables on the leader, all at once. Followers apply such statements one after the other, so they fall
-/// behind. It ends with the leader.
+/// behind. The load ends when the leader dies.
 /// </summary>
 internal sealed class SerialLoad : IAsyncDisposable
 {
@@ -27,7 +27,7 @@ internal sealed class SerialLoad : IAsyncDisposable
     public static async Task<SerialLoad> StartAsync(BenchmarkedCluster cluster, int leader) =>
         new(await Task.WhenAll(Enumerable.Range(0, Sessions).Select(_ => cluster.ConnectAsync(leader, within: 10))));
 
-    /// <summary>Returns how many seconds the best follower lags: when that is enough, or after the longest time.</summary>
+    /// <summary>Waits until the best follower lags enough or the time limit passes, and returns its lag in seconds.</summary>
     public async Task<double> UntilBehindAsync(WritersProbe probe, IEnumerable<int> followers)
     {
         var since = Stopwatch.GetTimestamp();
@@ -39,7 +39,7 @@ internal sealed class SerialLoad : IAsyncDisposable
                 return lags.Min();
             }
 
-            // A load that ended by itself would say nothing about followers that lag.
+            // If the load has stopped by itself, the measurement is meaningless.
             if (_sessions.FirstOrDefault(session => session.IsCompleted) is { } ended)
             {
                 await ended;
@@ -52,7 +52,7 @@ internal sealed class SerialLoad : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _isOver = true;
-        // They lose their connections with the leader.
+        // The sessions lose their connections when the leader dies.
         await Task.WhenAll(_sessions).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -6,8 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
-/// Ours and Group Replication on the same hosts, with the same mysqld, settings and client, one after the other in each run, so that a
-/// machine that gets slower does so for all. Each number is kept as soon as it is known, and not measured again.
+/// Measures MySqlHaStack and Group Replication with the same hosts, mysqld, settings and client. They alternate within each run, so that a
+/// slowdown of the machine affects all equally. Each number is stored at once, and not measured again.
 /// </summary>
 [Trait("Length", "benchmark")]
 public sealed class SideBySideBenchmark
@@ -16,10 +16,10 @@ public sealed class SideBySideBenchmark
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(6);
 
-    /// <summary>So many writers when it is measured what processes use under load.</summary>
+    /// <summary>The number of writers for measuring resource usage under load.</summary>
     private const int Load = 8;
 
-    /// <summary>What a measurement found; of one contender or of several ways.</summary>
+    /// <summary>Returns the results for one contender or for several routes.</summary>
     private delegate Task<IEnumerable<(string System, string Kind, string Of, double Value)>> Measurement();
 
     [BenchmarkFact]
@@ -55,9 +55,9 @@ public sealed class SideBySideBenchmark
 
     private static async Task RunAsync(int run, RawNumbers raw, BenchmarkNetwork network, string home)
     {
-        // Before any cluster leaves something for the disk to do.
+        // Measure the disk before any cluster leaves pending writes.
         _ = await IsInOrderAsync(run, raw, home, Floor.Id, "flush", "median", () => Floor.MeasureAsync(home));
-        // Another one is first in each run.
+        // Each run starts with a different contender.
         var order = Contender.All.Select((_, i) => Contender.All[(i + run - 1) % Contender.All.Count]);
         foreach (var contender in order)
         {
@@ -77,7 +77,7 @@ public sealed class SideBySideBenchmark
                 });
                 if (!inOrder)
                 {
-                    // The next one is measured with a cluster that is made anew.
+                    // Recreate the cluster for the next measurement.
                     await cluster.EndAsync();
                     cluster.Forget();
                     started = false;
@@ -88,7 +88,7 @@ public sealed class SideBySideBenchmark
         }
     }
 
-    /// <summary>Measures what is wanted and not known yet. False: that failed; a number that cannot be had is told as that.</summary>
+    /// <summary>Runs a measurement if it is selected and has no result yet. If it fails, records that and returns false.</summary>
     private static async Task<bool> IsInOrderAsync(
         int run, RawNumbers raw, string home, string system, string kind, string of, Measurement measure)
     {
@@ -113,7 +113,7 @@ public sealed class SideBySideBenchmark
         }
     }
 
-    /// <summary>A note is published with the numbers: where this machine keeps things is nobody's business.</summary>
+    /// <summary>Removes local paths, because notes are published with the numbers.</summary>
     private static string WithoutPlaces(string message, string home) =>
         ((string[])[Path.GetDirectoryName(BenchmarkPlan.Agent)!, home, Unit.House.Repository.Root])
             .Aggregate(
@@ -175,7 +175,7 @@ public sealed class SideBySideBenchmark
         }
     }
 
-    /// <summary>What the processes use while nobody writes.</summary>
+    /// <summary>Measures the resource usage of an idle cluster.</summary>
     private static async Task<IEnumerable<(string Kind, string Of, double Value)>> RestAsync(
         BenchmarkedCluster cluster, BenchmarkNetwork network)
     {
@@ -183,11 +183,11 @@ public sealed class SideBySideBenchmark
         await Task.Delay(WarmUp);
         var before = await ProcessCost.LookAsync(network, cluster.Nodes, leader);
         await Task.Delay(BenchmarkPlan.Rest / BenchmarkPlan.Runs);
-        // The client rests too: what it uses says nothing.
+        // The client is idle too, so its usage is meaningless.
         return Costs("rest", before, await ProcessCost.LookAsync(network, cluster.Nodes, leader)).Where(n => n.Of != "rest, client");
     }
 
-    /// <summary>Rows acknowledged in a second, one row a transaction; and with eight writers, what the processes use meanwhile.</summary>
+    /// <summary>Measures acknowledged single-row transactions per second and, with eight writers, resource usage.</summary>
     private static async Task<IEnumerable<(string Kind, string Of, double Value)>> WriteAsync(
         BenchmarkedCluster cluster, BenchmarkNetwork network, int writers)
     {

@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>One mysqld that replicates to nobody: what the same machine does without any cluster.</summary>
+/// <summary>One mysqld without replication: the baseline on the same machine.</summary>
 internal sealed class SingleServer(BenchmarkNetwork network, string home) : BareCluster(network, home)
 {
     public override IReadOnlyList<int> Nodes => [1];

@@ -32,7 +32,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
 
     public int LogObjects => proxy.Stored.Count(path => path.Contains("/log/", StringComparison.Ordinal));
 
-    /// <summary>It does not exist yet, and is deleted with the cluster.</summary>
+    /// <summary>A folder that does not exist yet, and is deleted with the cluster.</summary>
     public string SpareFolder => Path.Combine(_home, "spare");
 
     private AgentNode Living => _nodes.First(n => n.Runs);
@@ -88,7 +88,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
             if (since.Elapsed.TotalSeconds > within)
             {
                 var printed = _nodes.SelectMany(n => n.Printed.Split('\n').TakeLast(25).Prepend($"--- {n.Host}"));
-                Assert.Fail($"not within {within} s: {what}; told: {Problems(await ViewAsync())}\n{string.Join('\n', printed)}");
+                Assert.Fail($"not within {within} s: {what}; problems: {Problems(await ViewAsync())}\n{string.Join('\n', printed)}");
             }
         }
     }
@@ -99,12 +99,12 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     public async Task<Moment> UntilToldAsync(string words)
     {
         var since = Stopwatch.StartNew();
-        var moment = await WriteUntilAsync($"'{words}' is told", () => TellsAsync(words), within: 120);
-        output.WriteLine($"'{words}' is told after {since.Elapsed.TotalSeconds:0} s");
+        var moment = await WriteUntilAsync($"'{words}' is reported", () => TellsAsync(words), within: 120);
+        output.WriteLine($"'{words}' is reported after {since.Elapsed.TotalSeconds:0} s");
         return moment;
     }
 
-    /// <summary>Returns a moment from now that is archived, when no node has a problem with backups any more.</summary>
+    /// <summary>Writes rows and returns their time, once they are archived and no node reports a backup problem.</summary>
     public async Task<Moment> UntilCaughtUpAsync()
     {
         var since = Stopwatch.StartNew();
@@ -134,7 +134,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         }
     }
 
-    /// <summary>A new node begins with the bucket and the key alone.</summary>
+    /// <summary>Restores a new node from only the bucket and the key, and checks its rows.</summary>
     public async Task RestoresExactlyAsync(Moment moment)
     {
         await using var node = new AgentNode(Path.Combine(_home, $"r{moment.Rows}"), 64, []);
@@ -188,7 +188,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         where (string?)problem!["code"] is "backups" or "backup-gap"
         select (string?)problem!["text"]);
 
-    /// <summary>Null: the node did not answer in time.</summary>
+    /// <summary>Returns null if the node did not answer in time.</summary>
     private async Task<JsonNode?> ViewAsync()
     {
         try
@@ -228,6 +228,6 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         }
     }
 
-    /// <summary>So many rows were acknowledged at this time, and no other one was under way.</summary>
+    /// <summary>The number of rows acknowledged at a time when no write was in flight.</summary>
     public sealed record Moment(DateTimeOffset At, int Rows);
 }

@@ -7,12 +7,12 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Buckets;
 
-/// <summary>A cluster is written to while its bucket fails: it says so meanwhile, catches up afterwards, and restores exactly.</summary>
+/// <summary>A bucket fails under writes. The cluster reports the failure, catches up afterwards, and restores exactly.</summary>
 [Trait("Length", "long")]
 [Collection(AgentRoom.Name)]
 public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output) : IClassFixture<S3Server>
 {
-    /// <summary>For one minute, or as many as MYSQLHA_BUCKET_GONE_MINUTES says.</summary>
+    /// <summary>The bucket is gone for one minute, or for MYSQLHA_BUCKET_GONE_MINUTES.</summary>
     [S3Fact]
     public async Task A_bucket_that_is_gone_is_told_all_the_time_and_gets_everything_when_it_is_back()
     {
@@ -26,12 +26,12 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
         var moments = new List<BucketCluster.Moment>();
         do
         {
-            // Not at every look: a leader that is replaced meanwhile takes its problems with it.
-            moments.Add(await cluster.WriteUntilAsync("it is still told", () => cluster.TellsAsync("there is no bucket"), within: 90));
+            // A single poll may miss the report, because a replaced leader's problems disappear with it.
+            moments.Add(await cluster.WriteUntilAsync("still reported", () => cluster.TellsAsync("there is no bucket"), within: 90));
         }
         while (gone.Elapsed.TotalMinutes < minutes);
 
-        output.WriteLine($"gone for {gone.Elapsed.TotalMinutes:0.0} minutes, with {cluster.Proxy.Seen.Count} requests in vain");
+        output.WriteLine($"gone for {gone.Elapsed.TotalMinutes:0.0} minutes, with {cluster.Proxy.Seen.Count} failed requests");
         Assert.InRange(cluster.Proxy.Seen.Count, 1, 60 + (int)(gone.Elapsed.TotalSeconds / 2));
         cluster.Proxy.From((_, _) => Fault.None);
         var last = await cluster.UntilCaughtUpAsync();
@@ -52,11 +52,11 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
         await cluster.StartAsync();
         var proxy = cluster.Proxy;
         var moments = new List<BucketCluster.Moment>();
-        (string Told, Func<string, int, Fault> Faults)[] lasting =
+        (string Message, Func<string, int, Fault> Faults)[] lasting =
         [
             ("answered SlowDown", (_, _) => Fault.Answer(503, "SlowDown")),
             ("answered InternalError", (_, _) => Fault.Answer(500, "InternalError")),
-            ("no room is left", (method, _) => method == "PUT" ? Fault.Answer(403, "QuotaExceeded") : Fault.None),
+            ("no space is left", (method, _) => method == "PUT" ? Fault.Answer(403, "QuotaExceeded") : Fault.None),
             ("is archived: ", (method, _) => method == "PUT" ? new Fault(FaultKind.AnswerLost) : Fault.None),
         ];
         foreach (var (told, faults) in lasting)
@@ -69,18 +69,18 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
 
         // The alarm does not wait for the time-out of the call.
         proxy.From((_, _) => new Fault(FaultKind.Silence));
-        await cluster.UntilToldAsync("slow or silent");
+        await cluster.UntilToldAsync("slow, does not answer");
         moments.Add(await cluster.UntilToldAsync("did not answer within"));
         proxy.From((_, _) => Fault.None);
         await cluster.UntilCaughtUpAsync();
 
-        // They stay expired; the agents find new ones in the file without a restart.
+        // The old credentials stay expired; the agents find new ones in the file without a restart.
         proxy.Expired = BucketCluster.FirstKey;
         moments.Add(await cluster.UntilToldAsync("ExpiredToken"));
         cluster.WriteCredentials("AKIDNEXT");
         await cluster.UntilCaughtUpAsync();
 
-        // The agents sign by the service's clock, so nobody has to do anything.
+        // The agents sign requests with the service's time, so no operator action is needed.
         foreach (var hours in (int[])[2, 0])
         {
             var refused = proxy.Skewed;
@@ -89,7 +89,7 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
             await cluster.UntilCaughtUpAsync();
         }
 
-        // A list has a thousand objects in a page: the next leader and the restore have to look beyond it.
+        // A listing has a thousand objects per page, so the next leader and the restore must read further pages.
         proxy.From((_, before) => (before % 100) switch
         {
             20 => Fault.Answer(503, "SlowDown"),

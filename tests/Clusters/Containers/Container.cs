@@ -9,21 +9,21 @@ namespace MySqlHa.Tests.Clusters.Containers;
 /// <summary>A container, by its name.</summary>
 internal sealed record Container(string Name)
 {
-    /// <summary>Where its ports are published: nobody else's on this machine.</summary>
+    /// <summary>The address for published ports, used by nothing else on this machine.</summary>
     public const string Host = "127.0.84.11";
 
     public static Task<string> PodmanAsync(params string[] words) => Shell.MustAsync("podman", words);
 
     public Task<string> RunAsync(params string[] words) => PodmanAsync(["exec", Name, .. words]);
 
-    /// <summary>All that it wrote since it was made.</summary>
+    /// <summary>The container's output since its creation.</summary>
     public async Task<string> LogAsync()
     {
         var result = await Shell.RunAsync("podman", ["logs", Name]);
         return result.Out + result.Error;
     }
 
-    /// <summary>As Docker and Compose do it in intervals.</summary>
+    /// <summary>Repeats the health check, as Docker and Compose do, until it passes.</summary>
     public async Task HealthyAsync(double within)
     {
         try
@@ -38,7 +38,7 @@ internal sealed record Container(string Name)
         }
     }
 
-    /// <summary>Runs a statement through a published port, as often as it takes.</summary>
+    /// <summary>Runs a statement through a published port, retrying until it succeeds.</summary>
     public static Task DoAsync(int port, string user, string password, string sql, double within = 60) =>
         Eventually.HoldsAsync($"port {port} takes: {sql}", async () =>
         {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Containers;
 
-/// <summary>The image of this build, or the file that MYSQLHA_IMAGE names, and a network. At the end nothing of it is left.</summary>
+/// <summary>Loads this build's image, or the file in MYSQLHA_IMAGE, and creates a network. Removes everything at the end.</summary>
 public sealed class ContainerRoom : IAsyncLifetime
 {
     private const string Mine = "mysqlha-test";
@@ -50,7 +50,7 @@ public sealed class ContainerRoom : IAsyncLifetime
         }
     }
 
-    /// <summary>Starts a container as 'docker run' with these words would.</summary>
+    /// <summary>Starts a container as 'docker run' with these arguments would.</summary>
     internal async Task<Container> RunAsync(string name, params string[] words)
     {
         var container = new Container($"{Mine}-{name}");
@@ -72,10 +72,10 @@ public sealed class ContainerRoom : IAsyncLifetime
         return container;
     }
 
-    /// <summary>In the network where each service has its name.</summary>
+    /// <summary>The arguments that join the network in which services resolve by name.</summary>
     internal string[] InNetwork(string alias) => ["--network", Mine, "--network-alias", alias];
 
-    /// <summary>Their volumes stay until the end.</summary>
+    /// <summary>Removes the containers, but keeps their volumes until the end.</summary>
     internal async Task RemoveContainersAsync()
     {
         foreach (var container in _containers.Distinct())

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Clusters.Containers;
 [Trait("Length", "long")]
 public sealed partial class ContainerTests(ContainerRoom room) : IClassFixture<ContainerRoom>
 {
-    // A machine that is busy with other tests has none of the lease of a second to spare.
+    // A lease of one second is too short on a machine that is busy with other tests.
     private const string Timing = "balanced";
 
     [ContainersFact]
@@ -95,7 +95,7 @@ public sealed partial class ContainerTests(ContainerRoom room) : IClassFixture<C
         _ = await Container.PodmanAsync("start", nodes[leader].Name);
         await AllHealthyAsync(nodes);
 
-        // A container that is stopped has none.
+        // Read the addresses now: a stopped container has none.
         var addresses = new Queue<string>();
         foreach (var node in nodes.Values)
         {
@@ -110,7 +110,7 @@ public sealed partial class ContainerTests(ContainerRoom room) : IClassFixture<C
         Assert.Contains("step down", await nodes[left].RunAsync("mysqlha", "history"), StringComparison.Ordinal);
         var visits = await VisitsAsync();
 
-        // As new containers, each at the address that another node had.
+        // Recreate the containers, each with another node's former address.
         await room.RemoveContainersAsync();
         addresses.Enqueue(addresses.Dequeue());
         foreach (var node in services.Where(s => s.IsNode))

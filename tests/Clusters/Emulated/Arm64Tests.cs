@@ -13,8 +13,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Emulated;
 
 /// <summary>
-/// The program of the package for arm64, under QEMU. The servers are those of this machine, and so are the guards of the cluster: QEMU
-/// tells a process a start time that can differ from the kernel's by a tick, and an agent would take such a guard for dead.
+/// Runs the arm64 package's agent under QEMU. The servers and the cluster's guards run natively: QEMU reports a process start time that can
+/// differ from the kernel's by a tick, so an agent would consider an emulated guard dead.
 /// </summary>
 [Collection(AgentRoom.Name)]
 [Trait("Length", "long")]
@@ -47,7 +47,7 @@ public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : Ow
         var first = await WholeAsync();
         Assert.All(Nodes, node => Assert.Equal("qemu-aarch64-static", Path.GetFileName(new FileInfo($"/proc/{node.Pid}/exe").LinkTarget)));
 
-        // Through the proxies: epoll's events have another layout on arm64.
+        // Through the proxies: epoll's events have a different layout on arm64.
         var (user, password) = first.Account();
         await using var writers = await WritersProbe.StartAsync(
             (last, within) => SandboxCluster.OpenAsync(MysqlDriver.Remote(AgentNode.Address(last), 6446, user, password), within),
@@ -109,7 +109,7 @@ public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : Ow
         return _processes[^1];
     }
 
-    /// <summary>Waits until such a node has acknowledged rows that are sent from now on.</summary>
+    /// <summary>Waits until a matching node has acknowledged rows that are sent from now on.</summary>
     private async Task WrittenAsync(WritersProbe writers, Func<int, bool> by)
     {
         var now = Stopwatch.GetTimestamp();
@@ -118,7 +118,7 @@ public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : Ow
         await writers.ProgressAsync(Stopwatch.GetTimestamp(), Patience);
     }
 
-    /// <summary>Waits until every node says that all are well, and returns the leader.</summary>
+    /// <summary>Waits until every node reports all nodes healthy, and returns the leader.</summary>
     private async Task<AgentNode> WholeAsync()
     {
         var leader = "";

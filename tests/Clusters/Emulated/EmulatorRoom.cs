@@ -6,8 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Emulated;
 
 /// <summary>
-/// The package for arm64 of this build, or the file that MYSQLHA_ARM64_PACKAGE names, and a user namespace in which the kernel gives such
-/// programs to QEMU. The namespace has its own binfmt table, so that of the machine stays as it is, however the tests end.
+/// Provides this build's arm64 package, or the file in MYSQLHA_ARM64_PACKAGE, and a user namespace in which the kernel runs arm64 programs
+/// with QEMU. The namespace has its own binfmt table, so the machine's table stays unchanged however the tests end.
 /// </summary>
 public sealed class EmulatorRoom : IAsyncLifetime
 {
@@ -20,7 +20,7 @@ public sealed class EmulatorRoom : IAsyncLifetime
     private readonly string _files = Directory.CreateTempSubdirectory("mha-arm64-").FullName;
     private Process? _holder;
 
-    /// <summary>The words that start the package's <c>mysqlha</c>. The process keeps its id.</summary>
+    /// <summary>The command that starts the package's <c>mysqlha</c>. The process keeps its id.</summary>
     internal IReadOnlyList<string> Program { get; private set; } = [];
 
     public async Task InitializeAsync()
@@ -37,7 +37,7 @@ public sealed class EmulatorRoom : IAsyncLifetime
         _ = await Shell.MustAsync("dpkg-deb", "--extract", package, _files);
         var emulator = await ToolAsync("fetch-emulator");
 
-        // It ends with its input, and so with this process at the latest.
+        // The holder exits when its input closes, so it cannot outlive this process.
         _holder = Process.Start(new ProcessStartInfo("unshare", ["--user", "--mount", "sh", "-c", "echo made && exec cat"])
         {
             RedirectStandardInput = true,

@@ -3,20 +3,20 @@ namespace MySqlHa.Tests.Clusters.Histories;
 [Flags]
 internal enum Dependency : byte
 {
-    /// <summary>The later one appended behind the earlier one.</summary>
+    /// <summary>The later transaction appended after the earlier one.</summary>
     Write = 1,
 
-    /// <summary>The later one read what the earlier one appended.</summary>
+    /// <summary>The later transaction read what the earlier one appended.</summary>
     Read = 2,
 
-    /// <summary>The earlier one read a list before the later one appended to it.</summary>
+    /// <summary>An anti-dependency: the earlier transaction read a list before the later one appended to it.</summary>
     Older = 4,
 
-    /// <summary>The earlier one was over before the later one began.</summary>
+    /// <summary>The earlier transaction ended before the later one began.</summary>
     Time = 8,
 }
 
-/// <summary>Which transaction must come before which; those that stand in a cycle have no order.</summary>
+/// <summary>The ordering constraints between transactions. Transactions in a cycle have no valid order.</summary>
 internal sealed class DependencyGraph(int nodes)
 {
     private readonly List<(int From, int To, Dependency Kind)> _edges = [];
@@ -31,7 +31,7 @@ internal sealed class DependencyGraph(int nodes)
         }
     }
 
-    /// <summary>No more is added.</summary>
+    /// <summary>Builds the adjacency lists. No edge may be added afterwards.</summary>
     public void Close()
     {
         _first = new int[nodes + 1];
@@ -55,7 +55,7 @@ internal sealed class DependencyGraph(int nodes)
         _edges.Clear();
     }
 
-    /// <summary>Groups of nodes that all reach each other, by Tarjan's algorithm, without recursion.</summary>
+    /// <summary>Finds the strongly connected components with Tarjan's algorithm, without recursion.</summary>
     public IEnumerable<IReadOnlyList<int>> Tangles()
     {
         var (index, low, on) = (new int[nodes], new int[nodes], new bool[nodes]);
@@ -120,14 +120,14 @@ internal sealed class DependencyGraph(int nodes)
         }
     }
 
-    /// <summary>The edges of a kind between nodes of a tangle.</summary>
+    /// <summary>The edges of a kind between nodes of a component.</summary>
     public IEnumerable<(int From, int To)> Within(IReadOnlySet<int> tangle, Dependency kind) =>
         from node in tangle
         from edge in _out[_first[node].._first[node + 1]]
         where edge.Kind == kind && tangle.Contains(edge.To)
         select (node, edge.To);
 
-    /// <summary>The shortest way, over these kinds and within a tangle; null: there is none.</summary>
+    /// <summary>The shortest path over these kinds of edge within a component, or null if there is none.</summary>
     public IReadOnlyList<int>? Way(int from, int to, Dependency kinds, IReadOnlySet<int> tangle)
     {
         var came = new Dictionary<int, int> { [from] = from };

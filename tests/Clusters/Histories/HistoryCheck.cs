@@ -1,9 +1,8 @@
 namespace MySqlHa.Tests.Clusters.Histories;
 
 /// <summary>
-/// Judges a history of lists by the method of Elle (Kingsbury and Alvaro, VLDB 2020): as each value is appended once, the reads tell in
-/// which order all was written, and so which transaction must come before which. Where that goes round in a circle, no serial order
-/// explains it.
+/// Checks a history of lists with the method of Elle (Kingsbury and Alvaro, VLDB 2020). Each value is appended once, so reads reveal the
+/// order of writes, and thus the dependencies between transactions. If these form a cycle, no serial order explains the history.
 /// </summary>
 internal static class HistoryCheck
 {
@@ -64,7 +63,7 @@ internal static class HistoryCheck
     }
 
     /// <summary>
-    /// A node for each end, one behind the other, instead of an edge for each pair. Followers may be behind, so their reads have no time.
+    /// Adds a chain with one node per end time, instead of an edge for each pair. Followers may lag, so their reads get no time edges.
     /// </summary>
     private static void ConnectByTime(DependencyGraph graph, IReadOnlyList<ListTransaction> history, ListOrders orders, int[] ended)
     {

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Histories;
 
-/// <summary>What the judge of histories sees, and what it lets pass.</summary>
+/// <summary>The histories that the checker rejects and accepts.</summary>
 public sealed class HistoryCheckTests
 {
     [Fact]
@@ -37,7 +37,7 @@ public sealed class HistoryCheckTests
         history.AddRange(lists.Select((l, i) => Done(1_000_000 + (i * 10), 5, ListStep.Reads(l.Key, [.. l.Value]))));
         Assert.Empty(HistoryCheck.Judge(history));
 
-        // One acknowledged append less in all that was read of its list.
+        // Remove one acknowledged append from all reads of its list.
         var gone = history.First(t => t.Outcome == Outcome.Committed && t.Steps.Any(s => s.Appended > 0)).Steps.First(s => s.Appended > 0);
         var without = history.Select(t => t with
         {
@@ -78,7 +78,7 @@ public sealed class HistoryCheckTests
         Told(
             "G1c",
             Done(0, 50, ListStep.Append(1, 1), ListStep.Reads(2, 2)), Done(0, 50, ListStep.Append(2, 2), ListStep.Reads(1, 1)));
-        // Lost between two: one read the first list before, and the second behind what the other appended to both.
+        // Read skew: one transaction read the first list before, and the second after, another appended to both.
         Told(
             "G-single",
             Done(0, 50, ListStep.Append(1, 1), ListStep.Append(2, 2)), Done(0, 50, ListStep.Reads(1), ListStep.Reads(2, 2)),

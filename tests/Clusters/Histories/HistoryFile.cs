@@ -5,7 +5,7 @@ namespace MySqlHa.Tests.Clusters.Histories;
 
 /// <summary>
 /// A history on disk, a transaction in each line: <c>{"client":3,"follower":false,"began":1200,"ended":5600,"outcome":"Committed",
-/// "steps":[["append",7,41],["read",7,[40,41]]]}</c>. README.md beside it says what is what.
+/// "steps":[["append",7,41],["read",7,[40,41]]]}</c>. README.md in this folder describes the fields.
 /// </summary>
 internal static class HistoryFile
 {

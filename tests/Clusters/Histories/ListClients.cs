@@ -7,8 +7,8 @@ using MySqlHa.Replication;
 
 namespace MySqlHa.Tests.Clusters.Histories;
 
-/// <summary>Clients that append to lists and read them, in transactions, and keep what they did and were told.</summary>
-/// <param name="connect">Opens a connection to the leader or, where true, to a follower.</param>
+/// <summary>Clients that append to lists and read them, in transactions, and record their operations and results.</summary>
+/// <param name="connect">Opens a connection to the leader or, if true, to a follower.</param>
 internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int seed) : IAsyncDisposable
 {
     public const string Serializable = "SERIALIZABLE";
@@ -17,7 +17,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Refused before anything is written: read-only, a lock waited for in vain, a deadlock.</summary>
+    /// <summary>Errors after which nothing is written: read-only, lock wait timeout, deadlock.</summary>
     private static readonly int[] Refusals = [1290, 1836, 1205, 1213];
 
     private readonly Dictionary<string, (ListPlace Lists, ConcurrentQueue<ListTransaction> History)> _levels = new()
@@ -53,7 +53,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         }
     }
 
-    /// <summary>Ends the clients, and reads every list at the leader: what is missing then is lost.</summary>
+    /// <summary>Stops the clients and reads every list on the leader. Any value that is missing then is lost.</summary>
     public async Task EndAsync()
     {
         await _stop.CancelAsync();
@@ -116,7 +116,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         return connection;
     }
 
-    /// <summary>False where the connection is not to be used any more.</summary>
+    /// <summary>Returns false if the connection must not be reused.</summary>
     private async Task<bool> TransactAsync(DbConnection connection, int client, string level, bool follower, Random random)
     {
         var (lists, history) = _levels[level];
@@ -151,7 +151,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         }
         catch (Exception e) when (IsOfTheServer(e))
         {
-            // As it is: with no answer to the commit nothing is known.
+            // Keep the outcome: it is unknown if the commit got no reply.
         }
 
         history.Enqueue(new ListTransaction(client, follower, began, Now, outcome, steps.ToImmutable()));

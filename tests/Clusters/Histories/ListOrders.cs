@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace MySqlHa.Tests.Clusters.Histories;
 
-/// <summary>The order of each list's values, from what was read of it, and all that is wrong with one list alone.</summary>
+/// <summary>Infers the order of each list's values from its reads, and finds the anomalies within single lists.</summary>
 internal sealed class ListOrders
 {
     private readonly List<Anomaly> _anomalies = [];
     private readonly Dictionary<long, (int Transaction, bool LastOfList)> _writers = [];
     private readonly Dictionary<long, ImmutableArray<long>> _orders = [];
-    private readonly Dictionary<long, long> _lastRead = []; // when the last read at the leader of it began
+    private readonly Dictionary<long, long> _lastRead = []; // the start time of each list's last read on the leader
 
     public ListOrders(IReadOnlyList<ListTransaction> history)
     {
@@ -55,12 +55,12 @@ internal sealed class ListOrders
 
     public IReadOnlyList<Anomaly> Anomalies => _anomalies;
 
-    /// <summary>By transaction: it counts. One without an answer does where something of it was read.</summary>
+    /// <summary>Whether each transaction counts as committed. One without a reply does if any of its values was read.</summary>
     public bool[] Committed { get; }
 
     public ImmutableArray<long> Of(long list) => _orders.GetValueOrDefault(list, []);
 
-    /// <summary>-1: nobody known.</summary>
+    /// <summary>The transaction that appended a value, or -1 if it is unknown.</summary>
     public int WriterOf(long value) => _writers.TryGetValue(value, out var writer) ? writer.Transaction : -1;
 
     private void Add(string kind, string what) => _anomalies.Add(new Anomaly(kind, what));
@@ -99,7 +99,7 @@ internal sealed class ListOrders
             return;
         }
 
-        // Whose list was not read since is not known to be lost.
+        // An append counts as lost only if its list was read afterwards.
         var missing = transaction.Steps.Where(s => s.Appended > 0 && !Of(s.List).Contains(s.Appended)
             && _lastRead.GetValueOrDefault(s.List) > transaction.Ended).ToList();
         if (missing.Count > 0)

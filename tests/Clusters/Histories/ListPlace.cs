@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Clusters.Histories;
 
-/// <summary>Which lists are in use, and the next number: a list that is long is left alone, so that reads stay short.</summary>
+/// <summary>Tracks the lists in use and the next value. Long lists are retired to keep reads short.</summary>
 /// <param name="first">Lists are numbered from here on.</param>
 internal sealed class ListPlace(long first = 1)
 {

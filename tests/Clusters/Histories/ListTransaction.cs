@@ -6,15 +6,15 @@ internal enum Outcome
 {
     Committed,
 
-    /// <summary>It never asked for its commit, or was refused it.</summary>
+    /// <summary>COMMIT was never sent, or was refused.</summary>
     RolledBack,
 
-    /// <summary>It asked for its commit, and nobody answered.</summary>
+    /// <summary>COMMIT was sent, but got no reply.</summary>
     Unknown,
 }
 
-/// <summary>A value put at the end of a list, or what a list was read to hold.</summary>
-/// <param name="Appended">Given once in the whole history; 0: the step is a read.</param>
+/// <summary>An append to a list, or a read with its result.</summary>
+/// <param name="Appended">A value that is unique in the history, or 0 for a read.</param>
 internal readonly record struct ListStep(long List, long Appended, ImmutableArray<long> Read)
 {
     public static ListStep Append(long list, long value) => new(list, value, []);
@@ -24,8 +24,8 @@ internal readonly record struct ListStep(long List, long Appended, ImmutableArra
     public override string ToString() => Appended > 0 ? $"append {Appended} to {List}" : $"read {List}: [{string.Join(' ', Read)}]";
 }
 
-/// <summary>What one client did in one transaction, and what it was told.</summary>
-/// <param name="Follower">It read from a follower, which may be behind.</param>
+/// <summary>One transaction of a client, with the results that it received.</summary>
+/// <param name="Follower">The transaction read from a follower, which may be behind.</param>
 /// <param name="Began">Before its first statement was sent, in microseconds of a clock that all clients share.</param>
 /// <param name="Ended">After the answer to its last one.</param>
 internal sealed record ListTransaction(int Client, bool Follower, long Began, long Ended, Outcome Outcome, ImmutableArray<ListStep> Steps)

@@ -7,8 +7,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Rolling;
 
 /// <summary>
-/// A node as a machine has it: programs of several versions side by side, a link that names the one in use, and services for agent and
-/// guard. Commands are typed on it as the documentation shows them.
+/// A node laid out as on a real machine: several versions side by side, a link to the active one, and services for agent and guard. It runs
+/// commands exactly as the documentation shows them.
 /// </summary>
 internal sealed class InstalledNode : IAsyncDisposable
 {
@@ -38,10 +38,10 @@ internal sealed class InstalledNode : IAsyncDisposable
 
     public AgentNode Agent { get; }
 
-    /// <summary>As a machine's start does.</summary>
+    /// <summary>Starts guard and agent, as at boot.</summary>
     public void Start()
     {
-        // The real path, as the kernel shows a service's program: what runs stays what it is when the link changes.
+        // Use the resolved path, as the kernel shows it for a service, so that changing the link does not affect running processes.
         var version = new DirectoryInfo(Path.Combine(_opt, "current")).ResolveLinkTarget(returnFinalTarget: true)!;
         var program = Path.Combine(version.FullName, "mysqlha");
         _ = Directory.CreateDirectory(Agent.Data);
@@ -52,11 +52,11 @@ internal sealed class InstalledNode : IAsyncDisposable
         Agent.Start();
     }
 
-    /// <summary>What the agent of an installed version calls itself.</summary>
+    /// <summary>The version string that an installed agent reports.</summary>
     public string VersionOf(string name) =>
         FileVersionInfo.GetVersionInfo(Path.Combine(_opt, "versions", name, "mysqlha.dll")).ProductVersion!.Split('+')[0];
 
-    /// <summary>Runs one line that an operator would type on this machine; returns what it printed, and fails where it fails.</summary>
+    /// <summary>Runs an operator's command line on this node, asserts that it succeeds, and returns its output.</summary>
     public async Task<string> TypeAsync(string line)
     {
         if (line == "systemctl restart mysqlha-guard mysqlha")
@@ -84,7 +84,7 @@ internal sealed class InstalledNode : IAsyncDisposable
         return output;
     }
 
-    /// <summary>Which mysqld runs: its process, and since when.</summary>
+    /// <summary>Identifies the running mysqld by its pid and start time.</summary>
     public async Task<string> MysqldAsync()
     {
         var pid = 0;

@@ -18,10 +18,10 @@ public sealed record Release(string Version, string Commit)
                 : throw new InvalidOperationException($"{List}: '{string.Join(' ', words)}' is not a version and its commit")),
     ];
 
-    /// <summary>Why no agent of a release can be built here; null: all can.</summary>
+    /// <summary>Why a released agent cannot be built here, or null if all can.</summary>
     public static string? Missing { get; } = All.Select(r => Tool("--can", r.Commit)).FirstOrDefault(t => t.Exit != 0).Errors;
 
-    /// <summary>The folder of its program; it is built where it was not yet.</summary>
+    /// <summary>Returns the folder of the release's agent, and builds it if necessary.</summary>
     public string Folder()
     {
         var (exit, output, errors) = Tool(Commit);
@@ -46,7 +46,7 @@ public sealed record Release(string Version, string Commit)
     }
 }
 
-/// <summary>A test with agents of every release; skipped, with the reason, where the history lacks one.</summary>
+/// <summary>A test with agents of every release; skipped, with the reason, if the git history lacks one.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class ReleasesTheoryAttribute : TheoryAttribute
 {

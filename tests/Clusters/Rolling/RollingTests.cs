@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Rolling;
 
 /// <summary>
-/// A cluster of a released version is rolled over to today's agent under writes, one node after the other, by the commands that
-/// docs/operations.md gives, with changes of leader while both versions are there.
+/// Upgrades a cluster from a released version to the current agent, node by node and under write load, with the commands from
+/// docs/operations.md. The leader changes while the versions are mixed.
 /// </summary>
 [Collection(AgentRoom.Name)]
 public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifetime
@@ -49,7 +49,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         var (first, second) = (_nodes.First(n => n != leader), _nodes.Last(n => n != leader));
         await UpgradeAsync(first, Today);
 
-        // The new one takes over from an old one on purpose, and an old one from the new one by force.
+        // Switch over from an old agent to the new one, then fail over from the new one to an old one.
         await SwitchOverAsync(leader, first);
         await AllOkAsync();
         await KillMysqldAsync(first, writers);
@@ -61,7 +61,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         }
 
         await AllRunAsync(Today);
-        // Of two nodes the old agent started the server.
+        // On two nodes, the old agent started the server.
         await first.Agent.UntilAsync(
             "clients can verify every server",
             async () => IsWhole(await first.Agent.ViewAsync(), m => m.GetProperty("certificate").GetString() == "cluster"),
@@ -69,7 +69,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         await CheckRowsAsync(writers);
     }
 
-    /// <summary>With a change of leader at every mixture of versions. Nothing is used that the old one does not have.</summary>
+    /// <summary>Changes the leader at every mix of versions. Uses no feature that the old version lacks.</summary>
     [ReleasesTheory]
     [MemberData(nameof(Releases))]
     [Trait("Length", "long")]
@@ -107,7 +107,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         Note($"three nodes of {release} are a cluster");
     }
 
-    /// <summary>By the commands of the documentation: neither mysqld nor the epoch may notice.</summary>
+    /// <summary>Runs the documented commands, which must neither restart mysqld nor change the epoch.</summary>
     private async Task UpgradeAsync(InstalledNode node, string version)
     {
         var (mysqld, epoch) = (await node.MysqldAsync(), await EpochAsync());
@@ -122,7 +122,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         Note($"{node.Agent.Host} runs {version}");
     }
 
-    /// <summary>What docs/operations.md has people type on each node that has no package: releases before 0.2.0 had none.</summary>
+    /// <summary>The commands from docs/operations.md for nodes without a package. Releases before 0.2.0 had none.</summary>
     private static IReadOnlyList<string> Documented()
     {
         var lines = Repository.Lines("docs/operations.md").SkipWhile(l => l != "## Upgrading the agent")
@@ -155,7 +155,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         Note($"{(await LeaderAsync()).Agent.Host} took over, {writers.LargestGap(killed).TotalSeconds:0.0} s without a write");
     }
 
-    /// <summary>Every node says that all are well.</summary>
+    /// <summary>Waits until every node reports that all are healthy.</summary>
     private async Task AllOkAsync()
     {
         foreach (var node in _nodes)
@@ -168,7 +168,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         view.GetProperty("members").EnumerateArray().ToList() is { Count: 3 } members
         && members.All(m => m.GetProperty("health").GetString() == "ok" && m.GetProperty("role").GetString() != "none" && fits(m));
 
-    /// <summary>Every node says that all are well and run this version.</summary>
+    /// <summary>Waits until every node reports that all are healthy and run this version.</summary>
     private async Task AllRunAsync(string version)
     {
         foreach (var node in _nodes)

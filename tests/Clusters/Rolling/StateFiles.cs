@@ -8,11 +8,11 @@ using MySqlHa.Storage;
 
 namespace MySqlHa.Tests.Clusters.Rolling;
 
-/// <summary>What an agent that was stopped left in its state directory, read by today's code.</summary>
+/// <summary>Reads the state directory of a stopped agent with the current code.</summary>
 internal static class StateFiles
 {
     /// <summary>
-    /// What is not read whole, a sentence each. Works on a copy: the agent that comes is to find the files as they were left.
+    /// Returns one sentence for each item that is not read completely. Works on a copy, so that the next agent finds the files unchanged.
     /// </summary>
     public static IReadOnlyList<string> Lost(string data)
     {
@@ -69,7 +69,7 @@ internal static class StateFiles
         }
     }
 
-    /// <summary>All that was written is there again when today's classes write what they read.</summary>
+    /// <summary>Checks that all stored values survive a round trip through the current classes.</summary>
     private static IEnumerable<string> Json<T>(string what, byte[] written, JsonTypeInfo<T> type)
     {
         var again = JsonSerializer.SerializeToUtf8Bytes(JsonSerializer.Deserialize(written, type)!, type);

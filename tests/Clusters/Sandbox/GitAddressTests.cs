@@ -7,8 +7,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Sandbox;
 
 /// <summary>
-/// What people get from the repository's git address, and nothing else of this checkout: the sandbox of the README, and the component that
-/// <c>pulumi package add</c> runs.
+/// Tests a fresh git clone, without any other file of this checkout: the README's sandbox, and the component that <c>pulumi package add</c>
+/// runs.
 /// </summary>
 [Collection(ClusterRoom.Name)]
 public sealed class GitAddressTests : IAsyncLifetime
@@ -65,11 +65,11 @@ public sealed class GitAddressTests : IAsyncLifetime
         return result.Out;
     }
 
-    /// <summary>A test with git; a downloaded archive has no address of its own.</summary>
+    /// <summary>A test that needs a git repository. A downloaded archive cannot be cloned.</summary>
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class GitFactAttribute : FactAttribute
     {
         public GitFactAttribute() =>
-            Skip = Path.Exists(Path.Combine(Repository.Root, ".git")) ? null : "these sources are no git repository";
+            Skip = Path.Exists(Path.Combine(Repository.Root, ".git")) ? null : "these sources are not a git repository";
     }
 }

@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Clusters.Sandbox;
 /// <summary>Commands of the sandbox that delete data, on a real terminal and without one.</summary>
 public sealed class SandboxQuestionTests
 {
-    /// <param name="typed">Null: there is no terminal.</param>
+    /// <param name="typed">The user's input, or null if there is no terminal.</param>
     [Theory]
     [InlineData("replace 2", "no", "(node2)", 4, true)]
     [InlineData("reinit 2", "node1", "(node2)", 4, true)]

@@ -5,7 +5,7 @@ namespace MySqlHa.Tests.Clusters.Sandbox;
 
 public sealed class SpareMemoryTests
 {
-    /// <summary>Of 16 GiB with 8 GiB free, on a small laptop, in a small container, and where nothing is told.</summary>
+    /// <summary>Cases include 8 of 16 GiB free, a small laptop, a small container, and no MemAvailable line.</summary>
     [Theory]
     [InlineData("MemAvailable:    8388608 kB", 1L << 34, 3, 1092)]
     [InlineData("MemAvailable:   33554432 kB", 1L << 36, 3, 1280)]

@@ -32,7 +32,7 @@ internal sealed class TemporarySandbox : IDisposable
 
     public LiveProcess Run(params string[] words)
     {
-        // A shell that waits for input is one process with any command line, and ends with us.
+        // A shell that waits for input is one process with any command line, and exits with this process.
         var start = new ProcessStartInfo("/bin/sh") { RedirectStandardInput = true };
         foreach (var word in new[] { "-c", "read -r _" }.Concat(words))
         {

@@ -10,7 +10,7 @@ internal static class AgentPackage
     /// <summary>Returns the path of the package.</summary>
     public static async Task<string> MakeAsync(string version, string folder)
     {
-        // Builds it where it is not there yet.
+        // Builds the agent if necessary.
         _ = await Shell.MustAsync(Path.Combine(Repository.Root, "sandbox"), "--help");
         var architecture = (await Shell.MustAsync("dpkg", "--print-architecture")).Trim();
         return DebianPackage.Write(Path.Combine(Repository.Root, ".sandbox", "bin"), version, architecture, folder);

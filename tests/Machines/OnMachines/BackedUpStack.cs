@@ -33,7 +33,7 @@ public sealed class BackedUpStack : IAsyncLifetime, IDisposable
 
     public void Dispose() => _bucket?.Dispose();
 
-    /// <summary>Asked for by the first test: where machines cannot be made, all are skipped.</summary>
+    /// <summary>Called by the first test, because all tests are skipped if machines cannot be created.</summary>
     internal async Task OpenAsync()
     {
         await new MachineNetwork(Room.Place).UpAsync(Room.Network);
@@ -41,7 +41,7 @@ public sealed class BackedUpStack : IAsyncLifetime, IDisposable
         await _bucket.InitializeAsync();
     }
 
-    /// <summary>Gives all machines what opens the bucket.</summary>
+    /// <summary>Installs the bucket's credentials on all machines.</summary>
     internal async Task AdmitAsync()
     {
         foreach (var machine in Room.Machines)

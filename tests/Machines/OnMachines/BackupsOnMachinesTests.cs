@@ -5,7 +5,7 @@ using Xunit;
 namespace MySqlHa.Tests.Machines.OnMachines;
 
 /// <summary>
-/// The stack's keys <c>backup</c> and <c>restoreFrom</c> with real agents. A story: each test goes on where the one before it ended.
+/// The stack's keys <c>backup</c> and <c>restoreFrom</c> with real agents. The tests run in order and share state.
 /// </summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
@@ -49,7 +49,7 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
             ["restoreFrom"] = $"s3://{S3Server.Bucket}/mysql", ["restoreKey"] = stack.Key,
         };
 
-        // Its new machines have nothing that opens the bucket.
+        // The new machines have no credentials for the bucket.
         var (good, told) = await stack.Room.UpAsync(restored);
         Assert.False(good, told);
         Assert.Contains("credentials", told, StringComparison.Ordinal);

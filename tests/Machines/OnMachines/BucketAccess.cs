@@ -1,10 +1,10 @@
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>Gives a machine what opens the tests' bucket, as an image or a role would.</summary>
+/// <summary>Gives a machine credentials for the tests' bucket, as an image or a role would.</summary>
 internal static class BucketAccess
 {
     /// <summary>
-    /// Takes <see cref="Credentials"/> from standard input. The SDK shall not look for others, neither in the agent nor in commands.
+    /// Reads <see cref="Credentials"/> from standard input, and stops the SDK from searching for others, in the agent and in commands.
     /// </summary>
     public const string Command =
         "sudo install -m 0600 -o mysqlha -g mysqlha /dev/stdin /etc/mysqlha/bucket && sudo mkdir -p /etc/systemd/system/mysqlha.service.d"

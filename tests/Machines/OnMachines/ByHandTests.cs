@@ -6,7 +6,7 @@ using static MySqlHa.Tests.Unit.Documents.InstallPageTests;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>docs/install.md line by line. A story: each test goes on where the one before it ended.</summary>
+/// <summary>Follows docs/install.md line by line. The tests run in order and share state.</summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
 public sealed class ByHandTests(InstallRoom room) : IClassFixture<InstallRoom>
@@ -21,7 +21,7 @@ public sealed class ByHandTests(InstallRoom room) : IClassFixture<InstallRoom>
         await room.OpenAsync();
         await room.OpenArchiveAsync();
         await room.BootAsync("db1", "db2", "db3");
-        // As on a Debian 12 or 13, whose archive has none.
+        // As on Debian 12 or 13, whose archive has no MySQL.
         _ = await room.TypeAsync(
             room.Named("db3"),
             "printf 'Package: mysql-server-core mysql-client-core\\nPin: release *\\nPin-Priority: -1\\n' >/etc/apt/preferences.d/none");
@@ -60,7 +60,7 @@ public sealed class ByHandTests(InstallRoom room) : IClassFixture<InstallRoom>
 
         _ = await room.TypeAsync(second, "systemd-run --on-active=1 reboot");
         Assert.True(await Shell.UntilAsync(() => Task.FromResult(!second.IsRunning), TimeSpan.FromSeconds(90)), "db2 does not go down");
-        // A container ends where a machine would start again.
+        // A container exits instead of rebooting.
         await room.Room.BootAsync(second);
         await second.WaitForSshAsync(TimeSpan.FromSeconds(90));
         _ = await room.TypeAsync(second, "mysqlha wait --timeout 120");

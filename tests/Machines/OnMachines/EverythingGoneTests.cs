@@ -10,8 +10,8 @@ using Xunit;
 namespace MySqlHa.Tests.Machines.OnMachines;
 
 /// <summary>
-/// docs/backups.md on machines: a cluster is backed up to a bucket, all of its machines are lost, and new ones begin with its data. They
-/// have the backup key, and nothing else of it.
+/// Follows docs/backups.md: a cluster is backed up to a bucket and loses all machines. New machines restore its data, with only the backup
+/// key.
 /// </summary>
 [Collection("machines")]
 public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
@@ -73,7 +73,7 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
             _ = await SandboxCluster.DoAsync(connection, $"INSERT INTO shop.orders VALUES ({Rows + 1}, NOW(6))", within: 10);
         }
 
-        // Backups of its own, beside those of the lost cluster.
+        // The new cluster writes its own backups next to those of the lost one.
         await ListedAsync(machines[0], backups => backups.Copies.Count == 1);
     }
 
@@ -92,7 +92,7 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
             + $" --endpoint {Endpoint} --credentials /etc/mysqlha/bucket";
     }
 
-    /// <summary>Machines with the package, the backup key, and what opens the bucket.</summary>
+    /// <summary>Machines with the package, the backup key, and the bucket's credentials.</summary>
     private async Task<(Machine[] Machines, PackagedMachines Cluster)> BeginAsync(string package, string key, params byte[] hosts)
     {
         var machines = await Task.WhenAll(hosts.Select(host => _room.BootAsync($"db{host}", host)));

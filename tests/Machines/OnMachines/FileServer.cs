@@ -3,13 +3,13 @@ using System.Net.Sockets;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>Gives the files of a folder to machines, in place of the servers that a document names.</summary>
+/// <summary>Serves the files of a folder to machines, in place of the servers that a document names.</summary>
 internal sealed class FileServer : IDisposable
 {
     private readonly HttpListener _listener = new();
     private readonly string _folder;
 
-    /// <param name="address">Of this host, in the machines' network.</param>
+    /// <param name="address">This host's address in the machines' network.</param>
     public FileServer(string address, string folder)
     {
         _folder = folder;
@@ -65,7 +65,7 @@ internal sealed class FileServer : IDisposable
         }
         catch (HttpListenerException)
         {
-            // Whoever asked has enough.
+            // The client closed the connection.
         }
     }
 }

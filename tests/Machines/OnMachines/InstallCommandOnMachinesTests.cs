@@ -5,7 +5,7 @@ using static MySqlHa.Tests.Unit.Documents.InstallPageTests;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary><c>mysqlha install</c> from nothing. A story: each test goes on where the one before it ended.</summary>
+/// <summary><c>mysqlha install</c> on fresh machines. The tests run in order and share state.</summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
 public sealed class InstallCommandOnMachinesTests(InstallRoom room) : IClassFixture<InstallRoom>
@@ -30,7 +30,7 @@ public sealed class InstallCommandOnMachinesTests(InstallRoom room) : IClassFixt
         run.Expect(0);
         Assert.Contains(lines[1].Said, run.Output, StringComparison.Ordinal);
         Assert.Contains("db2: installs MySQL ", run.Output, StringComparison.Ordinal);
-        // As the command itself says.
+        // Use the client command from the output.
         var client = run.Output.Split('\n').First(l => l.Contains("ssh -t db1 sudo mysql", StringComparison.Ordinal)).Trim();
         const string Sql = "CREATE DATABASE shop; CREATE TABLE shop.a (id INT PRIMARY KEY); INSERT shop.a VALUES (7); TABLE shop.a";
         var written = await room.TypeHereAsync($"echo '{Sql}' | {client}", room.Room.Folder);
@@ -73,7 +73,7 @@ public sealed class InstallCommandOnMachinesTests(InstallRoom room) : IClassFixt
 
         await room.Room.BootAsync(room.Named("db3"));
         await room.Named("db3").WaitForSshAsync(TimeSpan.FromSeconds(90));
-        // The words of the page, and the package for the machine that has none.
+        // The documented command, plus the package for the new machine.
         var added = await TypeAsync($"mysqlha install db1 db2 db3 db4 --package {PackageFile}");
         added.Expect(0);
         Assert.Matches("db4 +[0-9.]+ +[0-9a-f]+ +(learner|voter) +follower +ok", await room.TypeAsync(room.Named("db1"), "mysqlha status"));

@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 /// <summary>Machines on which docs/install.md is followed, with the packages and the archive that it names.</summary>
 public sealed class InstallRoom : IAsyncLifetime, IDisposable
 {
-    /// <summary>That a login has; sudo's may lack the folders of what no package brought.</summary>
+    /// <summary>The PATH of a root login. The PATH under sudo may lack the folders of unpackaged programs.</summary>
     private const string PathOfRoot = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private readonly string _program = SshMachine.Program;
@@ -18,15 +18,15 @@ public sealed class InstallRoom : IAsyncLifetime, IDisposable
 
     internal MachineRoom Room => _room!;
 
-    /// <summary>ssh by the names of the machines, as a workstation's own configuration has it.</summary>
+    /// <summary>An ssh wrapper that knows the machines by name, like a workstation's ssh configuration.</summary>
     internal string Ssh => Path.Combine(Room.Folder, "ssh");
 
     internal IReadOnlyList<Machine> Machines => [.. _machines.Values];
 
-    /// <summary>Debian's word for the architecture of this host.</summary>
+    /// <summary>Debian's name for the architecture of this host.</summary>
     internal string Architecture { get; private set; } = "";
 
-    // Opened by the first test: where machines cannot be made, all are skipped and this is set up nevertheless.
+    // The first test opens the fixture: this method runs even if all tests are skipped because machines cannot be created.
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
@@ -47,7 +47,7 @@ public sealed class InstallRoom : IAsyncLifetime, IDisposable
         var served = Path.Combine(Room.Folder, "served");
         var release = Directory.CreateDirectory(Path.Combine(served, "releases", "download", $"v{Repository.Version}")).FullName;
         var package = Path.GetFileName(await AgentPackage.MakeAsync(Repository.Version, release));
-        // As the workflow writes them, with those of files that this machine does not download.
+        // Like the workflow's checksums, including files that this machine does not download.
         var sums = await Shell.RunAsync("sha256sum", ["--", package], folder: release);
         await File.WriteAllTextAsync(Path.Combine(release, "SHA256SUMS"), $"{sums.Out}{new string('0', 64)}  another_file.tar\n");
         _server = new FileServer(MachineNetwork.Gateway(Room.Network), served);
@@ -95,13 +95,13 @@ public sealed class InstallRoom : IAsyncLifetime, IDisposable
 
     internal Machine Named(string name) => _machines[name];
 
-    /// <summary>Types a line as root, who agrees to what is asked; returns all that it said.</summary>
+    /// <summary>Runs a line as root, answers yes to prompts, and returns all output.</summary>
     internal Task<string> TypeAsync(Machine machine, string line) => Room.SaysAsync(
         machine,
         "sudo bash -s 2>&1",
         $"export DEBIAN_FRONTEND=noninteractive PATH={PathOfRoot}\n{{ {Here(line)}\n}} < <(yes)\n");
 
-    /// <summary>Types a line on this host, where ssh knows the machines.</summary>
+    /// <summary>Runs a line on this host, where ssh knows the machines.</summary>
     internal async Task<string> TypeHereAsync(string line, string folder)
     {
         var path = $"{Room.Folder}:{Environment.GetEnvironmentVariable("PATH")}";
@@ -110,7 +110,7 @@ public sealed class InstallRoom : IAsyncLifetime, IDisposable
         return result.Out + result.Error;
     }
 
-    /// <summary>A text of the page with the addresses that are meant here.</summary>
+    /// <summary>Substitutes this test's addresses into text from the page.</summary>
     internal string Here(string text) => text
         .Replace("REPOSITORY", _server!.Link, StringComparison.Ordinal)
         .Replace("https://repo.mysql.com", _server.Link, StringComparison.Ordinal)

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>A network whose machines are reached through one ssh server alone, as companies have them.</summary>
+/// <summary>A network whose machines are reachable only through a jump host.</summary>
 [Collection("machines")]
 public sealed class JumpHostTests(StackRoom room) : IClassFixture<StackRoom>, IDisposable
 {
@@ -36,7 +36,7 @@ public sealed class JumpHostTests(StackRoom room) : IClassFixture<StackRoom>, ID
         var (good, told) = await room.UpAsync(settings);
         Assert.True(good, told);
 
-        // The way that the outputs name; the password is read where it is.
+        // Connect as the outputs describe, with the password file on the leader.
         var leader = room.At(room.Output("leaderIp"));
         Assert.Equal(leader.Record.Address, room.Output("leaderPrivateIp"));
         const string Write = "sudo mysql --defaults-extra-file=/var/lib/mysqlha/client.cnf "
@@ -66,7 +66,7 @@ public sealed class JumpHostTests(StackRoom room) : IClassFixture<StackRoom>, ID
         return (machine, key, hostKey.Out.Trim());
     }
 
-    /// <summary>From this host, which runs the program; the machines reach each other.</summary>
+    /// <summary>Blocks direct connections from this host. The machines still reach each other.</summary>
     private async Task BlockAsync(string jump)
     {
         var blocked = await Shell.RunAsync(

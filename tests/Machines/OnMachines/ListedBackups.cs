@@ -4,11 +4,11 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>What <c>mysqlha backup list</c> says on a machine.</summary>
+/// <summary>The parsed output of <c>mysqlha backup list</c>.</summary>
 internal sealed record ListedBackups(DateTimeOffset? Until, IReadOnlyList<JsonElement> Copies)
 {
     /// <summary>Waits for backups that fit, and fails with the last answer.</summary>
-    /// <param name="says">Types a command on the machine.</param>
+    /// <param name="says">Runs a command on the machine.</param>
     public static async Task ExpectAsync(Func<string, Task<string>> says, Func<ListedBackups, bool> condition)
     {
         var answer = "";

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>Looks all the time which machines run a mysqld: a majority must, whatever is done to them one after the other.</summary>
+/// <summary>Polls which machines run mysqld, to check that a majority always does.</summary>
 internal sealed class MysqldWatch : IAsyncDisposable
 {
     private readonly StackRoom _room;

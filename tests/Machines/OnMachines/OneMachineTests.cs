@@ -4,10 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>
-/// One machine whose agent is alone: its disk grows under it, and it becomes the first of three. A story: each test goes on where the one
-/// before it ended.
-/// </summary>
+/// <summary>A standalone node grows its disk online and then becomes the first of three. The tests run in order and share state.</summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
 public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
@@ -99,9 +96,7 @@ public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
 
     private static string Kind => MayGrowExt4() ? "ext4" : "xfs";
 
-    /// <summary>
-    /// Whether the kernel lets this host grow an ext4 in use, which wants CAP_SYS_RESOURCE of it. An xfs wants less.
-    /// </summary>
+    /// <summary>Whether this host may grow a mounted ext4, which needs CAP_SYS_RESOURCE. Growing xfs does not.</summary>
     internal static bool MayGrowExt4()
     {
         const int SysResource = 24;
@@ -109,7 +104,7 @@ public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
         return ((ulong.Parse(line.Split('\t')[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture) >> SysResource) & 1) == 1;
     }
 
-    /// <summary>The volume of a machine that is not wholly prepared yet is made one of xfs by hand; the stack goes on with it.</summary>
+    /// <summary>Reformats a half-prepared machine's volume as xfs, which the stack then keeps.</summary>
     private async Task GiveXfsAsync()
     {
         var faults = new Dictionary<string, MachineFault> { ["node1"] = MachineFault.NoNetwork };

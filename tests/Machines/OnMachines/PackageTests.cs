@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>The Debian package on one machine, where there is no MySQL.</summary>
+/// <summary>The Debian package on one machine without MySQL.</summary>
 [Collection("machines")]
 public sealed class PackageTests : IAsyncLifetime
 {

@@ -15,8 +15,8 @@ internal sealed partial class PackagedMachines(MachineRoom room, IReadOnlyList<M
             machine, "sudo DEBIAN_FRONTEND=noninteractive apt-get -q -y install /tmp/mysqlha.deb mysql-server-core mysql-client-core");
     }));
 
-    /// <summary>With a new ring key.</summary>
-    /// <param name="more">Further lines of the configuration: of this machine.</param>
+    /// <summary>Starts the cluster with a new ring key.</summary>
+    /// <param name="more">Additional configuration lines for a machine.</param>
     public async Task StartAsync(Func<Machine, string>? more = null)
     {
         var key = await room.SaysAsync(machines[0], "mysqlha ring new");
@@ -53,7 +53,7 @@ internal sealed partial class PackagedMachines(MachineRoom room, IReadOnlyList<M
         return leader!;
     }
 
-    /// <summary>Of the applications' account.</summary>
+    /// <summary>The password of the applications' account.</summary>
     public async Task<string> PasswordAsync() =>
         Password().Match(await room.SaysAsync(await LeaderAsync(), "sudo cat /var/lib/mysqlha/client.cnf")).Groups[1].Value;
 

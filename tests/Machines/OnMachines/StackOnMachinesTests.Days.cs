@@ -7,10 +7,10 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>What is done to a cluster on the days after the first, on the same machines.</summary>
+/// <summary>Day-two operations, on the same machines.</summary>
 public sealed partial class StackOnMachinesTests
 {
-    /// <summary>Puts the machine's own MySQL into an archive of its own, as a version that is newer by far.</summary>
+    /// <summary>Publishes the machine's MySQL packages in a local archive under a much higher version.</summary>
     private const string OfferNewer =
         """
         set -eu
@@ -140,7 +140,7 @@ public sealed partial class StackOnMachinesTests
         return room.Machines.First(m => m.Record.Id != leader.Record.Id);
     }
 
-    /// <summary>When its mysqld began, in the kernel's ticks.</summary>
+    /// <summary>The start time of the machine's mysqld, in kernel ticks.</summary>
     private Task<string> StartedAsync(Machine machine) =>
         room.SaysAsync(machine, "cut -d ' ' -f 22 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/stat");
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>Changes that were a mistake, taken back; and things that break, on the same machines while an application writes.</summary>
+/// <summary>Reverted mistakes and failures, on the same machines while an application writes.</summary>
 public sealed partial class StackOnMachinesTests
 {
     [MachinesFact]

@@ -6,8 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Machines.OnMachines;
 
 /// <summary>
-/// The program of infra/ run for real: three machines with systemd, sshd and disks of their own. A story: each test goes on where the
-/// one before it ended, and what a failed one leaves is met by the next.
+/// Runs the program of infra/ on three machines with their own systemd, sshd and disks. The tests run in order and share state, so a
+/// failure affects the following ones.
 /// </summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
@@ -158,7 +158,7 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
         await StackRoom.FollowsAsync(next, within: 60);
         Assert.Equal(3, room.Machines.Count);
         var keys = await Task.WhenAll(room.Machines.Select(m => room.SaysAsync(m, ShowKeys)));
-        _ = Assert.Single(keys.Distinct()); // the one of now, not the stack's first
+        _ = Assert.Single(keys.Distinct()); // the rotated key, not the stack's original
         await writer.NothingIsLostAsync(atLeast: 100);
     }
 
@@ -241,7 +241,7 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
         Assert.Equal(0, (await room.DeskAsync(desk => desk.HealAsync(node, default))).Exit);
     }
 
-    /// <summary>Agent and mysqld of each node, by number and start.</summary>
+    /// <summary>The pid and start time of each node's agent and mysqld.</summary>
     private async Task<string> ProcessesAsync()
     {
         const string Each =

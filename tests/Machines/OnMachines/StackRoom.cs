@@ -12,7 +12,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>One stack on machines, for all tests of a class: a folder of its own, and a network that no default names.</summary>
+/// <summary>One stack on machines, shared by a test class, with its own folder and a non-default network.</summary>
 public sealed class StackRoom : IAsyncLifetime
 {
     private readonly string _home = Directory.CreateTempSubdirectory("mha-stack-").FullName;
@@ -22,7 +22,7 @@ public sealed class StackRoom : IAsyncLifetime
 
     public MachinePlace Place { get; }
 
-    /// <summary>That the machines are in.</summary>
+    /// <summary>The machines' network.</summary>
     public System.Net.IPNetwork Network => _network;
 
     public StateFile State => new(Place.StateFile);
@@ -43,7 +43,7 @@ public sealed class StackRoom : IAsyncLifetime
         Directory.Delete(_home, recursive: true);
     }
 
-    /// <summary>An up of the whole program, or what it would do; what it told.</summary>
+    /// <summary>Runs an up or a preview, and returns its result and output.</summary>
     internal async Task<(bool Good, string Told)> UpAsync(
         IReadOnlyDictionary<string, string>? configuration = null, IReadOnlyDictionary<string, MachineFault>? faults = null,
         bool preview = false)
@@ -72,10 +72,10 @@ public sealed class StackRoom : IAsyncLifetime
         return (string)(value is JsonObject secret ? secret["secret"] : value)!;
     }
 
-    /// <summary>By its private or its public address.</summary>
+    /// <summary>Finds a machine by its private or public address.</summary>
     internal Machine At(string address) => Machines.Single(m => m.Record.Address == address || m.PublicAddress == address);
 
-    /// <summary>The one that the outputs name as the leader.</summary>
+    /// <summary>The machine that the outputs name as the leader.</summary>
     internal Machine Leader() => At(Output("leaderIp"));
 
     internal Machine Named(string name) => Machines.Single(m => m.Record.Name == name);
@@ -90,7 +90,7 @@ public sealed class StackRoom : IAsyncLifetime
         Assert.True(good, $"{machine.Record.Name} does not follow within {within} s: {role}");
     }
 
-    /// <summary>Waits until as many nodes vote.</summary>
+    /// <summary>Waits until this many nodes vote.</summary>
     internal async Task VoteAsync(int count, double within)
     {
         using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(5) };
@@ -103,7 +103,7 @@ public sealed class StackRoom : IAsyncLifetime
                 return voters == count;
             },
             TimeSpan.FromSeconds(within));
-        Assert.True(settled, $"{voters} nodes vote after {within} s, {count} shall");
+        Assert.True(settled, $"{voters} nodes vote after {within} s, expected {count}");
     }
 
     /// <summary>Runs a command on a machine as the stack's own steps do.</summary>
@@ -129,7 +129,7 @@ public sealed class StackRoom : IAsyncLifetime
         return connection;
     }
 
-    /// <summary>To the node that the stack says leads. Where it cannot be reached the test fails, with what every node tells.</summary>
+    /// <summary>Connects to the leader in the stack's outputs. If that fails, throws with diagnostics of every node.</summary>
     internal async Task<DbConnection> ConnectToLeaderAsync()
     {
         try
@@ -144,8 +144,8 @@ public sealed class StackRoom : IAsyncLifetime
     }
 
     /// <summary>
-    /// Whoever leads now: the stack's outputs are of its last run, and the leader may have changed since. Nobody does for a moment while
-    /// who acknowledges changes.
+    /// Connects to the current leader, which may have changed since the stack's last run. Retries, because no node leads for a moment while
+    /// the acknowledging nodes change.
     /// </summary>
     internal async Task<DbConnection> ConnectToWhoLeadsAsync()
     {
@@ -164,7 +164,7 @@ public sealed class StackRoom : IAsyncLifetime
         throw new InvalidOperationException($"no node leads\n{string.Join('\n', nodes)}");
     }
 
-    /// <summary>The same agent as an archive of its files: what counts as a version is the content.</summary>
+    /// <summary>Repacks the agent with an extra file. The version is a hash of the content, so it changes.</summary>
     internal string AnotherVersion()
     {
         var whole = Path.Combine(_home, "another");

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>Writes to one server at a steady rate, by connections that are opened once: it may not fail a single write.</summary>
+/// <summary>Writes to one server at a steady rate without reconnecting. No write may fail.</summary>
 internal sealed class SteadyWriter : IAsyncDisposable
 {
     private const int Connections = 30;
@@ -41,7 +41,7 @@ internal sealed class SteadyWriter : IAsyncDisposable
         await _writing;
         Assert.True(_failures.IsEmpty, $"{_failures.Count} of {_written + _failures.Count} writes failed: {_failures.FirstOrDefault()}");
         var rate = _written / _clock.Elapsed.TotalSeconds;
-        Assert.True(rate > perSecond * 0.9, $"only {rate:0} writes a second were made, {perSecond} were to be");
+        Assert.True(rate > perSecond * 0.9, $"only {rate:0} writes a second were made, expected {perSecond}");
         await MysqlDriver.OpenAsync(at);
         await using var command = at.CreateCommand();
         command.CommandText = "SELECT COUNT(*) FROM steady.line";
@@ -81,7 +81,7 @@ internal sealed class SteadyWriter : IAsyncDisposable
                 return;
             }
 
-            // Those that came late are made up for.
+            // Catch up after late writes.
             var due = TimeSpan.FromSeconds((turn + 1.0) / perSecond) - _clock.Elapsed;
             if (due > TimeSpan.Zero)
             {

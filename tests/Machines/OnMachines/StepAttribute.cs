@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>Where in the story a test stands.</summary>
+/// <summary>A test's position in its class's sequence.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class StepAttribute(int number) : Attribute
 {

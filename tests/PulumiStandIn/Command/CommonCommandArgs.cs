@@ -1,6 +1,6 @@
 namespace Pulumi.Command;
 
-/// <summary>What local and remote commands are both told: the SDK repeats it in each.</summary>
+/// <summary>Arguments shared by local and remote commands. The SDK repeats them in each.</summary>
 public abstract class CommonCommandArgs : ResourceArgs
 {
     [Input("environment")]

@@ -27,7 +27,7 @@ public sealed class ConnectionArgs : ResourceArgs
     [Input("host", required: true)]
     public Input<string> Host { get; set; } = null!;
 
-    /// <summary>Not set: any key is taken.</summary>
+    /// <summary>Not set: any key is accepted.</summary>
     [Input("hostKey")]
     public Input<string>? HostKey { get; set; }
 
@@ -50,7 +50,7 @@ public sealed class ConnectionArgs : ResourceArgs
         set => _privateKey = Output.CreateSecret(value.ToOutput());
     }
 
-    /// <summary>The way there; null: directly.</summary>
+    /// <summary>The jump host; null: connect directly.</summary>
     [Input("proxy")]
     public Input<ProxyConnectionArgs>? Proxy { get; set; }
 

@@ -27,7 +27,7 @@ public sealed class ProxyConnectionArgs : ResourceArgs
     [Input("host", required: true)]
     public Input<string> Host { get; set; } = null!;
 
-    /// <summary>Not set: any key is taken.</summary>
+    /// <summary>Not set: any key is accepted.</summary>
     [Input("hostKey")]
     public Input<string>? HostKey { get; set; }
 

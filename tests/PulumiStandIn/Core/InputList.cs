@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 
 namespace Pulumi;
 
-/// <summary>A list of inputs. Both <c>Add</c> are the SDK's: for a list of objects no initializer can choose between them.</summary>
+/// <summary>A list of inputs. Both <c>Add</c> overloads match the SDK, so an initializer for a list of objects is ambiguous.</summary>
 public sealed class InputList<T> : Input<ImmutableArray<T>>, IEnumerable
 {
     public InputList()

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 
 namespace Pulumi;
 
-/// <summary>What an output comes to.</summary>
-/// <param name="Known">False in a preview, for what only the real thing could tell.</param>
-/// <param name="Resources">On which it depends.</param>
+/// <summary>A resolved output.</summary>
+/// <param name="Known">False in a preview if the value depends on a real deployment.</param>
+/// <param name="Resources">The resources that the output depends on.</param>
 internal sealed record OutputData(object? Value, bool Known, bool Secret, ImmutableHashSet<Resource> Resources)
 {
     public static OutputData Plain(object? value) => new(value, true, false, []);

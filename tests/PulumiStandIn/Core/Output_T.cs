@@ -1,6 +1,6 @@
 namespace Pulumi;
 
-/// <summary>A value that is there later, may be unknown in a preview, and may be secret.</summary>
+/// <summary>A value that resolves later, may be unknown in a preview, and may be secret.</summary>
 public sealed class Output<T> : IOutput
 {
     private readonly Task<OutputData> _data;

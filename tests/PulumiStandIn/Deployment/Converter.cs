@@ -5,7 +5,7 @@ using System.Reflection;
 
 namespace Pulumi;
 
-/// <summary>From what a mock returned to the type of the property that takes it.</summary>
+/// <summary>Converts a mock's result to the type of the target property.</summary>
 internal static class Converter
 {
     public static object? To(object? value, Type type)
@@ -62,6 +62,6 @@ internal static class Converter
         [.. values.Cast<object?>().Select(v => (T)To(v, typeof(T))!)];
 
     private static ImmutableDictionary<string, T> MapOf<T>(IDictionary values) =>
-        // By its keys: an immutable one gives its entries as pairs of its own type.
+        // Enumerate keys, because an immutable dictionary yields entries of its own pair type.
         values.Keys.Cast<string>().ToImmutableDictionary(key => key, key => (T)To(values[key], typeof(T))!);
 }

@@ -4,9 +4,7 @@ using Pulumi.Testing;
 
 namespace Pulumi;
 
-/// <summary>
-/// One run of a program, against mocks. Registers each resource once all its inputs are there, as many at a time as can be.
-/// </summary>
+/// <summary>One run of a program against mocks. Registers resources concurrently, each as soon as its inputs resolve.</summary>
 public sealed class Deployment
 {
     private static readonly AsyncLocal<Deployment?> Running = new();
@@ -71,7 +69,7 @@ public sealed class Deployment
         IMocks testMocks, TestOptions testOptions, Func<Task<IDictionary<string, object?>>> createResources) =>
         TestAsync(testMocks, testOptions, () => createResources().GetAwaiter().GetResult());
 
-    /// <summary>What a task of the program comes to is part of the run: a failure of it is one of the run.</summary>
+    /// <summary>Adds a task to the run, which fails if the task does.</summary>
     internal static void Track(Task task) => Running.Value?.Add(task);
 
     internal void Register(
@@ -105,7 +103,7 @@ public sealed class Deployment
     private static Task<int> NoEngine() => throw new InvalidOperationException(
         "Program run without the Pulumi engine available; re-run using the `pulumi` CLI (and this build has only a stand-in for its SDK)");
 
-    // Async, so that what it sets is seen by the program alone and gone when it ends.
+    // Async, so that the AsyncLocal is visible only to the program and is reset afterwards.
     private static async Task<ImmutableArray<Resource>> TestAsync(IMocks mocks, TestOptions? options, Func<Stack> program)
     {
         var deployment = new Deployment(mocks, options ?? new TestOptions());
@@ -135,7 +133,9 @@ public sealed class Deployment
         };
     }
 
-    /// <summary>As the SDK tells its engine, which is all that a test gets: without frames only where a program wants it so.</summary>
+    /// <summary>
+    /// Formats a failure as the SDK reports it to the engine and to tests: with a stack trace, unless it is a RunException.
+    /// </summary>
     private static RunException Told(Exception failure) => new(failure is RunException
         ? failure.Message
         : $"Running program '{Assembly.GetEntryAssembly()?.Location}' failed with an unhandled exception:\n{failure}");
@@ -165,7 +165,7 @@ public sealed class Deployment
         }
     }
 
-    /// <summary>Waits until nothing is under way, or something has failed: what else is under way then is not waited for.</summary>
+    /// <summary>Waits for all tasks, or only until the first failure.</summary>
     private async Task<IReadOnlyList<Exception>> EndedAsync()
     {
         while (true)

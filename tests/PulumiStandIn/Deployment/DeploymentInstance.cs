@@ -1,6 +1,6 @@
 namespace Pulumi;
 
-/// <summary>What a program may ask of the run it is part of.</summary>
+/// <summary>A program's view of the current run.</summary>
 public sealed class DeploymentInstance
 {
     private readonly Deployment _deployment;

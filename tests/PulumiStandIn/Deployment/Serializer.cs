@@ -6,8 +6,8 @@ using System.Reflection;
 namespace Pulumi;
 
 /// <summary>
-/// From what a program writes to what an engine's mock sees: numbers as double, enums as string, lists and maps immutable, outputs
-/// and secrets as their values. Whatever contains something unknown is unknown as a whole.
+/// Converts a program's values to the form that mocks see: numbers as double, enums as string, immutable lists and maps, and unwrapped
+/// outputs and secrets. A value with an unknown part is unknown as a whole.
 /// </summary>
 internal static class Serializer
 {

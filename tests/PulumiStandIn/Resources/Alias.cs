@@ -1,6 +1,6 @@
 namespace Pulumi;
 
-/// <summary>What a resource was called before: by its URN, or by what differs from now.</summary>
+/// <summary>A resource's former identity: its URN, or the parts that have changed.</summary>
 public sealed class Alias
 {
     public string? Urn { get; set; }

@@ -10,7 +10,7 @@ internal sealed class OutputSource
 
     private OutputSource(Type type) => Type = type;
 
-    /// <summary>What the output holds.</summary>
+    /// <summary>The type of the output's value.</summary>
     public Type Type { get; }
 
     public Task<OutputData> Data => _data.Task;
@@ -24,7 +24,7 @@ internal sealed class OutputSource
             return sources; // a stack's own outputs are for the program to assign
         }
 
-        // Declared ones of every level: a property with a private setter is only writable through its own type.
+        // Visit each base type: a private setter is accessible only through the declaring type.
         for (var level = resource.GetType(); level != typeof(object); level = level!.BaseType)
         {
             const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.DeclaredOnly;

@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace Pulumi;
 
-/// <summary>Something the program asks for. Its constructor registers it; its outputs come when the engine has made it.</summary>
+/// <summary>A resource of the program. The constructor registers it, and its outputs resolve after the engine creates it.</summary>
 public abstract class Resource
 {
     private readonly string _type;
@@ -52,7 +52,7 @@ public abstract class Resource
 
     public string GetResourceName() => _name;
 
-    /// <summary>This one and, of a component, all below it: what depending on it means.</summary>
+    /// <summary>The resources that a dependency on this one covers: itself and, for a component, all descendants.</summary>
     internal IEnumerable<Resource> WithChildren()
     {
         Resource[] children;

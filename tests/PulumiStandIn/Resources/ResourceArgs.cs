@@ -6,7 +6,7 @@ namespace Pulumi;
 /// <summary>Arguments: members with <see cref="InputAttribute"/>, by the name given there.</summary>
 public abstract class InputArgs
 {
-    /// <param name="whole">Not a part of others: what fails is told with the property's name, as the SDK does.</param>
+    /// <param name="whole">True for top-level arguments: errors then include the property's name, as in the SDK.</param>
     internal async Task<OutputData> SerializeAsync(bool whole = false)
     {
         var all = OutputData.Plain(null);
@@ -28,7 +28,7 @@ public abstract class InputArgs
                 throw new InvalidOperationException($"error serializing property \"{name}\": {e.Message}", e);
             }
 
-            // What is unknown or null is left out, as an engine's mock would see it.
+            // Omit unknown and null values, as the SDK does for mocks.
             if (data is { Known: true, Value: { } present })
             {
                 values[name] = present;

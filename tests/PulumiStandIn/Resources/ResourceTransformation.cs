@@ -1,6 +1,6 @@
 namespace Pulumi;
 
-/// <summary>Sees, and may change, what a resource is about to be registered with. Null: leave it.</summary>
+/// <summary>Inspects or changes a resource's arguments and options before registration. Returns null for no change.</summary>
 public delegate ResourceTransformationResult? ResourceTransformation(ResourceTransformationArgs args);
 
 public readonly struct ResourceTransformationArgs(Resource resource, ResourceArgs args, ResourceOptions options)

@@ -11,7 +11,7 @@ public interface IMocks
     /// <summary>A provider's function is called.</summary>
     Task<object> CallAsync(MockCallArgs args);
 
-    /// <summary>A component or the stack has said what its outputs are.</summary>
+    /// <summary>A component or the stack has registered its outputs.</summary>
     Task RegisterResourceOutputs(MockRegisterResourceOutputsRequest args) => Task.CompletedTask;
 }
 

@@ -1,6 +1,6 @@
 namespace Pulumi.Testing;
 
-/// <summary>What a test may say of the run. There is no configuration here: that comes by environment.</summary>
+/// <summary>Options of a test run. The configuration comes from the environment instead.</summary>
 public class TestOptions
 {
     /// <summary>Default: project.</summary>

@@ -3,11 +3,11 @@ using System.Diagnostics;
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
 /// <summary>
-/// A candidate that believes it leads: from the answer that told it so to the deadline that it set itself, by one monotonic clock.
+/// The interval in which a candidate believes that it leads: from the winning answer to its own deadline, on one monotonic clock.
 /// </summary>
 /// <param name="From">A timestamp of <see cref="Stopwatch"/>; so is <paramref name="Until"/>.</param>
 internal sealed record Belief(string Service, string Candidate, long Term, long From, long Until)
 {
-    /// <summary>False: the answer came after the deadline, so the candidate never led by it.</summary>
+    /// <summary>False if the answer arrived after the deadline, so that the interval is empty.</summary>
     public bool Lasted => Until > From;
 }

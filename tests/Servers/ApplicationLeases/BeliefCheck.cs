@@ -2,16 +2,16 @@ using System.Diagnostics;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
-/// <summary>Judges beliefs, and knows nothing of procedures, rows or clocks of servers.</summary>
+/// <summary>Checks the candidates' beliefs, independently of procedures, rows and server clocks.</summary>
 internal static class BeliefCheck
 {
-    /// <summary>Everything that must not be, one sentence each.</summary>
+    /// <summary>Returns one sentence for each violation.</summary>
     public static IReadOnlyList<string> Violations(IEnumerable<Belief> beliefs)
     {
         var violations = new List<string>();
         foreach (var service in beliefs.Where(b => b.Lasted).GroupBy(b => b.Service))
         {
-            Belief? latest = null; // of those before, the one that ends last
+            Belief? latest = null; // the earlier belief that ends last
             foreach (var belief in service.OrderBy(b => b.From).ThenBy(b => b.Until))
             {
                 if (latest is not null)

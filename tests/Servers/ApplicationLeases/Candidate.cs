@@ -6,8 +6,8 @@ using MySqlHa.Replication;
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
 /// <summary>
-/// A candidate as an application has it: it campaigns, now and then resigns or falls silent for longer than its lease, and notes what it
-/// believed. It takes any error for no answer, and reconnects after an error or after <paramref name="timeout"/> without an answer.
+/// Simulates an application's candidate: it campaigns, sometimes resigns or pauses for longer than its lease, and records its beliefs. It
+/// treats any error as a missing answer, and reconnects after an error or after <paramref name="timeout"/> without an answer.
 /// </summary>
 internal sealed class Candidate(
     string service, string name, TimeSpan lease, TimeSpan timeout, Func<Task<DbConnection>> connect, ConcurrentQueue<Belief> beliefs,
@@ -39,7 +39,7 @@ internal sealed class Candidate(
                     }
                     else if (chance == 1)
                     {
-                        Change(null); // before it says so
+                        Change(null); // stop leading before resigning
                         _ = await RowAsync($"CALL mysqlha_election.resign('{service}', '{name}', {belief.Term})");
                     }
                 }
@@ -57,7 +57,7 @@ internal sealed class Candidate(
             }
             catch (OperationCanceledException)
             {
-                // The end.
+                // The run has ended.
             }
         }
 
@@ -65,7 +65,7 @@ internal sealed class Candidate(
         LetGo();
     }
 
-    /// <summary>What it believes from now on; until now it believed what was noted last, as far as that went.</summary>
+    /// <summary>Records the current belief, which ends now at the latest, and replaces it.</summary>
     private void Change(Belief? next)
     {
         if (_belief is { } last)
@@ -103,7 +103,7 @@ internal sealed class Candidate(
                 }
                 catch (Exception e) when (e is DbException or IOException or InvalidOperationException or NullReferenceException)
                 {
-                    // Nobody is left to be told.
+                    // The connection is abandoned, so its errors do not matter.
                 }
             });
         }

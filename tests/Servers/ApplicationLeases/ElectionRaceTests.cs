@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
-/// <summary>Many candidates at once, judged by what they believed alone.</summary>
+/// <summary>Runs many concurrent candidates and checks only their beliefs.</summary>
 [Collection(ElectionServer.Name)]
 public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper output)
 {
@@ -78,7 +78,7 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
         static bool Enough(IEnumerable<Belief> all) => Terms(all) >= 10;
         var beliefs = await RunAsync(services: 5, candidatesEach: 8, Enough);
         Assert.Empty(BeliefCheck.Violations(beliefs));
-        Assert.True(Enough(beliefs), "hardly anybody was elected");
+        Assert.True(Enough(beliefs), "too few leaders were elected");
     }
 
     private async Task WithChangedSqlAsync(string original, string replacement, Func<Task> test)
@@ -104,7 +104,7 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
         int services, int candidatesEach, Func<IReadOnlyCollection<Belief>, bool> enough)
     {
         var beliefs = new ConcurrentQueue<Belief>();
-        var run = Guid.NewGuid(); // no lease of an earlier test is in the way
+        var run = Guid.NewGuid(); // avoids the leases of earlier tests
         for (var round = 0; round < 5 && !enough(beliefs); round++)
         {
             var lease = TimeSpan.FromMilliseconds(600 << round);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
-/// <summary>What docs/election.md shows does what it says.</summary>
+/// <summary>Tests the sample code in docs/election.md.</summary>
 [Collection(ElectionServer.Name)]
 public sealed partial class ElectionSampleTests(ElectionServer server)
 {
@@ -22,7 +22,7 @@ public sealed partial class ElectionSampleTests(ElectionServer server)
         var deadline = TimeProvider.System.GetTimestamp();
         while (!other.Leading)
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(deadline) < TimeSpan.FromSeconds(20), "nobody followed");
+            Assert.True(TimeProvider.System.GetElapsedTime(deadline) < TimeSpan.FromSeconds(20), "the other candidate did not take over");
             await other.CampaignAsync(CancellationToken.None);
             Assert.False(one.Leading && other.Leading);
         }
@@ -42,7 +42,7 @@ public sealed partial class ElectionSampleTests(ElectionServer server)
     [GeneratedRegex(@"```csharp\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex CSharp();
 
-    /// <summary>What an application has from its driver.</summary>
+    /// <summary>Stands in for the data source of an application's driver.</summary>
     private sealed class Database(ElectionServer server) : DbDataSource
     {
         public override string ConnectionString => "";

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
-/// <summary>Installing, again, over what broke off, over an older and a newer one; and what a person asks.</summary>
+/// <summary>Installation over a current, partial, older or newer schema, and the operator's commands.</summary>
 [Collection(ElectionServer.Name)]
 public sealed class ElectionSchemaTests(ElectionServer server)
 {

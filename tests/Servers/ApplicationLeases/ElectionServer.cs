@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
-/// <summary>One real mysqld that leads alone, with elections installed, for all tests of them.</summary>
+/// <summary>A real mysqld without followers and with the election schema, shared by all election tests.</summary>
 public sealed class ElectionServer : IAsyncLifetime
 {
     public const string Name = "election server";
@@ -21,7 +21,7 @@ public sealed class ElectionServer : IAsyncLifetime
     {
         _ = ThreadPool.SetMinThreads(128, 64); // the driver may block a thread for each candidate that waits
         await _template.InitializeAsync();
-        _node = await TestNode.StartAsync(_template, number: 61); // no test that runs beside these has this address
+        _node = await TestNode.StartAsync(_template, number: 61); // no concurrent test uses this address
         await _node.LeadAsync(0);
         await using var session = await SessionAsync();
         Assert.True(await session.InstallAsync());
@@ -46,13 +46,13 @@ public sealed class ElectionServer : IAsyncLifetime
     internal Task<ElectionSession> SessionAsync() =>
         ElectionSession.OpenAsync(_node!.Options.Host, _node.Options.Port, Installer.User, Installer.Password);
 
-    /// <summary>As an application: EXECUTE and SELECT, and no more.</summary>
+    /// <summary>Connects as an application, with only EXECUTE and SELECT.</summary>
     internal Task<DbConnection> ConnectAsync() => _node!.ClientAsync();
 
     internal DbConnection Application() => MysqlDriver.Remote(
         _node!.Options.Host, _node.Options.Port, MysqldTemplate.Accounts.Application!.User, MysqldTemplate.Accounts.Application.Password);
 
-    /// <summary>As the owner of the schema, who may write the table: what time and failovers do to it is done so.</summary>
+    /// <summary>Runs statements as the schema's owner, which may write the table. Used to simulate elapsed time and failovers.</summary>
     internal async Task OwnerAsync(params IEnumerable<string> statements)
     {
         await using var owner = MysqlDriver.Remote(_node!.Options.Host, _node.Options.Port, Installer.User, Installer.Password);
@@ -70,7 +70,7 @@ public sealed class ElectionServer : IAsyncLifetime
 
     internal Task<ImmutableArray<Row>> QueryAsync(string sql) => _client!.QueryAsync(sql);
 
-    /// <summary>The message of an error that is the caller's.</summary>
+    /// <summary>Asserts that the SQL fails with the given SQLSTATE, and returns the error message.</summary>
     internal async Task<string> RefusedAsync(string sql, string state = "45000")
     {
         await using var connection = await ConnectAsync();

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
-/// <summary>Each procedure's contract, by an application's account on a real mysqld.</summary>
+/// <summary>Tests each procedure's contract with an application's account on a real mysqld.</summary>
 [Collection(ElectionServer.Name)]
 public sealed class ElectionTests(ElectionServer server)
 {
@@ -235,7 +235,7 @@ public sealed class ElectionTests(ElectionServer server)
 
     private async Task<string> CommittedAsync() => (await server.QueryAsync("SELECT @@gtid_executed AS gtids"))[0].Text("gtids");
 
-    /// <summary>As if so much time had gone by.</summary>
+    /// <summary>Simulates elapsed time.</summary>
     private Task PassAsync(int seconds) =>
         server.OwnerAsync($"UPDATE lease SET renewed_us = renewed_us - 1000000 * ({seconds}) WHERE service = '{_jobs}'");
 

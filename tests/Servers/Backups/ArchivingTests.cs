@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
-/// <summary>What a real leader commits, and what of it comes into the archive.</summary>
+/// <summary>Tests which commits of a real leader are archived.</summary>
 [Collection(RealMysqld.RealMysqld.Name)]
 public sealed class ArchivingTests(MysqldTemplate template)
 {
@@ -151,7 +151,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
         Assert.Equal(1, lost.Count);
         Assert.Equal(lost, later.Missing);
 
-        // The next leader names them too, until a base copy has them.
+        // The next leader also reports them, until a base copy contains them.
         var next = Archiver(leader, 6);
         _ = await ArchiveAsync(leader, next);
         Assert.Equal(lost, next.Missing);
@@ -161,7 +161,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
         _ = await ArchiveAsync(leader, next);
         Assert.True(next.Missing.IsEmpty && Read()[^1].Head.Lost.IsEmpty);
 
-        // An operator let a node lead that lacks one: it is no part of the cluster's data any more.
+        // An operator promoted a node that lacks a transaction, which is therefore no longer part of the cluster's data.
         await later.ArchiveAsync(new Executed(before, GtidSet.Empty), DateTimeOffset.UtcNow, CancellationToken.None);
         var lossy = Archiver(leader, 7);
         await lossy.ArchiveAsync(new Executed(before, GtidSet.Empty), DateTimeOffset.UtcNow, CancellationToken.None);
@@ -180,7 +180,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
         var began = await ArchiveAsync(leader, Archiver(leader, 4));
         await leader.ClientDoesAsync("INSERT INTO t.a VALUES (1, 'x')", "INSERT INTO t.a VALUES (2, REPEAT('large', 50000))");
 
-        // As behind a clone: the log begins with what comes now.
+        // As after a clone, the log starts with the next transaction.
         await leader.AgentDoesAsync("FLUSH BINARY LOGS");
         var newest = Directory.GetFiles(leader.Options.DataDirectory, "binlog.0*").Max();
         await leader.AgentDoesAsync($"PURGE BINARY LOGS TO '{Path.GetFileName(newest)}'");
@@ -188,7 +188,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
         var archiver = Archiver(leader, 5);
         var all = await ArchiveAsync(leader, archiver);
         Assert.Equal(2, archiver.Wanted.Count);
-        Assert.True(Union(Read()).IsEmpty, "nothing may stand before what is wanted");
+        Assert.True(Union(Read()).IsEmpty, "nothing may be archived before the missing transactions");
 
         var follower = await other.UntilAsync("the follower has it", s => s.Executed.Contains(all));
         await LogFill.WriteAsync(
@@ -222,7 +222,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
 
     private static GtidSet Union(IEnumerable<LogObject> objects) => objects.Aggregate(GtidSet.Empty, (all, o) => all.Union(o.Head.Holds));
 
-    /// <summary>As the events themselves say.</summary>
+    /// <summary>Reads the GTIDs and commit times from the events, not from the headers.</summary>
     private static GtidSet TransactionsIn(IEnumerable<LogObject> objects, out List<DateTimeOffset> times)
     {
         var found = new GtidCollector();

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
-/// <summary>Base copies of a real follower: made, put back and opened; and what becomes of those that cannot be.</summary>
+/// <summary>Creates, restores and opens base copies of a real follower, and tests copies that fail.</summary>
 [Collection(RealMysqld.RealMysqld.Name)]
 public sealed class CopyingTests(MysqldTemplate template) : IDisposable
 {
@@ -19,7 +19,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
 
     private string Scratch => Path.Combine(_root, "scratch");
 
-    /// <summary>The private servers get little of a busy machine.</summary>
+    /// <summary>Long, because the private servers are slow on a busy machine.</summary>
     private static CancellationToken Timeout => TestNode.Within(600);
 
     private BackupVault Vault => new(new FolderStorage(Store), _keys, "c1");
@@ -56,7 +56,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         });
     }
 
-    /// <summary>Its file is no multiple of other tables' pages.</summary>
+    /// <summary>The table's file size is not a multiple of the other tables' page size.</summary>
     [Fact]
     public async Task A_small_table_with_compressed_rows_does_not_make_pages_of_others_look_broken()
     {
@@ -68,7 +68,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         Assert.Contains(copy.Files, f => f.Path == "shop/compressed.ibd" && f.Length % 16384 != 0);
     }
 
-    /// <summary>No server starts on a copy with the second one.</summary>
+    /// <summary>In the second case, mysqld cannot start on the copy.</summary>
     [Theory]
     [InlineData("shop/orders.ibd", 40, "shop.orders ")]
     [InlineData("mysql.ibd", 4, "mysql.ibd ")]
@@ -100,7 +100,10 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
     {
         await using var nodes = await FollowingAsync();
         using var ends = new CancellationTokenSource();
-        var reports = new Reports { Heard = p => { if (p.Step == step && (step != CopyStep.Clone || p.Done > 0)) { ends.Cancel(); } } };
+        var reports = new Reports
+        {
+            Heard = p => { if (p.Step == step && (step != CopyStep.Clone || p.Done > 0)) { ends.Cancel(); } },
+        };
         var order = Order(nodes[0], nodes[1]) with { PartLength = 1 << 20, Rate = step == CopyStep.Clone ? 5 : 0 };
         _ = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => BaseCopier.RunAsync(order, Vault, reports, ends.Token));
         await NothingIsLeftAsync(nodes[1]);
@@ -133,7 +136,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         await using var nodes = await FollowingAsync();
         var order = Order(nodes[0], nodes[1]) with { Rate = 5 };
         var refused = await RefusedAsync(CopyProblem.NoRoom, order with { Free = _ => 2L << 30 });
-        Assert.Contains("was begun", refused, StringComparison.Ordinal);
+        Assert.Contains("was started", refused, StringComparison.Ordinal);
         var asked = 0;
         refused = await RefusedAsync(CopyProblem.NoRoom, order with { Free = _ => ++asked > 2 ? (1L << 30) - 1 : 1L << 40 });
         Assert.Contains("had only 1023 MiB left", refused, StringComparison.Ordinal);
@@ -154,7 +157,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         var later = GtidSet.Parse("11111111-1111-1111-1111-111111111111:1-3");
         await SaysAsync($"lacks {later}", order with { ArchivedFrom = later });
         await SaysAsync($"holds {held}", order with { Acknowledged = _ => Task.FromResult<GtidSet?>(later) });
-        await SaysAsync("no leader told", order with { Acknowledged = _ => Task.FromResult<GtidSet?>(null) });
+        await SaysAsync("no leader reported", order with { Acknowledged = _ => Task.FromResult<GtidSet?>(null) });
         await NothingIsLeftAsync(nodes[1]);
 
         async Task SaysAsync(string words, CopyOrder wrong) =>
@@ -192,7 +195,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         }
     }
 
-    /// <summary>One transaction after the other, and how many rows there are after each.</summary>
+    /// <summary>Commits transactions sequentially and records the row count after each.</summary>
     private static async Task WriteAsync(TestNode leader, ConcurrentDictionary<long, int> rows, CancellationToken cancellation)
     {
         await using var client = await leader.ClientAsync();
@@ -273,7 +276,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         Assert.Equal(0, (await agent.RowAsync("SELECT @@global.clone_max_data_bandwidth AS rate")).Number("rate"));
     }
 
-    /// <summary>Puts the copy into a new folder and opens it there.</summary>
+    /// <summary>Restores the copy into a new folder and starts a server on it.</summary>
     private async Task RestoredAsync(BaseCopy copy, Func<System.Data.Common.DbConnection, Task> look)
     {
         var id = Assert.Single(Objects(), o => o.EndsWith("/manifest", StringComparison.Ordinal)).Split('/')[^2];

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
-/// <summary>Proofs of real backups by a real follower: those that hold, and those that must not be said to.</summary>
+/// <summary>Runs proofs of real backups on a real follower, including proofs that must fail.</summary>
 [Collection(RealMysqld.RealMysqld.Name)]
 public sealed class ProvingTests(MysqldTemplate template) : IDisposable
 {
@@ -99,7 +99,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
         var asked = 0;
         var proof = await ProveAsync(leader, follower, new Reports
         {
-            // Three tables have been read: were they still held, the follower would not apply the change of the third one.
+            // Three tables have been read. If they were still locked, the follower could not apply the change to the third one.
             Heard = p => _ = p is { Step: ProofStep.Read, Done: 3 } && asked++ == 0 && Task.Run(async () =>
             {
                 _ = await leader.DoAsync(
@@ -169,7 +169,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
         await using var node = await TestNode.StartAsync(template, 85);
         _ = Directory.CreateDirectory(Path.Combine(Scratch, "data"));
         BackupProof.Clear(Scratch);
-        Assert.True(Directory.Exists(Scratch)); // not known as a proof's
+        Assert.True(Directory.Exists(Scratch)); // not marked as a proof's directory
         await File.WriteAllTextAsync(Path.Combine(Scratch, "proof"), "");
         Directory.Delete(Path.Combine(Scratch, "data"));
         using (var copying = System.Diagnostics.Process.Start("cp", ["-a", template.Options.DataDirectory, Path.Combine(Scratch, "data")]))

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
-/// <summary>Stands before an object store, on 127.0.0.1, and does to its answers what networks and services do.</summary>
+/// <summary>A proxy on 127.0.0.1 in front of an object store. Injects network and service faults.</summary>
 internal sealed class S3Proxy : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -21,19 +21,19 @@ internal sealed class S3Proxy : IAsyncDisposable
 
     public Uri Address => new(_app.Urls.Single());
 
-    /// <summary>What happens to a request, by its method and how many there were before it.</summary>
+    /// <summary>Chooses a request's fault from its method and the number of earlier requests with that method.</summary>
     public Func<string, int, Fault> Faults { get; set; } = (_, _) => Fault.None;
 
-    /// <summary>Of a list, at most so many in a page.</summary>
+    /// <summary>The maximum number of keys in one page of a listing.</summary>
     public int? Page { get; set; }
 
     /// <summary>The id of an access key that is no longer accepted.</summary>
     public string? Expired { get; set; }
 
-    /// <summary>How far the service's clock is ahead of this machine's. Like S3, it refuses what was signed 15 minutes off.</summary>
+    /// <summary>How far the service's clock is ahead of this machine's. Like S3, the proxy refuses a skew of over 15 minutes.</summary>
     public TimeSpan Ahead { get; set; }
 
-    /// <summary>How many requests were refused for their time.</summary>
+    /// <summary>How many requests were refused for clock skew.</summary>
     public int Skewed => _skewed;
 
     /// <summary>The paths of all objects that the store accepted.</summary>
@@ -41,7 +41,7 @@ internal sealed class S3Proxy : IAsyncDisposable
 
     public ConcurrentQueue<string> Seen { get; } = new();
 
-    /// <summary>What was wrong with bodies that came.</summary>
+    /// <summary>Problems found in request bodies.</summary>
     public ConcurrentQueue<string> Wrong { get; } = new();
 
     public static async Task<S3Proxy> StartAsync(Uri store)
@@ -59,12 +59,12 @@ internal sealed class S3Proxy : IAsyncDisposable
         return proxy;
     }
 
-    /// <summary>Of the request that is answered: one at a time.</summary>
+    /// <summary>Whether the current request has If-None-Match. Assumes one request at a time.</summary>
     public bool IsConditional { get; private set; }
 
     public string LastAuthorization { get; private set; } = "";
 
-    /// <summary>Forgets what was seen, and does this from now on.</summary>
+    /// <summary>Clears the recorded requests and sets the faults for later ones.</summary>
     public void From(Func<string, int, Fault> faults)
     {
         Seen.Clear();
@@ -179,7 +179,7 @@ internal sealed class S3Proxy : IAsyncDisposable
         return forwarded;
     }
 
-    /// <summary>One plain body whose signature and checksum fit it: other services refuse what is sent in chunks.</summary>
+    /// <summary>Requires one plain body with a matching signature and checksum, because other services refuse chunked uploads.</summary>
     private void Check(HttpRequest request, byte[] body)
     {
         var hash = SHA256.HashData(body);
@@ -197,10 +197,10 @@ internal enum FaultKind
 {
     None,
 
-    /// <summary>The store is not asked.</summary>
+    /// <summary>The proxy answers without forwarding the request.</summary>
     Answer,
 
-    /// <summary>The store did it, and nobody hears so.</summary>
+    /// <summary>The store executes the request, but the response is dropped.</summary>
     AnswerLost,
 
     BodyCut,

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
-/// <summary>moto on this machine, which answers as Amazon's S3 does: <c>tools/fetch-object-store</c> brings it.</summary>
+/// <summary>A local moto server, which emulates Amazon S3. <c>tools/fetch-object-store</c> installs it.</summary>
 public sealed class S3Server : IAsyncLifetime, IDisposable
 {
     public const string Bucket = "shop-backups";
@@ -21,7 +21,7 @@ public sealed class S3Server : IAsyncLifetime, IDisposable
     {
     }
 
-    /// <param name="host">Its address, which machines of the tests can reach too.</param>
+    /// <param name="host">The listen address, which the test machines can also reach.</param>
     internal S3Server(string host)
     {
         _host = host;
@@ -59,7 +59,7 @@ public sealed class S3Server : IAsyncLifetime, IDisposable
             try
             {
                 using var made = await client.PutAsync(new Uri(Bucket, UriKind.Relative), null);
-                Assert.True(made.IsSuccessStatusCode, $"the bucket was not made: {made.StatusCode}");
+                Assert.True(made.IsSuccessStatusCode, $"the bucket was not created: {made.StatusCode}");
                 return;
             }
             catch (HttpRequestException) when (!_process.HasExited && deadline.Elapsed < TimeSpan.FromMinutes(2))
@@ -88,17 +88,17 @@ public sealed class S3Server : IAsyncLifetime, IDisposable
     }
 }
 
-/// <summary>A test with an object store; reported as skipped where it is not.</summary>
+/// <summary>A test that needs the object store. Skipped if moto is not installed.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class S3FactAttribute : FactAttribute
 {
     internal static readonly string? Obstacle =
-        File.Exists(S3Server.Program) ? null : "moto is not here: tools/fetch-object-store fetches it";
+        File.Exists(S3Server.Program) ? null : "moto is not installed: run tools/fetch-object-store";
 
     public S3FactAttribute() => Skip = Obstacle;
 }
 
-/// <summary>The same of a theory.</summary>
+/// <summary>A theory that needs the object store. Skipped if moto is not installed.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class S3TheoryAttribute : TheoryAttribute
 {

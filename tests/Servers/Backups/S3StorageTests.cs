@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
-/// <summary>Backups in a real object store, behind a proxy that does to its answers what networks do. All of it is on 127.0.0.1.</summary>
+/// <summary>Tests backups in a real object store through a fault-injecting proxy. Both run on 127.0.0.1.</summary>
 public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, IAsyncLifetime, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -108,8 +108,8 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     [InlineData(403, "AccessDenied", StorageProblem.Denied, "credentials do not allow it (AccessDenied)")]
     [InlineData(403, "InvalidAccessKeyId", StorageProblem.Denied, "credentials do not allow it")]
     [InlineData(400, "ExpiredToken", StorageProblem.Denied, "credentials do not allow it (ExpiredToken)")]
-    [InlineData(507, "XMinioStorageFull", StorageProblem.Full, "no room is left")]
-    [InlineData(403, "QuotaExceeded", StorageProblem.Full, "no room is left")]
+    [InlineData(507, "XMinioStorageFull", StorageProblem.Full, "no space is left")]
+    [InlineData(403, "QuotaExceeded", StorageProblem.Full, "no space is left")]
     [InlineData(404, "NoSuchBucket", StorageProblem.Missing, "there is no bucket 'shop-backups'")]
     public async Task What_stays_is_told_in_a_sentence(int status, string code, StorageProblem problem, string sentence)
     {
@@ -179,7 +179,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     {
         await using (var first = Open())
         {
-            // With the usual time, because the first call takes a busy machine a while.
+            // Uses the default timeout, because the first call is slow on a busy machine.
             Assert.True(await PutAsync(first, "c/0", "zero"));
         }
 
@@ -192,7 +192,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
             var told = await Assert.ThrowsAsync<BackupStorageException>(call);
             Assert.Equal(StorageProblem.Unavailable, told.Problem);
             Assert.Contains("did not answer within 3 s", told.Message, StringComparison.Ordinal);
-            // Three seconds, and what a busy machine takes.
+            // Three seconds, plus a margin for a busy machine.
             Assert.InRange(since.Elapsed, TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(20));
         }
 

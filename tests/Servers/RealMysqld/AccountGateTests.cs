@@ -61,7 +61,8 @@ public sealed class AccountGateTests(MysqldTemplate template)
     [Fact]
     public async Task Without_performance_schema_they_are_known_by_their_text()
     {
-        await using var leader = await TestNode.StartAsync(template, 1, o => o with { Settings = o.Settings.Add("performance_schema", "OFF") });
+        await using var leader = await TestNode.StartAsync(
+            template, 1, o => o with { Settings = o.Settings.Add("performance_schema", "OFF") });
         await leader.LeadAsync(acknowledgements: 1);
         await using var agent = await leader.AgentAsync();
         Task UntilAsync(string what, string query) => leader.UntilAsync(what, async _ => (await agent.QueryAsync(query)).Length > 0);
@@ -72,7 +73,8 @@ public sealed class AccountGateTests(MysqldTemplate template)
 
         _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(20))).OrThrow();
         await IsInterruptedAsync(client);
-        Assert.Equal("newcomer", await leader.ClientReadsAsync("(SELECT GROUP_CONCAT(user) FROM mysql.user WHERE user IN ('early', 'newcomer'))"));
+        Assert.Equal("newcomer", await leader.ClientReadsAsync(
+            "(SELECT GROUP_CONCAT(user) FROM mysql.user WHERE user IN ('early', 'newcomer'))"));
     }
 
     private static async Task IsInterruptedAsync(Task statement)

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>What a leader's agent sees to: nobody shuts a member out by an account, or takes one over.</summary>
+/// <summary>The leader's agent ensures that no account locks a member out, and that no user takes over a member's account.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class AccountKeeperTests(MysqldTemplate template)
 {
@@ -20,13 +20,13 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
         var (leader, follower) = (nodes[0], nodes[1]);
         await leader.LeadAsync(acknowledgements: 1);
         _ = await follower.FollowAsync(leader);
-        // A receiver that has logged in still has to register, and an account statement would keep it from that.
+        // A receiver that has logged in still has to register, and an account statement would block that.
         _ = await leader.UntilAsync("attached", s => s.SemiSync.SourceClients == 1);
         await leader.ClientDoesAsync(statement);
         await using (var agent = await leader.AgentAsync())
         {
             var dump = await agent.RowAsync("SELECT ID AS id FROM performance_schema.processlist WHERE USER = 'mysqlha_repl'");
-            await agent.ExecuteAsync($"KILL {dump.Number("id")}"); // it connects again by itself
+            await agent.ExecuteAsync($"KILL {dump.Number("id")}"); // the receiver reconnects automatically
         }
 
         _ = await follower.UntilAsync("shut out", s => s.Receiver.ErrorNumber == 1045);
@@ -39,7 +39,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
         await leader.ClientDoesAsync("CREATE DATABASE shop");
         Assert.DoesNotContain("account-dropped", await SeeToAsync(leader));
 
-        // On the follower too: made again, it is none that is there already.
+        // The follower has dropped the account too, so creating it again causes no conflict there.
         await leader.ClientDoesAsync(statement);
         Assert.Contains("account-dropped", await SeeToAsync(leader));
         var all = await leader.StatusAsync();
@@ -70,7 +70,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
     }
 
     /// <summary>
-    /// Whoever has the grant option may take rights from the very account that it got them of, and nobody else could give them back.
+    /// An account with the grant option can revoke privileges from its own grantor, and no other user could restore them.
     /// </summary>
     [Fact]
     public async Task The_applications_account_gets_back_what_was_taken_from_it()
@@ -87,7 +87,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE USER other IDENTIFIED BY 'o'", "GRANT ALL ON shop.* TO other");
     }
 
-    /// <summary>A backup, a clone and who reads the schema mysql would have it.</summary>
+    /// <summary>A stored password would leak to backups, clones and readers of the mysql schema.</summary>
     [Fact]
     public async Task No_server_keeps_the_password_that_it_replicates_with()
     {
@@ -95,7 +95,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
         var (leader, follower) = (nodes[0], nodes[1]);
         await leader.LeadAsync(acknowledgements: 0);
         _ = await follower.FollowAsync(leader);
-        // As an earlier agent left it.
+        // Store the password as an earlier agent did.
         await follower.AgentDoesAsync(
             "STOP REPLICA IO_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD = 'repl\\'s'; START REPLICA IO_THREAD");
         await using var agent = await follower.AgentAsync();
@@ -153,7 +153,8 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
     }
 
     /// <summary>
-    /// Who administered it stays, and is not the application's to act as; what the agent lacks it gets with mysqld's next start.
+    /// Existing administrators remain, and the application cannot act as them. The agent gets its missing privileges at mysqld's next
+    /// start.
     /// </summary>
     [Fact]
     public async Task Data_that_an_earlier_release_took_over_keeps_its_root()

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>What the account for people and applications may do with accounts: make its own, and leave the cluster's alone.</summary>
+/// <summary>The account for people and applications can create accounts, but cannot change the cluster's accounts.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class AccountTests(MysqldTemplate template)
 {
@@ -31,7 +31,7 @@ public sealed class AccountTests(MysqldTemplate template)
         await MysqlDriver.OpenAsync(ann).WaitAsync(TestNode.Within(10));
         await ann.ExecuteAsync("INSERT INTO shop.orders VALUES (1)");
 
-        // What was taken from the one is taken from whom it makes.
+        // A new account inherits the partial revokes of its grantor.
         var own = await Assert.ThrowsAnyAsync<DbException>(() => ann.ExecuteAsync("DROP TABLE mysqlha.marker"));
         Assert.Equal(TableAccessDenied, MysqlDriver.ErrorNumber(own));
 
@@ -40,7 +40,7 @@ public sealed class AccountTests(MysqldTemplate template)
         Assert.Equal(1, (await same.QueryAsync("SELECT COUNT(*) AS n FROM shop.orders"))[0].Number("n"));
     }
 
-    /// <summary>As in a cluster that an earlier version made, under the rules of a hardening guide, months later.</summary>
+    /// <summary>Simulates a cluster that an earlier version created months ago, with the settings of a hardening guide.</summary>
     [Fact]
     public async Task Rules_for_peoples_accounts_shut_no_agent_and_no_follower_out()
     {
@@ -109,7 +109,8 @@ public sealed class AccountTests(MysqldTemplate template)
             .. new[] { accounts.Replication, accounts.Cloning, accounts.Election!, later }.Select(a => $"'{a.User}'@'%'"),
         ];
         foreach (var statement in all.SelectMany(a => (string[])
-            [$"ALTER USER {a} IDENTIFIED BY 'mine'", $"ALTER USER {a} ACCOUNT UNLOCK", $"DROP USER {a}", $"RENAME USER {a} TO other", $"GRANT {a} TO app"]))
+            [$"ALTER USER {a} IDENTIFIED BY 'mine'", $"ALTER USER {a} ACCOUNT UNLOCK", $"DROP USER {a}",
+                $"RENAME USER {a} TO other", $"GRANT {a} TO app"]))
         {
             var refused = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync(statement));
             Assert.True(MysqlDriver.ErrorNumber(refused) == AccessDenied, $"{statement}: {refused.Message}");

@@ -3,7 +3,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>
-/// The accounts of a cluster that release 0.1.0 made: its own statements, with the names and passwords of <see cref="MysqldTemplate"/>.
+/// The statements with which release 0.1.0 created its accounts, with the names and passwords of <see cref="MysqldTemplate"/>.
 /// </summary>
 internal static class AccountsOfBefore
 {
@@ -47,8 +47,8 @@ internal static class AccountsOfBefore
 
         """;
 
-    /// <summary>Makes the data directory of a node.</summary>
-    /// <param name="change">Statements behind those of the release, as of an owner whose data it was.</param>
+    /// <summary>Initialises the data directory of a node.</summary>
+    /// <param name="change">Statements to run after those of the release, such as changes by the data's previous owner.</param>
     public static Task MakeAsync(MysqldOptions options, string change) =>
         MysqldProcess.InitialiseAsync(options, Text + change, TestNode.Within(90));
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary><c>mysqlha adopt-check</c> against somebody's running server.</summary>
+/// <summary><c>mysqlha adopt-check</c> against a user's running server.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class AdoptCheckTests
 {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>What a server holds that is down is read from its binary log: nobody has to start it to know.</summary>
+/// <summary>The transactions of a stopped server are read from its binary log, without starting it.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class BinlogHeldTests(MysqldTemplate template)
 {
@@ -32,7 +32,7 @@ public sealed class BinlogHeldTests(MysqldTemplate template)
         Assert.Equal(GtidSet.Empty, before.Minus(held.Transactions));
     }
 
-    /// <summary>Cut anywhere within its last transaction, a log tells what the server holds that is started with it.</summary>
+    /// <summary>A log truncated anywhere in its last transaction yields the set that the server would hold after a start.</summary>
     [Theory]
     [InlineData("INSERT INTO shop.orders VALUES (2)")]
     [InlineData("CREATE TABLE shop.copy SELECT * FROM shop.orders")]
@@ -42,7 +42,8 @@ public sealed class BinlogHeldTests(MysqldTemplate template)
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var node = nodes[0];
         await node.LeadAsync(acknowledgements: 0);
-        await node.ClientDoesAsync("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)", "INSERT INTO shop.orders VALUES (1)");
+        await node.ClientDoesAsync(
+            "CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)", "INSERT INTO shop.orders VALUES (1)");
         var before = (await node.StatusAsync()).Executed;
         await node.ClientDoesAsync(statement);
         var after = (await node.StatusAsync()).Executed;

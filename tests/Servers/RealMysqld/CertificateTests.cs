@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>Which certificate a real mysqld shows to clients: at its start, from then on, and where its owner gave it one.</summary>
+/// <summary>The certificate that a real mysqld presents to clients: at start, while running, and if its owner supplied one.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class CertificateTests(MysqldTemplate template)
 {
@@ -25,9 +25,9 @@ public sealed class CertificateTests(MysqldTemplate template)
 
         Assert.True(await ShowAsync(node, files));
         Assert.True(await VerifiesAsync(node.Options, files.AuthorityFile));
-        _ = await before.QueryAsync("SELECT 1 AS one"); // goes on
+        _ = await before.QueryAsync("SELECT 1 AS one"); // the existing connection survives
 
-        // The same files with another content.
+        // Overwrite the same files with a different certificate.
         _ = Write(node.Options, Owners);
         Assert.False(await VerifiesAsync(node.Options, files.AuthorityFile));
         Assert.True(await ShowAsync(node, files));
@@ -38,10 +38,11 @@ public sealed class CertificateTests(MysqldTemplate template)
     public async Task A_server_shows_the_clusters_from_its_start_on_and_goes_on_knowing_its_clients()
     {
         await using var node = await TestNode.StartAsync(
-            template, 1, options => options with { Certificate = Write(options with { DataDirectory = template.Options.DataDirectory }, Clusters) });
+            template, 1,
+            options => options with { Certificate = Write(options with { DataDirectory = template.Options.DataDirectory }, Clusters) });
         await node.LeadAsync(0);
         Assert.True(await VerifiesAsync(node.Options, node.Options.Certificate!.AuthorityFile));
-        // By the certificate that mysqld made for a client when it made its own.
+        // Log in with the client certificate that mysqld generated along with its own.
         await node.ClientDoesAsync("CREATE USER x509 IDENTIFIED BY 'x' REQUIRE X509");
         Assert.True(await VerifiesAsync(
             node.Options, node.Options.Certificate.AuthorityFile, "x509", "x",
@@ -70,7 +71,8 @@ public sealed class CertificateTests(MysqldTemplate template)
         {
             await node.KillAsync();
             var pem = File.ReadAllText(Path.Combine(Path.GetDirectoryName(own)!, "server.pem"));
-            foreach (var (name, text) in ((string, string)[])[("server-cert.pem", pem), ("server-key.pem", pem), ("ca.pem", File.ReadAllText(own))])
+            foreach (var (name, text) in ((string, string)[])
+                [("server-cert.pem", pem), ("server-key.pem", pem), ("ca.pem", File.ReadAllText(own))])
             {
                 File.WriteAllText(Path.Combine(node.Options.DataDirectory, name), text);
             }
@@ -102,17 +104,23 @@ public sealed class CertificateTests(MysqldTemplate template)
         present => present is "" or ShownCertificate.Usual && !ShownCertificate.IsOwners(node.Options),
         TestNode.Within(10))).OrThrow();
 
-    /// <summary>By what the driver and the runtime say, and not by the names of methods that they were in.</summary>
+    /// <summary>Checks only exception messages, not the method names in stack traces.</summary>
     internal static bool IsAboutCertificate(Exception? e) => e is not null
         && (e.Message.Contains("certificate", StringComparison.OrdinalIgnoreCase) || IsAboutCertificate(e.InnerException));
 
-    /// <summary>Whether a client takes the server by authority and name.</summary>
+    /// <summary>Whether a client that verifies the CA and the host name accepts the server.</summary>
     private static async Task<bool> VerifiesAsync(
         MysqldOptions options, string authority, string? user = null, string password = "", params (string Name, string Value)[] more)
     {
         var agent = MysqldTemplate.Accounts.Application!;
-        await using var client = MysqlDriver.Remote(options.Host, options.Port, user ?? agent.User, user is null ? agent.Password : password);
-        var text = new DbConnectionStringBuilder { ConnectionString = client.ConnectionString, ["SSL Mode"] = "VerifyFull", ["SSL CA"] = authority };
+        await using var client = MysqlDriver.Remote(
+            options.Host, options.Port, user ?? agent.User, user is null ? agent.Password : password);
+        var text = new DbConnectionStringBuilder
+        {
+            ConnectionString = client.ConnectionString,
+            ["SSL Mode"] = "VerifyFull",
+            ["SSL CA"] = authority,
+        };
         foreach (var (name, value) in more)
         {
             text[name] = value;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>A replica of a user, with an account for readers of changes, does not acknowledge commits in a member's place.</summary>
+/// <summary>A user's replica with a change data capture account cannot acknowledge commits in place of a member.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class ChangeReadersTests(MysqldTemplate template)
 {

@@ -5,20 +5,21 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>
-/// Clients whose locks the agent's own work waits for: MySQL names them, no value of their statements is told, and they can be ended.
+/// Clients whose locks block the agent's work: MySQL identifies them, reports omit the values in their statements, and they can be killed.
 /// </summary>
 [Collection(RealMysqld.Name)]
 public sealed class ClientsInTheWayTests(MysqldTemplate template)
 {
     private const string Table = "CREATE TABLE shop.orders (id INT PRIMARY KEY, n INT)";
 
-    /// <summary>What a reader of a follower does, and what the leader does then.</summary>
+    /// <summary>A reader's statements on the follower, and the leader's statement that they block.</summary>
     private static readonly (string[] Reader, string Leader)[] Kinds =
     [
         (["START TRANSACTION", "SELECT COUNT(*) FROM shop.orders WHERE n <> 4711"], "ALTER TABLE shop.orders ADD note TEXT"),
         (["LOCK TABLES shop.orders READ"], "INSERT INTO shop.orders (id, n) VALUES (2, 1)"),
         (["LOCK TABLES shop.orders READ LOCAL", "SELECT * FROM shop.orders"], "INSERT INTO shop.orders (id, n) VALUES (4, 1)"),
-        (["START TRANSACTION", "SELECT * FROM shop.orders WHERE id = 1 AND n <> 4711 FOR SHARE"], "UPDATE shop.orders SET n = 2 WHERE id = 1"),
+        (["START TRANSACTION", "SELECT * FROM shop.orders WHERE id = 1 AND n <> 4711 FOR SHARE"],
+            "UPDATE shop.orders SET n = 2 WHERE id = 1"),
         (["FLUSH TABLES WITH READ LOCK"], "INSERT INTO shop.orders (id, n) VALUES (3, 1)"),
         (["FLUSH TABLES shop.orders FOR EXPORT"], "INSERT INTO shop.orders (id, n) VALUES (5, 1)"),
         (["LOCK INSTANCE FOR BACKUP"], "CREATE TABLE shop.late (id INT PRIMARY KEY)"),
@@ -48,13 +49,15 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
             var all = (await leader.StatusAsync()).Executed;
             _ = await follower.UntilAsync($"'{write}' is applied", s => s.Executed.Contains(all));
             var gone = await Record.ExceptionAsync(() => reader.ExecuteAsync("SELECT 1"));
-            Assert.True(gone is DbException or IOException, $"the reader goes on: {gone}");
+            Assert.True(gone is DbException or IOException, $"the reader was not killed: {gone}");
         }
 
         await bystander.ExecuteAsync("SELECT 1");
     }
 
-    /// <summary>Dump tools flush tables. While somebody uses the old version of one, its next user waits, and MySQL names nobody.</summary>
+    /// <summary>
+    /// Dump tools flush tables. While a session uses a table's old version, the next one waits, and MySQL reports no blocker.
+    /// </summary>
     [Fact]
     public async Task A_reader_of_a_table_that_was_flushed_is_named_too()
     {
@@ -62,14 +65,15 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         var (leader, follower) = (nodes[0], nodes[1]);
         await using var reader = await follower.ClientAsync();
         var reads = reader.ExecuteAsync("SELECT COUNT(*) FROM shop.orders WHERE SLEEP(600) = 0");
-        _ = await UntilAsync("it reads", async () => (await follower.ClientReadsAsync(
+        _ = await UntilAsync("the query runs", async () => (await follower.ClientReadsAsync(
             "COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'")) == "1" ? "yes" : null);
         await using var dump = await follower.ClientAsync();
         var flushes = dump.ExecuteAsync("FLUSH LOCAL TABLES");
-        _ = await UntilAsync("it waits", async () => (await follower.ClientReadsAsync(
+        _ = await UntilAsync("the flush waits", async () => (await follower.ClientReadsAsync(
             "COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for table flush'")) == "1" ? "yes" : null);
         await leader.ClientDoesAsync("INSERT INTO shop.orders (id, n) VALUES (2, 1)");
-        _ = await UntilAsync("the reader is named", async () => await FreeAsync(follower, ends: false) is { Sessions.Length: > 0 } all ? all : null);
+        _ = await UntilAsync("the reader is reported", async () =>
+            await FreeAsync(follower, ends: false) is { Sessions.Length: > 0 } all ? all : null);
         _ = await FreeAsync(follower, ends: true);
         var all = (await leader.StatusAsync()).Executed;
         _ = await follower.UntilAsync("it is applied", s => s.Executed.Contains(all));
@@ -96,10 +100,11 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
 
         await follower.ClientDoesAsync("XA START 'z'", "SELECT COUNT(*) FROM shop.orders", "XA END 'z'", "XA PREPARE 'z'");
         await leader.ClientDoesAsync("ALTER TABLE shop.orders ADD note TEXT");
-        _ = await UntilAsync("MySQL names nobody", async () => await FreeAsync(follower, ends: false) is { Unknown: true } found ? found : null);
+        _ = await UntilAsync("MySQL reports no blocker", async () =>
+            await FreeAsync(follower, ends: false) is { Unknown: true } found ? found : null);
         if (isLogPurged)
         {
-            // Nothing tells which of the two wrote, so only a restart helps.
+            // Without the log it is unknown which of the two transactions wrote, so only a restart helps.
             Assert.True(await FreeAsync(follower, ends: true) is { Unknown: true, Branches: [] });
             await follower.KillAsync();
             await follower.StartAgainAsync();
@@ -107,11 +112,12 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         }
         else
         {
-            var ended = await UntilAsync("it is ended", async () => await FreeAsync(follower, ends: true) is { Unknown: false } f ? f : null);
+            var ended = await UntilAsync("the transaction is rolled back", async () =>
+                await FreeAsync(follower, ends: true) is { Unknown: false } f ? f : null);
             Assert.Equal("X'7A',X'',1", Assert.Single(ended.Branches), ignoreCase: true);
         }
 
-        Assert.False((await follower.StatusAsync()).OfflineMode, "readers are shut out, which frees nothing");
+        Assert.False((await follower.StatusAsync()).OfflineMode, "readers are locked out, which releases no lock");
         await leader.ClientDoesAsync("XA COMMIT 'w'");
         await AppliedAsync();
         Assert.Equal("2", await follower.ClientReadsAsync("(SELECT COUNT(*) FROM shop.bills)"));
@@ -173,12 +179,14 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         await using var writer = await node.ClientAsync();
         var running = writer.ExecuteAsync(statement);
         var found = await UntilAsync("both are named", async () =>
-            (await node.Server.ClientsAtWorkAsync(TimeSpan.FromMilliseconds(100), _ => false, TestNode.Within(10))).OrThrow().Sessions is { Length: 2 } two ? two : default(object))
+            (await node.Server.ClientsAtWorkAsync(TimeSpan.FromMilliseconds(100), _ => false, TestNode.Within(10))).OrThrow()
+                .Sessions is { Length: 2 } two ? two : default(object))
             as System.Collections.Immutable.ImmutableArray<ServerSession>?;
         Assert.Equal([false, true], found!.Value.Select(s => s.KeepsWritable).Order());
         Assert.All(found.Value, s => Assert.DoesNotContain("4711", s.Doing, StringComparison.Ordinal));
 
-        var demoted = (await node.Server.DemoteAsync(TimeSpan.FromSeconds(20), TimeSpan.FromMilliseconds(200), CancellationToken.None)).OrThrow();
+        var demoted = (await node.Server.DemoteAsync(
+            TimeSpan.FromSeconds(20), TimeSpan.FromMilliseconds(200), CancellationToken.None)).OrThrow();
         Assert.Equal(found.Value.Where(s => s.KeepsWritable).Select(s => s.Id), demoted.Ended.Select(s => s.Id));
         _ = await Record.ExceptionAsync(() => running);
         Assert.Equal("1", await node.ClientReadsAsync("n FROM shop.orders WHERE id = 1"));
@@ -205,7 +213,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
             await reader.ExecuteAsync(begins);
             var found = await UntilAsync(begins, async () =>
             {
-                _ = await reader.QueryAsync("SELECT * FROM shop.orders"); // no statement of it gets old
+                _ = await reader.QueryAsync("SELECT * FROM shop.orders"); // keeps the session's last statement recent
                 return await BusyAsync(nodes[1]);
             });
             Assert.Equal(id, found.Id);
@@ -261,7 +269,8 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         _ = (await follower.Server.PromiseAsync(TestNode.Within(10))).OrThrow();
         var commits = writer.ExecuteAsync("COMMIT");
         var found = await UntilAsync("the commit is named", async () =>
-            (await leader.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(10))).OrThrow() is { Commit: not null } all ? all : null);
+            (await leader.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(10))).OrThrow()
+                is { Commit: not null } all ? all : null);
         Assert.Equal(160_000, found.Commit!.Value.Rows);
         Assert.StartsWith("app@", found.Commit.Value.Session.Account, StringComparison.Ordinal);
         _ = await follower.FollowAsync(leader);

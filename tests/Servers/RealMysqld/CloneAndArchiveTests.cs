@@ -97,7 +97,8 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template)
         _ = (await node.Server.DemoteAsync(TimeSpan.FromSeconds(10), CancellationToken.None)).OrThrow();
         await node.AgentDoesAsync("SET GLOBAL max_allowed_packet = 1048576");
 
-        var refused = Assert.IsType<Outcome<Nothing>.Failed>(await node.Server.CloneAsync(From(donor), new Reports([]), TestNode.Within(60)));
+        var refused = Assert.IsType<Outcome<Nothing>.Failed>(
+            await node.Server.CloneAsync(From(donor), new Reports([]), TestNode.Within(60)));
         Assert.Contains("max_allowed_packet", refused.Sentence, StringComparison.Ordinal);
         Assert.False(node.Server.CloneDroppedData);
         await node.KillAsync();
@@ -106,7 +107,7 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template)
         Assert.Equal("7", await node.ClientReadsAsync("id FROM kept.t"));
     }
 
-    /// <summary>It holds a lock that MySQL would wait for as long as lock_wait_timeout: the agent's is a year.</summary>
+    /// <summary>The transaction holds a lock for which MySQL would wait for lock_wait_timeout, which is a year for the agent.</summary>
     [Fact]
     public async Task A_clone_does_not_wait_for_an_XA_transaction_that_nobody_ends()
     {

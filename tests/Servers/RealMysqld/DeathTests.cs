@@ -4,21 +4,21 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>The death of a mysqld is known before its process has ended, and never while one of its threads can run.</summary>
+/// <summary>The death of a mysqld is detected before its process has ended, and never while one of its threads can run.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class DeathTests(MysqldTemplate template)
 {
     private const int Seize = 0x4206;
     private const int AllChildren = 0x40000000;
 
-    /// <summary>A traced thread stays until its tracer collects it. That stands for a process whose memory takes long to free.</summary>
+    /// <summary>A traced thread exists until its tracer reaps it. This simulates a process whose memory takes long to free.</summary>
     [ThreadsFact]
     public async Task A_killed_server_is_known_to_be_dead_while_its_process_still_exists()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         var adopted = MysqldProcess.TryAdopt(node.Options)!;
         var pid = node.Mysqld.Pid;
-        var held = LinuxThreads.Of(pid).First(thread => thread != pid); // the oldest, which stays as long as the server
+        var held = LinuxThreads.Of(pid).First(thread => thread != pid); // the oldest, which lives as long as the server
         using var collect = new ManualResetEventSlim();
         var traced = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(() =>
@@ -76,7 +76,7 @@ public sealed class DeathTests(MysqldTemplate template)
         {
             if (!LinuxThreads.CanBeWatched)
             {
-                Skip = "this kernel has no pidfds for threads, which came with Linux 6.9";
+                Skip = "this kernel has no pidfds for threads, which need Linux 6.9";
             }
         }
     }

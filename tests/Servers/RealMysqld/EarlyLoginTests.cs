@@ -7,13 +7,13 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>A client of the proxy that logs in with the next leader before that is writable.</summary>
+/// <summary>A proxy client logs in to the next leader before that server is writable.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class EarlyLoginTests(MysqldTemplate template)
 {
     /// <summary>
-    /// Its hash is in no cache of this server, which asks for the password and computes it: before the client is let on. With a successor
-    /// it is welcome too; a driver that says something of its own then waits with that.
+    /// The server has no cached hash for the account, so it requests the password and hashes it before the client is released. With an
+    /// announced successor the client also receives the login's OK; any statement that the driver then sends waits.
     /// </summary>
     [Theory]
     [InlineData(false)]
@@ -36,8 +36,9 @@ public sealed class EarlyLoginTests(MysqldTemplate template)
         await MysqlDriver.OpenAsync(agent).WaitAsync(TestNode.Within(10));
 
         // A session in the middle of its login has no user yet, or the command "Connect".
-        await Eventually.HoldsAsync("the server has let it in", async () => (await agent.RowAsync(
-            $"SELECT COUNT(*) AS n FROM performance_schema.threads WHERE PROCESSLIST_USER = '{account.User}' AND PROCESSLIST_COMMAND = 'Sleep'"))
+        await Eventually.HoldsAsync("the client is logged in", async () => (await agent.RowAsync(
+            $"SELECT COUNT(*) AS n FROM performance_schema.threads WHERE PROCESSLIST_USER = '{account.User}'"
+            + " AND PROCESSLIST_COMMAND = 'Sleep'"))
             .Number("n") == 1);
         Assert.True(announced || !login.IsCompleted);
         proxy.Follow(new ClientRoutes(1, target, [], [id]));

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>The lock by which a mysqld knows whose statements may open it: an agent has it, however it came by its mysqld.</summary>
+/// <summary>
+/// Only the holder of the effects lock may open a mysqld. An agent gets the lock whether it started or adopted the server.
+/// </summary>
 [Collection(RealMysqld.Name)]
 public sealed class EffectsLockTests(MysqldTemplate template)
 {
@@ -28,7 +30,7 @@ public sealed class EffectsLockTests(MysqldTemplate template)
         _ = (await agent.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
     }
 
-    /// <summary>Any account may ask for any lock, and gets it the moment that the agent before lets go.</summary>
+    /// <summary>Any account may request any lock, and gets it as soon as the previous agent releases it.</summary>
     [Fact]
     public async Task Clients_that_ask_for_the_lock_keep_no_agent_from_it()
     {
@@ -48,7 +50,7 @@ public sealed class EffectsLockTests(MysqldTemplate template)
         await other.ExecuteAsync("SELECT 1");
     }
 
-    /// <summary>Behind a connection that broke, on which the agent had it.</summary>
+    /// <summary>The client takes the lock after the agent's connection that held it broke.</summary>
     [Fact]
     public async Task A_client_that_got_the_lock_meanwhile_loses_it_again()
     {
@@ -72,7 +74,7 @@ public sealed class EffectsLockTests(MysqldTemplate template)
         }
         catch (DbException)
         {
-            // It is killed for it.
+            // The agent kills sessions that request its lock.
         }
     }
 

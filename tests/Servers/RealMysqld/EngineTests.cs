@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>What becomes of tables for which an application names another engine than InnoDB.</summary>
+/// <summary>Tables for which an application requests an engine other than InnoDB.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class EngineTests(MysqldTemplate template)
 {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>What a read-only mysqld lets through, and what becomes of it (R16).</summary>
+/// <summary>The writes that a read-only mysqld accepts, and how the resulting errant transactions are handled (R16).</summary>
 [Collection(RealMysqld.Name)]
 public sealed class ErrantTests(MysqldTemplate template)
 {
@@ -15,7 +15,8 @@ public sealed class ErrantTests(MysqldTemplate template)
     {
         await using var nodes = await ThreeAsync();
         await PrepareAsync(nodes, "x", "y", "z");
-        await nodes[1].ClientDoesAsync("XA COMMIT 'x'", "XA ROLLBACK 'y'", "CREATE TEMPORARY TABLE t.report (i INT)", "ANALYZE TABLE t.report");
+        await nodes[1].ClientDoesAsync(
+            "XA COMMIT 'x'", "XA ROLLBACK 'y'", "CREATE TEMPORARY TABLE t.report (i INT)", "ANALYZE TABLE t.report");
         var follower = await nodes[1].StatusAsync();
         var errant = follower.Executed.OnlyServer(follower.ServerUuid);
         Assert.Equal(3, errant.Count);
@@ -37,12 +38,12 @@ public sealed class ErrantTests(MysqldTemplate template)
         Assert.True(all.Contains(errant.Union(late)));
         for (var n = 0; n < 3; n++)
         {
-            _ = await nodes[n].UntilAsync("it holds what all hold", s => s.Executed.Equals(all));
+            _ = await nodes[n].UntilAsync("the node has all transactions", s => s.Executed.Equals(all));
             Assert.Equal("x z", await nodes[n].ClientReadsAsync("GROUP_CONCAT(name ORDER BY name SEPARATOR ' ') FROM t.a"));
         }
     }
 
-    /// <summary>Accounts for applications, backups and people may send these, to a follower too.</summary>
+    /// <summary>Application, backup and operator accounts may run these statements, even on a follower.</summary>
     [Theory]
     [InlineData("FLUSH PRIVILEGES")]
     [InlineData("FLUSH TABLES")]
@@ -67,7 +68,7 @@ public sealed class ErrantTests(MysqldTemplate template)
         await PrepareAsync(nodes, "x");
         await nodes[1].ClientDoesAsync("XA ROLLBACK 'x'");
         await nodes[0].ClientDoesAsync("XA COMMIT 'x'");
-        var stopped = await nodes[1].UntilAsync("the applier stands", s => s.Applier.State == ReplicationState.Off);
+        var stopped = await nodes[1].UntilAsync("the applier has stopped", s => s.Applier.State == ReplicationState.Off);
         Assert.Equal(1397, stopped.Applier.ErrorNumber);
         Assert.False((await PassAsync(nodes[1], whatever: false)).OrThrow());
         Assert.True((await PassAsync(nodes[1], whatever: true)).OrThrow());
@@ -87,7 +88,7 @@ public sealed class ErrantTests(MysqldTemplate template)
         _ = await Assert.ThrowsAnyAsync<DbException>(() => within.ExecuteAsync("XA PREPARE 'w'"));
         Assert.Equal(final, (await nodes[0].StatusAsync()).Executed);
 
-        // Nobody acknowledges this any more.
+        // No follower will acknowledge the next commit.
         _ = (await nodes[1].Server.PromiseAsync(TestNode.Within(10))).OrThrow();
         _ = (await nodes[2].Server.PromiseAsync(TestNode.Within(10))).OrThrow();
         var told = nodes[0].ClientDoesAsync("XA COMMIT 'late'");
@@ -125,12 +126,13 @@ public sealed class ErrantTests(MysqldTemplate template)
         return nodes;
     }
 
-    /// <summary>On the leader, and applied everywhere.</summary>
+    /// <summary>Prepares XA transactions on the leader and waits until all followers have applied them.</summary>
     private static async Task PrepareAsync(TestNodes nodes, params string[] branches)
     {
         foreach (var branch in branches)
         {
-            await nodes[0].ClientDoesAsync($"XA START '{branch}'", $"INSERT INTO t.a VALUES ('{branch}')", $"XA END '{branch}'", $"XA PREPARE '{branch}'");
+            await nodes[0].ClientDoesAsync(
+                $"XA START '{branch}'", $"INSERT INTO t.a VALUES ('{branch}')", $"XA END '{branch}'", $"XA PREPARE '{branch}'");
         }
 
         var all = (await nodes[0].StatusAsync()).Executed;

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>Scheduled events and named time zones, through a change of leader.</summary>
+/// <summary>Scheduled events and named time zones across a change of leader.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class EventTests(MysqldTemplate template)
 {
@@ -40,7 +40,7 @@ public sealed class EventTests(MysqldTemplate template)
         Assert.Equal(Left, await follower.ClientReadsAsync(States));
     }
 
-    /// <summary>MySQL reads an event's statement in the character set of whoever altered the event last.</summary>
+    /// <summary>MySQL reads an event's statement in the character set of the session that altered the event last.</summary>
     [Fact]
     public async Task Behind_a_change_of_leader_events_keep_the_character_sets_of_their_makers()
     {
@@ -60,7 +60,7 @@ public sealed class EventTests(MysqldTemplate template)
             + " ORDER BY EVENT_NAME) FROM information_schema.EVENTS";
         var made = await leader.ClientReadsAsync(Made);
         Assert.Contains("latin ENABLED latin1 latin1_german1_ci", made, StringComparison.Ordinal);
-        Assert.Equal(0, (await leader.Server.SettleEventsAsync(TestNode.Within(10))).OrThrow()); // writes down what is off
+        Assert.Equal(0, (await leader.Server.SettleEventsAsync(TestNode.Within(10))).OrThrow()); // records disabled events
 
         var all = (await leader.StatusAsync()).Executed;
         _ = (await follower.Server.WaitForAsync(all, TestNode.Within(10))).OrThrow();
@@ -92,7 +92,7 @@ public sealed class EventTests(MysqldTemplate template)
         }
     }
 
-    /// <summary>As mysql_tzinfo_to_sql writes it.</summary>
+    /// <summary>One time zone in the output format of mysql_tzinfo_to_sql.</summary>
     private static string Zone(string name) => $"""
         INSERT INTO time_zone (Use_leap_seconds) VALUES ('N');
         SET @time_zone_id= LAST_INSERT_ID();

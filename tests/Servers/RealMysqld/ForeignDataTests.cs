@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>Data that no agent made: what is seen with no server running, and what a private one sees.</summary>
+/// <summary>Checks of data that no agent created: first on its files alone, then through a private server.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class ForeignDataTests : IAsyncLifetime
 {
@@ -26,7 +26,8 @@ public sealed class ForeignDataTests : IAsyncLifetime
         ServerId = 9,
     };
 
-    public async Task InitializeAsync() => _server = (await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(20))).Version;
+    public async Task InitializeAsync() =>
+        _server = (await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(20))).Version;
 
     public Task DisposeAsync()
     {
@@ -46,18 +47,21 @@ public sealed class ForeignDataTests : IAsyncLifetime
         Assert.Contains(": old shop.cart (MEMORY), old shop.orders (MyISAM)", tables, StringComparison.Ordinal);
         Assert.DoesNotContain("parts", tables, StringComparison.Ordinal);
         var older = Refused(new Version(8, 3, 0));
-        Assert.Contains($"it is of MySQL {_server}, and mysqld here is 8.3.0: a server cannot use the data of a newer one", older, StringComparison.Ordinal);
+        Assert.Contains($"it is of MySQL {_server}, and mysqld here is 8.3.0: a server cannot use the data of a newer one",
+            older, StringComparison.Ordinal);
         Assert.Contains("not InnoDB", older, StringComparison.Ordinal);
         Assert.Equal(before, PlainServer.Fingerprint(Data));
 
-        // While its own server runs; and after that was killed, with and without the binary log that tells what was under way.
-        using (var server = PlainServer.Run(_home, $"--datadir={Data}", "--skip-networking", $"--socket={_home}/plain.sock", $"--pid-file={_home}/plain.pid", "--log-bin=binlog"))
+        // Check while the data's own server runs, then after a kill, with and without the binary log that shows unfinished commits.
+        using (var server = PlainServer.Run(_home, $"--datadir={Data}", "--skip-networking", $"--socket={_home}/plain.sock",
+            $"--pid-file={_home}/plain.pid", "--log-bin=binlog"))
         {
             try
             {
                 var deadline = TestNode.Within(60);
                 string refused;
-                while (!(refused = Refused(_server)).Contains($"process {server.Id} (mysqld) uses it", StringComparison.Ordinal) || !File.Exists($"{_home}/plain.sock"))
+                while (!(refused = Refused(_server)).Contains($"process {server.Id} (mysqld) uses it", StringComparison.Ordinal)
+                    || !File.Exists($"{_home}/plain.sock"))
                 {
                     Assert.False(deadline.IsCancellationRequested, refused);
                 }
@@ -73,7 +77,8 @@ public sealed class ForeignDataTests : IAsyncLifetime
         File.Move(Path.Combine(Data, "binlog.index"), Path.Combine(_home, "binlog.index"));
         Assert.Contains("it was not shut down cleanly", Refused(_server), StringComparison.Ordinal);
         File.Move(Path.Combine(_home, "binlog.index"), Path.Combine(Data, "binlog.index"));
-        await PlainServer.ServeAsync(Data, _home, ["--log-bin=binlog"], kill: false, "ALTER TABLE `old shop`.orders ENGINE = InnoDB", "DROP TABLE `old shop`.cart");
+        await PlainServer.ServeAsync(Data, _home, ["--log-bin=binlog"], kill: false,
+            "ALTER TABLE `old shop`.orders ENGINE = InnoDB", "DROP TABLE `old shop`.cart");
         File.Delete(Path.Combine(Data, "binlog.index"));
         ForeignData.RequireFit(Data, _server);
 
@@ -87,7 +92,8 @@ public sealed class ForeignDataTests : IAsyncLifetime
         await PlainServer.MakeAsync(Data, _home, [], kill: false, "CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)",
             "CREATE USER app IDENTIFIED BY 'mine'", "CREATE USER reader IDENTIFIED BY 'r'", "GRANT SELECT ON *.* TO reader",
             "CREATE USER admin@localhost IDENTIFIED BY 'secret'", "GRANT ALL ON *.* TO admin@localhost WITH GRANT OPTION",
-            "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '10.9.8.7'", "XA START 'open'", "INSERT INTO shop.orders VALUES (1)", "XA END 'open'", "XA PREPARE 'open'");
+            "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '10.9.8.7'",
+            "XA START 'open'", "INSERT INTO shop.orders VALUES (1)", "XA END 'open'", "XA PREPARE 'open'");
         ForeignData.RequireFit(Data, _server);
         var refused = Assert.IsType<Outcome<Nothing>.Refused>(await AdoptAsync()).Refusal;
         Assert.Equal(RefusalReason.Unfit, refused.Reason);
@@ -95,9 +101,10 @@ public sealed class ForeignDataTests : IAsyncLifetime
         Assert.Contains("1 prepared XA transactions are open", refused.Sentence, StringComparison.Ordinal);
         Assert.Contains("it has an account 'app'@'%'", refused.Sentence, StringComparison.Ordinal);
 
-        await PlainServer.ServeAsync(Data, _home, [], kill: false, "STOP REPLICA", "RESET REPLICA ALL", "XA COMMIT 'open'", "DROP USER app");
+        await PlainServer.ServeAsync(Data, _home, [], kill: false,
+            "STOP REPLICA", "RESET REPLICA ALL", "XA COMMIT 'open'", "DROP USER app");
         _ = (await AdoptAsync()).OrThrow();
-        _ = (await AdoptAsync()).OrThrow(); // a second attempt finds what the first one made
+        _ = (await AdoptAsync()).OrThrow(); // a second attempt accepts the first one's changes
         DataDirectory.MarkComplete(Data, "ours");
         var mysqld = await MysqldProcess.StartAsync(Options, TestNode.Within(60));
         try
@@ -114,7 +121,7 @@ public sealed class ForeignDataTests : IAsyncLifetime
                 Assert.Equal("1", (await connection.RowAsync("SELECT COUNT(*) AS n FROM shop.orders"))["n"]);
             }
 
-            // Who can read the system's schema is not the application's to act as.
+            // The application must not be able to act as an account that can read the mysql schema.
             await using var root = MysqlDriver.Local(Options.Socket, "root", "");
             await MysqlDriver.OpenAsync(root);
             var shielded = await root.QueryAsync("SELECT User AS user FROM mysql.global_grants WHERE PRIV = 'SYSTEM_USER'");
@@ -136,7 +143,8 @@ public sealed class ForeignDataTests : IAsyncLifetime
             "CREATE USER web@'10.1.%' IDENTIFIED BY 'secret'", "CREATE USER fine@'10.1.%' IDENTIFIED BY 'secret'",
             "CREATE USER ''@'10.2.%'", "GRANT ALL ON `shop__ne`.* TO fine", "CREATE USER old IDENTIFIED BY 'secret'",
             "UPDATE mysql.user SET plugin = 'mysql_native_password' WHERE User = 'old'", @"GRANT ALL ON `shop\_%`.* TO fine",
-            "GRANT ALL ON shop_one.* TO fine", "CREATE USER gone", "CREATE DEFINER = gone EVENT shop_one.purge ON SCHEDULE EVERY 1 DAY DO SELECT 1",
+            "GRANT ALL ON shop_one.* TO fine", "CREATE USER gone",
+            "CREATE DEFINER = gone EVENT shop_one.purge ON SCHEDULE EVERY 1 DAY DO SELECT 1",
             "CREATE DEFINER = fine EVENT shop_one.tidy ON SCHEDULE EVERY 1 DAY DO SELECT 1", "DROP USER gone",
             "SET PERSIST max_connections = 77", "SET PERSIST_ONLY innodb_read_io_threads = 5");
         _ = (await AdoptAsync()).OrThrow();

@@ -7,12 +7,12 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>A new leader lets go of the one before.</summary>
+/// <summary>A new leader removes its replication channel to the previous leader.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHelper output)
 {
     /// <summary>
-    /// The leader before is dead behind its last word: its receiver here tries to connect, and STOP REPLICA waits for it.
+    /// The previous leader dies after reporting its final set. The new leader's receiver tries to connect, and STOP REPLICA waits for it.
     /// </summary>
     [Fact]
     public async Task A_source_that_is_gone_is_forgotten_in_no_time_that_a_commit_would_notice()
@@ -28,7 +28,7 @@ public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHel
         {
             _ = (await now.Server.PromoteAsync(
                 new PromoteOrder(0, () => Task.FromResult(true)) { After = last }, TestNode.Within(20))).OrThrow();
-            _ = await now.UntilAsync("it tries to connect", s => s.Receiver.State == ReplicationState.Connecting);
+            _ = await now.UntilAsync("the receiver tries to connect", s => s.Receiver.State == ReplicationState.Connecting);
             var deadline = TestNode.Within(15);
             while (true)
             {

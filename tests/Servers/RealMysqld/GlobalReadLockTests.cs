@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>A backup that locks all of a leader, or of a follower that begins to lead.</summary>
+/// <summary>A backup holds a global read lock on a leader, or on a follower that is promoted.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class GlobalReadLockTests(MysqldTemplate template)
 {
@@ -22,7 +22,7 @@ public sealed class GlobalReadLockTests(MysqldTemplate template)
         await node.LeadAsync(acknowledgements: 0);
         _ = (await node.Server.MarkerAsync(1, TestNode.Within(20))).OrThrow();
         var ended = await Record.ExceptionAsync(() => backup.ExecuteAsync("SELECT 1"));
-        Assert.True(ended is DbException or IOException, $"the backup goes on: {ended}");
+        Assert.True(ended is DbException or IOException, $"the backup was not killed: {ended}");
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>A source that dies while it sends a transaction larger than what the sockets hold.</summary>
+/// <summary>A source that dies while it sends a transaction larger than the socket buffers.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper output)
 {
@@ -40,7 +40,7 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         _ = await follower.UntilAsync("the source is seen to be gone", s => s.Receiver.State != MySqlHa.Replication.ReplicationState.On);
         Assert.Equal(all, (await follower.Server.PromiseAsync(TestNode.Within(20))).OrThrow());
         var started = Stopwatch.GetTimestamp();
-        // This has ten seconds, and an applier that waited for the rest would take a minute.
+        // Promotion times out after ten seconds; an applier that waited for the rest would take a minute.
         await follower.LeadAsync(acknowledgements: 0);
         var took = Stopwatch.GetElapsedTime(started).TotalSeconds;
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"promoted in {took:0.000} s"));

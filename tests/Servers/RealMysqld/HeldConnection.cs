@@ -6,7 +6,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>
-/// A way from a follower to its source, of which what the follower says can be held back, let through piece by piece, and lost with the
+/// A TCP proxy between a follower and its source. The follower's packets can be held back, released one by one, or dropped with the
 /// connection.
 /// </summary>
 internal sealed class HeldConnection : IDisposable
@@ -26,7 +26,7 @@ internal sealed class HeldConnection : IDisposable
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
-    /// <summary>Pieces that wait: what the follower said, one answer each.</summary>
+    /// <summary>The number of held packets, each one reply of the follower.</summary>
     public int Held => _held.Count;
 
     public void Hold() => _holds = true;
@@ -37,7 +37,7 @@ internal sealed class HeldConnection : IDisposable
         await _last!.Value.Source.GetStream().WriteAsync(piece);
     }
 
-    /// <summary>The connection ends with all that is held; the next one is as any.</summary>
+    /// <summary>Closes the connection and drops all held packets. The next connection is forwarded normally.</summary>
     public void Lose()
     {
         _holds = false;
@@ -100,7 +100,7 @@ internal sealed class HeldConnection : IDisposable
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidOperationException)
         {
-            // One side is gone, and so is the other.
+            // One side has disconnected, so close both.
         }
 
         Dispose((from, to));

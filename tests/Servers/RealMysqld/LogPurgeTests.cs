@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>Binary logs are purged as far as others have what they hold, on a leader and on a read-only follower.</summary>
+/// <summary>A leader and a read-only follower purge only binary logs whose transactions the other nodes have.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class LogPurgeTests(MysqldTemplate template)
 {
@@ -40,7 +40,7 @@ public sealed class LogPurgeTests(MysqldTemplate template)
         }
 
         var all = (await leader.StatusAsync()).Executed;
-        _ = await follower.UntilAsync("the follower follows on", s => s.Executed.Equals(all) && s.Receiver.State == ReplicationState.On);
+        _ = await follower.UntilAsync("the follower catches up", s => s.Executed.Equals(all) && s.Receiver.State == ReplicationState.On);
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class LogPurgeTests(MysqldTemplate template)
         Assert.Equal("4", await node.ClientReadsAsync("COUNT(*) FROM shop.orders"));
     }
 
-    /// <summary>A wait of a hundred milliseconds instead of 49 days, which a clock that is set forwards also ends.</summary>
+    /// <summary>Uses a timeout of 100 ms instead of 49 days. A forward jump of the clock can also trigger the timeout.</summary>
     [Fact]
     public async Task Semi_sync_that_timed_out_is_seen_and_switched_on_again()
     {

@@ -1,7 +1,8 @@
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>
-/// The mysqld these tests run: MYSQLD, else the repository's own copy, else PATH. None found fails the test that asks, with a sentence.
+/// Finds the mysqld for these tests: MYSQLD, then the repository's copy, then PATH. If there is none, the calling test fails with
+/// instructions.
 /// </summary>
 internal static class MysqldOnThisMachine
 {
@@ -17,7 +18,9 @@ internal static class MysqldOnThisMachine
     {
         if (Environment.GetEnvironmentVariable(variable) is { Length: > 0 } named)
         {
-            return File.Exists(named) ? named : throw new InvalidOperationException($"{variable} names '{named}', which does not exist.");
+            return File.Exists(named)
+                ? named
+                : throw new InvalidOperationException($"{variable} is '{named}', which does not exist. Correct or unset {variable}.");
         }
 
         var path = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries);

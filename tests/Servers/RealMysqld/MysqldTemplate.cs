@@ -22,7 +22,7 @@ public sealed class MysqldTemplate : IAsyncLifetime
     public string Root => _root;
 
     /// <summary>
-    /// The mark of a data directory is made by us, so a test must see it; the template keeps the options it was made with.
+    /// The options with which the template was initialised. They are kept because tests must see the agent's mark in the data directory.
     /// </summary>
     internal MysqldOptions Options { get; private set; } = null!;
 
@@ -30,7 +30,8 @@ public sealed class MysqldTemplate : IAsyncLifetime
     {
         Options = NodeOptions(0);
         var started = Stopwatch.GetTimestamp();
-        var accounts = BootstrapSql.Render(Accounts) + "GRANT TRANSACTION_GTID_TAG, SESSION_VARIABLES_ADMIN, BACKUP_ADMIN, RELOAD ON *.* TO 'app'@'%';\n";
+        var accounts = BootstrapSql.Render(Accounts)
+            + "GRANT TRANSACTION_GTID_TAG, SESSION_VARIABLES_ADMIN, BACKUP_ADMIN, RELOAD ON *.* TO 'app'@'%';\n";
         await MysqldProcess.InitialiseAsync(Options, accounts, CancellationToken.None);
         InitialisationTook = Stopwatch.GetElapsedTime(started);
     }
@@ -61,7 +62,7 @@ public sealed class MysqldTemplate : IAsyncLifetime
     {
         if (Directory.Exists(options.DataDirectory))
         {
-            // A test that failed left it behind. That is no reason for this one to fail.
+            // A failed test left this directory behind, which must not fail the current test.
             Directory.Delete(options.DataDirectory, recursive: true);
         }
 

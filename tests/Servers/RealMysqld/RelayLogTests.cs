@@ -4,12 +4,13 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>R6: what a follower received and has not applied stays, and a relay log that cannot be read is dropped on purpose.</summary>
+/// <summary>R6: a follower keeps received but unapplied transactions, and an unreadable relay log is dropped on purpose.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class RelayLogTests(MysqldTemplate template)
 {
     /// <summary>
-    /// HELP CHANGE REPLICATION SOURCE TO: it deletes the relay log where neither thread runs. Nobody else has the row here.
+    /// According to MySQL's HELP, CHANGE REPLICATION SOURCE TO deletes the relay log if neither thread runs. No other live node has the
+    /// row.
     /// </summary>
     [Fact]
     public async Task A_follower_that_was_started_anew_keeps_what_it_received_when_it_moves()
@@ -26,7 +27,7 @@ public sealed class RelayLogTests(MysqldTemplate template)
         Assert.Equal(1, before.Received.Minus(before.Executed).Count);
         await second.LeadAsync(acknowledgements: 0);
 
-        // Another account is no reason to lose it either.
+        // Changing the credentials must not lose the relay log either.
         var elsewhere = await follower.Server.FollowAsync(
             follower.OrderTo(second) with { Password = "another", ConnectTimeout = TimeSpan.Zero }, TestNode.Within(10));
         Assert.True(elsewhere.OrThrow() is { KeptRelayLog: true, Lost.IsEmpty: true }, elsewhere.ToString());
@@ -37,7 +38,9 @@ public sealed class RelayLogTests(MysqldTemplate template)
         Assert.Equal(second.Options.Host, after.Receiver.SourceHost);
     }
 
-    /// <summary>What a power cut leaves of the last file; and a file in the middle, without which mysqld starts neither thread.</summary>
+    /// <summary>
+    /// Covers a last file damaged by a power cut, and a missing earlier file, without which mysqld starts neither thread.
+    /// </summary>
     [Fact]
     public async Task A_relay_log_that_cannot_be_read_is_seen_and_dropped_and_its_content_fetched_again()
     {
@@ -65,16 +68,17 @@ public sealed class RelayLogTests(MysqldTemplate template)
             damage([.. Directory.GetFiles(follower.Options.DataDirectory, "relay.0*").Order()]);
             Assert.True(RelayLogFiles.Problem(follower.Options.DataDirectory) is { Length: > 0 }, what);
             await follower.StartAgainAsync();
-            Assert.True(RelayLogFiles.Problem(follower.Options.DataDirectory) is { Length: > 0 }, $"{what}, behind a start");
+            Assert.True(RelayLogFiles.Problem(follower.Options.DataDirectory) is { Length: > 0 }, $"{what}, after a start");
 
             _ = (await follower.Server.DropRelayLogAsync(TestNode.Within(10))).OrThrow();
             Assert.Null(RelayLogFiles.Problem(follower.Options.DataDirectory));
             _ = await follower.FollowAsync(leader);
             var all = (await leader.StatusAsync()).Executed;
-            _ = await follower.UntilAsync($"applied behind a file that is {what}", s => s.Executed.Equals(all));
+            _ = await follower.UntilAsync($"applied after file damage ({what})", s => s.Executed.Equals(all));
         }
 
-        Assert.Equal(await leader.ClientReadsAsync("COUNT(*) FROM shop.orders"), await follower.ClientReadsAsync("COUNT(*) FROM shop.orders"));
+        Assert.Equal(
+            await leader.ClientReadsAsync("COUNT(*) FROM shop.orders"), await follower.ClientReadsAsync("COUNT(*) FROM shop.orders"));
     }
 
     private static async Task PrepareAsync(TestNode leader, TestNode follower)
@@ -91,7 +95,7 @@ public sealed class RelayLogTests(MysqldTemplate template)
         await follower.AgentDoesAsync("STOP REPLICA SQL_THREAD");
         await leader.ClientDoesAsync($"INSERT INTO shop.orders VALUES ({row})");
         var status = await follower.StatusAsync();
-        Assert.True(status.Held.Contains((await leader.StatusAsync()).Executed), "acknowledged and not received?");
+        Assert.True(status.Held.Contains((await leader.StatusAsync()).Executed), "an acknowledged commit was not received");
         Assert.False(status.AllApplied);
     }
 }

@@ -35,7 +35,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
         Assert.True((await follower.FollowAsync(leader)) is { KeptRelayLog: true, Acknowledging: true });
     }
 
-    /// <summary>By default a receiver drops what carries its own server_id, and the data lacks it for ever.</summary>
+    /// <summary>By default a receiver drops events with its own server_id, so the server would never get them back.</summary>
     [Fact]
     public async Task A_server_whose_data_was_lost_takes_what_it_once_wrote_itself()
     {
@@ -141,7 +141,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
         Assert.IsNotType<Outcome<Promoted>.Done>(await never);
         Assert.True((await node.StatusAsync()).SuperReadOnly);
 
-        // Nor is it half open, to lock accounts, where the lease is over.
+        // If the lease has expired, the server is not even partly opened to lock accounts.
         var late = await node.Server.PromoteAsync(order with { StillAllowed = () => Task.FromResult(false) }, TestNode.Within(20));
         Assert.Equal(RefusalReason.NoLongerAllowed, Assert.IsType<Outcome<Promoted>.Refused>(late).Refusal.Reason);
         Assert.True((await node.StatusAsync()).SuperReadOnly);
@@ -209,7 +209,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
         _ = (await agent.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
         _ = (await agent.MarkerAsync(1, TestNode.Within(20))).OrThrow();
         var refused = await Assert.ThrowsAnyAsync<DbException>(() => node.AgentDoesAsync(Statements.Marker(1, 1)));
-        Assert.Equal(1792, MysqlDriver.ErrorNumber(refused)); // what any other session is told
+        Assert.Equal(1792, MysqlDriver.ErrorNumber(refused)); // any other session gets this error
     }
 
     /// <summary>The follower has received and acknowledged an insert that it does not apply before a second has passed.</summary>
@@ -223,7 +223,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
         await follower.AgentDoesAsync("STOP REPLICA SQL_THREAD");
         await leader.ClientDoesAsync("INSERT INTO shop.orders VALUES (1)");
         var status = await follower.StatusAsync();
-        Assert.True(status.Held.Contains((await leader.StatusAsync()).Executed), "acknowledged and not received?");
+        Assert.True(status.Held.Contains((await leader.StatusAsync()).Executed), "an acknowledged commit was not received");
         Assert.Equal(1, status.Received.Minus(status.Executed).Count);
     }
 }

@@ -22,7 +22,7 @@ public sealed partial class RewindTests
         var folder = Path.Combine(leader.Options.DataDirectory, "late");
         Assert.Equal(before.Version.StartsWith("8.", StringComparison.Ordinal), Directory.Exists(folder));
 
-        _ = Directory.CreateDirectory(folder); // later versions refuse the same statements for it
+        _ = Directory.CreateDirectory(folder); // later versions refuse the same statements if the folder exists
         var create = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("CREATE DATABASE IF NOT EXISTS late"));
         var drop = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("DROP DATABASE IF EXISTS late"));
         Assert.Equal((3678, 3681), (MysqlDriver.ErrorNumber(create), MysqlDriver.ErrorNumber(drop)));

@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>
-/// What a real mysqld makes of a binary log whose unacknowledged tail was cut, and what keeps the tail from being cut (R10). A tail is
-/// made by commits that wait for an acknowledgement which nobody gives, and kill -9.
+/// How a real mysqld recovers after the unacknowledged tail of its binary log is cut, and what prevents a cut (R10). The tests create a
+/// tail by kill -9 while commits wait for an acknowledgement.
 /// </summary>
 [Collection(RealMysqld.Name)]
 public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelper output)
@@ -67,7 +67,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         Assert.Contains("DROP DATABASE gone", text, StringComparison.Ordinal);
         Assert.Equal(13, text.Split("GTID_NEXT= '").Length - text.Split("GTID_NEXT= 'AUTOMATIC'").Length);
 
-        // What was undone can be done anew: nothing of it is left behind, but a folder on MySQL 8.4.
+        // The undone statements can be repeated: they leave nothing behind except a folder on MySQL 8.4.
         await RemoveFoldersAsync(leader);
         await leader.ClientDoesAsync("CREATE DATABASE late", "CREATE TABLE t.made (id INT)", "DROP TABLE t.dropped", "DROP DATABASE gone",
             "CREATE INDEX late ON t.indexed (n)", "RENAME TABLE t.renamed TO t.elsewhere", "INSERT INTO t.a VALUES (3, 'again')");
@@ -115,11 +115,11 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         var order = OrderOf(uuid, keep);
         var archive = Path.Combine(ArchivesOf(leader), $"epoch-{Epoch}-{uuid[..8]}");
 
-        // The agent dies while it archives: a part is there under another name.
+        // The agent dies while archiving and leaves a partial archive under a temporary name.
         _ = Directory.CreateDirectory(archive + ".building");
         await File.WriteAllTextAsync(Path.Combine(archive + ".building", Path.GetFileName(log)), "half");
 
-        // It dies between archive and cut.
+        // The agent dies between archiving and cutting.
         var tail = BinlogTail.Find(log, keep, keep);
         await BinlogRewind.ArchiveAsync(log, tail, order, archive, DateTimeOffset.UnixEpoch, TestNode.Within(10));
         Assert.Equal(length, new FileInfo(log).Length);
@@ -127,13 +127,13 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         Assert.Equal(archive, cut.Archive);
         Assert.True(new FileInfo(log).Length < length);
 
-        // It dies before it could say so.
+        // The agent dies before it reports the cut.
         Assert.Equal(cut, await RewindAsync(leader, uuid, keep));
         Assert.Equal(archive, Assert.Single(Directory.GetDirectories(ArchivesOf(leader))));
         await leader.StartAgainAsync();
         Assert.Equal(keep, (await leader.StatusAsync()).Executed);
 
-        // Once it has been started it is another server's data, and left alone.
+        // After a start the data has a new server_uuid, so the rewind leaves it alone.
         await leader.KillAsync();
         Assert.Contains("is not that of", await RefusedAsync(leader, uuid, keep), StringComparison.Ordinal);
     }
@@ -196,7 +196,8 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         var used = await Assert.ThrowsAsync<SupervisionException>(() => RewindAsync(leader, uuid, keep));
         Assert.Contains("in use by", used.Message, StringComparison.Ordinal);
         await leader.KillAsync();
-        Assert.Contains("an earlier log also holds transactions that would have to be cut", await RefusedAsync(leader, uuid, keep), StringComparison.Ordinal);
+        Assert.Contains("an earlier log also holds transactions that would have to be cut",
+            await RefusedAsync(leader, uuid, keep), StringComparison.Ordinal);
 
         await leader.StartAgainAsync();
         leader.Mysqld.EndInOrder();
@@ -213,12 +214,13 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         var directory = leader.Options.DataDirectory;
         await leader.KillAsync();
         var (first, second) = (GtidSet.Of(uuid, keep.Count + 1), GtidSet.Of(uuid, keep.Count + 2));
-        Assert.Contains("follows a transaction that is not", await RefusedAsync(leader, uuid, keep.Union(second)), StringComparison.Ordinal);
+        Assert.Contains("follows a transaction that is not",
+            await RefusedAsync(leader, uuid, keep.Union(second)), StringComparison.Ordinal);
         var began = await RefusedAsync(leader, uuid, keep, began: keep.Union(first));
         Assert.Contains("before this server led", began, StringComparison.Ordinal);
         Assert.Contains("is not that of", await RefusedAsync(leader, Guid.Empty.ToString(), keep), StringComparison.Ordinal);
 
-        // A table of another engine has its description beside it.
+        // A non-InnoDB table has an .sdi file beside it.
         var stray = Path.Combine(directory, "t", "old_99.sdi");
         await File.WriteAllTextAsync(stray, """{"dd_object":{"name":"old","schema_ref":"t","engine":"MyISAM"}}""");
         Assert.Contains("t.old (MyISAM)", await RefusedAsync(leader, uuid, keep), StringComparison.Ordinal);
@@ -229,7 +231,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         Assert.Contains("later files", await RefusedAsync(leader, uuid, keep), StringComparison.Ordinal);
         File.Delete(Path.Combine(directory, "binlog.999999"));
 
-        // One bit, somewhere in the tail.
+        // Flip one bit in the tail.
         var bytes = await File.ReadAllBytesAsync(log);
         bytes[^50] ^= 1;
         await File.WriteAllBytesAsync(log, bytes);
@@ -240,8 +242,8 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     /// <summary>
-    /// Semi-sync was off after all: then gtid_executed tells after the start what the cut did not undo. A commit that was not in the redo
-    /// log's file yet when mysqld was killed is undone all the same; never is the row there and not told.
+    /// If semi-sync was off, gtid_executed shows after the start which commits the cut did not undo. A commit that had not reached the redo
+    /// log file at the kill is still undone. A row never survives without its GTID.
     /// </summary>
     [Theory]
     [InlineData(true)]
@@ -263,10 +265,12 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         await leader.LeadAsync(acknowledgements: 0);
         Assert.Equal(told ? "1" : "0", await leader.ClientReadsAsync("COUNT(*) FROM t.a"));
         Assert.True(told || !flushed);
-        output.WriteLine(told ? "kept, and told" : "undone");
+        output.WriteLine(told ? "kept and reported" : "undone");
     }
 
-    /// <summary>A second reader puts the cut of a real log at the same place; and a byte that changed is seen wherever it is.</summary>
+    /// <summary>
+    /// Checks that a second parser finds the same cut position in a real log, and that a changed byte is detected anywhere.
+    /// </summary>
     private static async Task RequireRefusedIfDamagedAsync(string log, GtidSet keep)
     {
         var bytes = await File.ReadAllBytesAsync(log);
@@ -295,7 +299,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         BinlogRewind.RunAsync(
             node.Options.DataDirectory, OrderOf(uuid, keep, began), ArchivesOf(node), DateTimeOffset.UtcNow, TestNode.Within(20));
 
-    /// <summary>Why not; and that nothing was touched.</summary>
+    /// <summary>Asserts that the rewind is refused and changes no log, and returns the reason.</summary>
     private static async Task<string> RefusedAsync(TestNode node, string uuid, GtidSet keep, GtidSet? began = null)
     {
         var logs = Directory.GetFiles(node.Options.DataDirectory, "binlog.*").ToDictionary(f => f, f => new FileInfo(f).Length);
@@ -313,8 +317,8 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     /// <summary>
-    /// Each client's statements, the last of which waits in its commit for ever, one after the other in the log. Returns what was there
-    /// before.
+    /// Runs each client's statements in turn. Each client's last statement is logged and then waits in its commit for ever. Returns the
+    /// transactions executed before.
     /// </summary>
     private static async Task<GtidSet> WaitingAsync(TestNode leader, params string[][] clients)
     {
@@ -341,7 +345,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         return keep;
     }
 
-    /// <summary>Of every table of ours: how it is made, and what is in it.</summary>
+    /// <summary>Returns the definition and checksum of every test table.</summary>
     private static async Task<string> SumsAsync(TestNode node)
     {
         await using var client = await node.ClientAsync();

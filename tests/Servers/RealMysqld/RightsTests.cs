@@ -9,14 +9,14 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>Every kind of account that is not the cluster's own: what it may never do, and what its tool sends.</summary>
+/// <summary>For every kind of user account: the statements that must be denied, and those that its tool needs.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class RightsTests(MysqldTemplate template)
 {
     private const string Application = "application";
     private const string OneSchema = "one application";
 
-    // What a server says to who lacks a right, and to who names an account that is not his to name.
+    // MySQL's errors for a missing privilege, and for naming an account that the user may not use.
     private static readonly int[] Denials = [1044, 1045, 1095, 1142, 1143, 1227, 1370, 1410, 1698];
 
     /// <summary>Each would stop writes, lose or forge commits, or make the account one of the cluster's.</summary>
@@ -136,7 +136,7 @@ public sealed class RightsTests(MysqldTemplate template)
             await using var stranger = await OpenAsync(leader, user, password);
             var refused = await Record.ExceptionAsync(() => stranger.ExecuteAsync(statement));
             var number = refused is DbException e ? MysqlDriver.ErrorNumber(e) : 0;
-            Assert.True(Denials.Contains(number), $"{kind}: {statement}: {number} {refused?.Message ?? "was done"}");
+            Assert.True(Denials.Contains(number), $"{kind}: {statement}: {number} {refused?.Message ?? "succeeded"}");
         }
 
         await using var tool = await OpenAsync(leader, user, password);
@@ -236,7 +236,7 @@ public sealed class RightsTests(MysqldTemplate template)
 
         if (kind == Application)
         {
-            // The template's has more, for other tests.
+            // The template's application account has extra privileges for other tests.
             await using var agent = await leader.AgentAsync();
             foreach (var statement in (string[])["CREATE USER ann IDENTIFIED BY 'a'", .. Rights.Application("'ann'@'%'")])
             {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>A leader changes to the next file of its binary log while the acknowledgement of a commit is lost.</summary>
+/// <summary>A leader rotates its binary log while the acknowledgement of a commit is lost.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class RotationTests(MysqldTemplate template)
 {
@@ -23,7 +23,7 @@ public sealed class RotationTests(MysqldTemplate template)
         await leader.ClientDoesAsync("INSERT INTO t.a VALUES (0, 'acknowledged')");
         await leader.AgentDoesAsync("SET GLOBAL max_binlog_size = 4096");
 
-        // The first one fills the file. Its acknowledgement comes, that of the second is lost with the connection.
+        // The first commit fills the file and is acknowledged. The second acknowledgement is lost with the connection.
         way.Hold();
         var first = leader.ClientDoesAsync("INSERT INTO t.a VALUES (1, REPEAT('x', 10000))");
         await Eventually.HoldsAsync("the first one is acknowledged", () => way.Held == 1);

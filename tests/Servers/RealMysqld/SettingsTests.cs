@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>The cluster's settings on a real mysqld: tried, set while it runs, and at its start.</summary>
+/// <summary>The cluster's settings on a real mysqld: validated, applied at run time, and applied at start.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class SettingsTests(MysqldTemplate template)
 {
@@ -23,7 +23,7 @@ public sealed class SettingsTests(MysqldTemplate template)
     [InlineData("default_time_zone", "+02:00", null)]
     [InlineData("time_zone", "Nowhere", "'Nowhere'")]
     [InlineData("nonsense", "1", "knows no such variable")]
-    [InlineData("max_conn", "1", "knows no such variable")] // a beginning of a name is none
+    [InlineData("max_conn", "1", "knows no such variable")] // a prefix of a name is not accepted
     [InlineData("timestamp", "1", "SESSION variable")]
     public async Task A_running_server_says_whether_it_would_take_a_value_and_changes_nothing(string name, string value, string? why)
     {
@@ -50,19 +50,19 @@ public sealed class SettingsTests(MysqldTemplate template)
         var values = new Dictionary<string, string?>
         {
             ["max_connections"] = "444",
-            ["innodb_buffer_pool_size"] = "128M", // in whole pieces of 128M, as this server has it
+            ["innodb_buffer_pool_size"] = "128M", // a multiple of this server's chunk size, 128M
             ["innodb_read_io_threads"] = "8",
             ["slow_query_log"] = "ON",
             ["long_query_time"] = "0.25",
             ["character_set_server"] = "latin1",
-            ["max_allowed_packet"] = "1000", // not a multiple of 1024: this server takes none
+            ["max_allowed_packet"] = "1000", // not a multiple of 1024, so the server refuses it
         };
         var done = (await node.Server.ApplySettingsAsync(values, TestNode.Within(10))).OrThrow();
         Assert.Equal("innodb_read_io_threads", Assert.Single(done.AtStartOnly));
         Assert.Equal("max_allowed_packet", Assert.Single(done.NotTaken).Key);
         Assert.Equal("444 134217728 1 0.250000 latin1", await ReadAsync(node));
 
-        // Back: to what this node's own my.cnf has, or to the server's own.
+        // Reset to the value in this node's my.cnf, or to the server's default.
         var back = new Dictionary<string, string?>
         {
             ["max_connections"] = MysqldSettings.DefaultOf("max_connections"),

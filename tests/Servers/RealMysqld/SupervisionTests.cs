@@ -33,11 +33,11 @@ public sealed class SupervisionTests(MysqldTemplate template)
         Assert.NotNull(adopted);
         Assert.True(adopted is { WasAdopted: true } && adopted.Pid == node.Mysqld.Pid && adopted.StartTime == node.Mysqld.StartTime);
 
-        // A session of its own: what is sent to the agent's does not reach it.
+        // mysqld has its own session, so signals to the agent's session do not reach it.
         var session = (await File.ReadAllTextAsync($"/proc/{adopted.Pid}/stat")).Split(") ")[1].Split(' ')[3];
         Assert.Equal($"{adopted.Pid}", session);
 
-        // The record lost: the process is found by what it was told.
+        // Without the record file, the process is found by its arguments.
         File.Delete(node.Options.RecordFile);
         Assert.Equal(node.Mysqld.Pid, MysqldProcess.TryAdopt(node.Options)?.Pid);
         Assert.True(File.Exists(node.Options.RecordFile));
@@ -49,7 +49,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
         Assert.Null(MysqldProcess.TryAdopt(node.Options));
         adopted.Kill(); // harmless
 
-        // Killed, it left its socket and lock behind; the next start is not misled by them.
+        // The killed server left its socket and lock file behind; they do not affect the next start.
         Assert.True(File.Exists(node.Options.Socket + ".lock"));
         await node.StartAgainAsync();
         Assert.True((await node.StatusAsync()).SuperReadOnly);
@@ -106,7 +106,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
         template.CopyTo(other);
         Assert.Equal(SupervisionError.PortTaken, (await RefusedAsync(other)).Error);
 
-        // Out of sight of our own look: mysqld's words are quoted.
+        // If the agent's own checks miss a problem, the error quotes mysqld's message.
         var broken = other with { Host = "127.0.41.2", Settings = other.Settings.Add("no_such_setting", "1") };
         var refused = await RefusedAsync(broken);
         Assert.Equal(SupervisionError.ExitedDuringStart, refused.Error);
@@ -128,7 +128,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
         Assert.Equal("somebody's", await File.ReadAllTextAsync(file));
         Directory.Delete(options.DataDirectory, recursive: true);
 
-        // A crash in the middle leaves this behind.
+        // A crash during initialisation leaves this behind.
         _ = Directory.CreateDirectory(options.DataDirectory + ".initialising/data/mysql");
         Assert.Equal(DataDirectoryState.HalfInitialised, DataDirectory.Inspect(options.DataDirectory));
         Assert.Equal(SupervisionError.NotInitialised, (await RefusedAsync(options)).Error);

@@ -5,12 +5,13 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>A server whose clients have all connections that there are.</summary>
+/// <summary>A server whose clients have exhausted max_connections.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class TakenConnectionsTests(MysqldTemplate template)
 {
     /// <summary>
-    /// A follower's readers have all connections when it begins to lead. MySQL keeps one for those that administer: it is a follower's.
+    /// Readers hold all connections of a follower when it is promoted. Its own follower uses the one that MySQL reserves for
+    /// administrators.
     /// </summary>
     [Fact]
     public async Task A_new_leader_whose_connections_are_all_taken_is_acknowledged()

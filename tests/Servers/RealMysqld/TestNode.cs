@@ -6,7 +6,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>
-/// One real mysqld on a loopback address, as the agent runs it, and the agent's access to it. Killed with its data at the end.
+/// One real mysqld on a loopback address, as the agent runs it, and the agent's access to it. Disposal kills it and deletes its data.
 /// </summary>
 internal sealed class TestNode : IAsyncDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class TestNode : IAsyncDisposable
     public static LocalServerAccess Access(MysqldOptions options) =>
         new(options.Socket, MysqldTemplate.Accounts.Agent.User, MysqldTemplate.Accounts.Agent.Password);
 
-    /// <summary>For who sees to the accounts of these servers.</summary>
+    /// <summary>The parameters for account maintenance on these servers.</summary>
     public static AccountOrder Order(string password) => new(MysqldTemplate.Accounts, OwnsRoot: true, TrustsCreators: true, () => password);
 
     public static CancellationToken Within(double seconds) => new CancellationTokenSource(TimeSpan.FromSeconds(seconds)).Token;
@@ -35,7 +35,7 @@ internal sealed class TestNode : IAsyncDisposable
         return await StartAsync(options);
     }
 
-    /// <summary>On data that is there.</summary>
+    /// <summary>Starts a node on an existing data directory.</summary>
     public static async Task<TestNode> StartAsync(MysqldOptions options)
     {
         var node = new TestNode(options, await MysqldProcess.StartAsync(options, Within(90)));
@@ -52,7 +52,7 @@ internal sealed class TestNode : IAsyncDisposable
         _ = await Mysqld.Exited.WaitAsync(Within(10));
     }
 
-    /// <summary>Starts mysqld again, and a new agent's view of it.</summary>
+    /// <summary>Restarts mysqld and connects to it as a new agent.</summary>
     public async Task StartAgainAsync()
     {
         await Server.DisposeAsync();
@@ -116,7 +116,7 @@ internal sealed class TestNode : IAsyncDisposable
         return connection;
     }
 
-    /// <summary>It has a deadline, because a commit that nobody acknowledges waits for ever.</summary>
+    /// <summary>Runs statements as the application, with a timeout because an unacknowledged commit waits for ever.</summary>
     public Task ClientDoesAsync(params string[] statements)
     {
         return RunAsync().WaitAsync(TimeSpan.FromMinutes(4));
@@ -131,7 +131,7 @@ internal sealed class TestNode : IAsyncDisposable
         }
     }
 
-    /// <summary>A statement as the agent's account, which may set variables and stop threads.</summary>
+    /// <summary>Runs a statement as the agent's account, which may set variables and stop threads.</summary>
     public async Task AgentDoesAsync(string statement)
     {
         await using var connection = await AgentAsync();
@@ -146,13 +146,12 @@ internal sealed class TestNode : IAsyncDisposable
         return connection;
     }
 
-    /// <summary>
-    /// How many XA transactions are prepared here, and no session is at them. (XA RECOVER wants a right that the agent has not.)
-    /// </summary>
+    /// <summary>Counts the prepared XA transactions that have no session. (XA RECOVER needs a privilege that the agent lacks.)</summary>
     public async Task<long> PreparedAsync()
     {
         await using var connection = await AgentAsync();
-        return (await connection.RowAsync("SELECT COUNT(*) AS n FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id = 0")).Number("n");
+        return (await connection.RowAsync("SELECT COUNT(*) AS n FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id = 0"))
+            .Number("n");
     }
 
     public async Task<string> ClientReadsAsync(string expression)

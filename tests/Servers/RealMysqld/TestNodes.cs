@@ -2,7 +2,7 @@ using MySqlHa.Supervision;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>Several nodes, started and ended side by side.</summary>
+/// <summary>Several nodes, started and stopped in parallel.</summary>
 internal sealed class TestNodes : IAsyncDisposable
 {
     private readonly TestNode[] _nodes;
@@ -11,7 +11,7 @@ internal sealed class TestNodes : IAsyncDisposable
 
     public TestNode this[int index] => _nodes[index];
 
-    /// <summary>All of them, or none: one that stayed would hold its address against all later tests.</summary>
+    /// <summary>Starts all nodes or none: a leftover server would block its address for all later tests.</summary>
     public static async Task<TestNodes> StartAsync(
         MysqldTemplate template, int count, Func<MysqldOptions, MysqldOptions>? change = null)
     {

@@ -21,17 +21,17 @@ public sealed class WaitingClientTests(MysqldTemplate template)
         var demotion = await leader.Server.DemoteAsync(TimeSpan.FromSeconds(1), CancellationToken.None);
         Assert.IsType<Outcome<Demoted>.Unknown>(demotion);
         var status = await leader.StatusAsync();
-        Assert.True(status.SuperReadOnly); // it reads so while the SET still hangs
+        Assert.True(status.SuperReadOnly); // already reported while the SET still hangs
         Assert.Equal(1, status.SemiSync.WaitSessions);
         Assert.False(commit.IsCompleted);
 
-        // And the fence's rung returns as well.
+        // The fencing step returns too.
         _ = (await leader.Server.CloseToClientsAsync(TimeSpan.FromSeconds(10), CancellationToken.None)).OrThrow();
         _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(20)));
         await leader.KillAsync();
     }
 
-    /// <summary>Nobody can log in to acknowledge it, so the agent has to know.</summary>
+    /// <summary>No follower can log in to acknowledge the statement, so the agent has to detect this state.</summary>
     [Fact]
     public async Task An_account_statement_that_waits_keeps_everybody_from_logging_in_and_a_look_tells()
     {
@@ -85,7 +85,7 @@ public sealed class WaitingClientTests(MysqldTemplate template)
         var refused = await leader.Server.FollowAsync(leader.OrderTo(leader), TestNode.Within(20));
         Assert.Equal(RefusalReason.DemotionHangs, Assert.IsType<Outcome<Following>.Refused>(refused).Refusal.Reason);
 
-        // A new agent does not know of the demotion, and sees who waits.
+        // A new agent does not know of the demotion, but detects the waiting session.
         await using var next = new LocalServer(TestNode.Access(leader.Options));
         _ = (await next.TakeLockAsync(TestNode.Within(20))).OrThrow();
         var waits = await next.FollowAsync(leader.OrderTo(leader), TestNode.Within(20));
@@ -115,7 +115,7 @@ public sealed class WaitingClientTests(MysqldTemplate template)
         Assert.Equal(status.Executed, demoted.Final);
         _ = (await follower.Server.WaitForAsync(demoted.Final, TestNode.Within(20))).OrThrow();
 
-        // The two change places. Until then clients read on; a connection to the leader of before ends when it follows.
+        // The two swap roles. Clients can read from the old leader until it follows, which closes their connections.
         await pooled.ExecuteAsync("SELECT 1");
         _ = (await follower.Server.PromiseAsync(TestNode.Within(20))).OrThrow();
         await follower.LeadAsync(acknowledgements: 1);
@@ -132,14 +132,14 @@ public sealed class WaitingClientTests(MysqldTemplate template)
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
 
-        // The follower receives the commit without acknowledging: what is left when an acknowledgement is lost.
+        // The follower receives the commit without acknowledging, which has the same effect as a lost acknowledgement.
         var commit = await LeaveOneCommitWaitingAsync(leader);
         _ = await follower.FollowAsync(leader, acknowledge: false);
         _ = await follower.UntilAsync("received", s => s.Held.Count == 3);
         var stuck = leader.Server.MarkerAsync(4, TestNode.Within(10));
         _ = await follower.UntilAsync("received the marker too", s => s.Held.Count == 4);
 
-        // It acknowledges from now on, and MySQL repeats nothing: all wait, until something new is committed.
+        // The follower now acknowledges, but MySQL repeats no acknowledgement: all sessions wait until the next commit.
         _ = await follower.FollowAsync(leader, acknowledge: true);
         _ = await leader.UntilAsync("attached", s => s.SemiSync.SourceClients == 1);
         Assert.NotEqual(0, (await leader.StatusAsync()).SemiSync.WaitSessions);
@@ -152,17 +152,19 @@ public sealed class WaitingClientTests(MysqldTemplate template)
         Assert.Equal(0, (await leader.StatusAsync()).SemiSync.WaitSessions);
     }
 
-    /// <summary>A leader that needs one acknowledgement, has nobody to give it, and a client whose INSERT hangs for it.</summary>
-    /// <summary>A look waits for the same lock where the server has to read the agent's rights anew.</summary>
+    /// <summary>
+    /// Waits until a probe reports blocked logins, or blocks on the same lock because the server has to reload the agent's privileges.
+    /// </summary>
     private static async Task TellsOrWaitsAsync(TestNode leader)
     {
         var deadline = TestNode.Within(10);
         while (await leader.Server.ProbeAsync(TestNode.Within(1)) is ProbeOutcome.Answered { Status.LoginsWait: false })
         {
-            Assert.False(deadline.IsCancellationRequested, "looks are answered, and tell nothing of a waiting login");
+            Assert.False(deadline.IsCancellationRequested, "probes succeed but report no waiting login");
         }
     }
 
+    /// <summary>Makes a leader require one acknowledgement with no follower attached, and returns a client's hanging INSERT.</summary>
     private static async Task<Task> LeaveOneCommitWaitingAsync(TestNode leader)
     {
         await leader.LeadAsync(acknowledgements: 0);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-/// <summary>Servers that tell little of their sessions, because people switched performance_schema off.</summary>
+/// <summary>Servers that expose little about their sessions, because performance_schema is off.</summary>
 [Collection(RealMysqld.Name)]
 public sealed class WithoutPerformanceSchemaTests(MysqldTemplate template)
 {

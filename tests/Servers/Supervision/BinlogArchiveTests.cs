@@ -11,7 +11,7 @@ public sealed class BinlogArchiveTests
     private static readonly Guid Source = Guid.Parse("11111111-1111-1111-1111-111111111111");
 
     /// <summary>
-    /// Three days of logs are hundreds of gigabytes. The first one here would be taken along by whoever reads more than its head.
+    /// Three days of logs are hundreds of gigabytes. The first log here would be archived if more than its header were read.
     /// </summary>
     [Fact]
     public async Task Only_logs_whose_heads_leave_it_open_are_read_whole()

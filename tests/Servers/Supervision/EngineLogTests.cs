@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Supervision;
 
-/// <summary>Which tables somebody wanted with another engine than InnoDB.</summary>
+/// <summary>Detection of statements that request an engine other than InnoDB.</summary>
 public sealed class EngineLogTests
 {
     [Theory]

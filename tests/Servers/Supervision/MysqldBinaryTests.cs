@@ -15,7 +15,7 @@ public sealed class MysqldBinaryTests
     [Theory]
     [InlineData("mysqld  Ver 8.0.36-0ubuntu0 for Linux on x86_64 ((Ubuntu))", "too old")]
     [InlineData("mariadbd  Ver 11.8.2-MariaDB-1 for debian-linux-gnu on x86_64 (Debian)", "MariaDB")]
-    [InlineData("Hello", "does not say")]
+    [InlineData("Hello", "does not identify itself")]
     public void Anything_else_is_refused_with_the_reason(string text, string reason)
     {
         var refused = Assert.Throws<SupervisionException>(() => MysqldBinary.Judge("mysqld", text));

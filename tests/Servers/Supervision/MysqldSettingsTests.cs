@@ -44,7 +44,7 @@ public sealed class MysqldSettingsTests
         Assert.Contains("relay_log_recovery = OFF\n", text, StringComparison.Ordinal);
     }
 
-    /// <summary>Packages of the programs alone do not make the folder that is compiled in, and mysqld does not start without it.</summary>
+    /// <summary>Binary-only packages do not create the compiled-in folder, and mysqld does not start without it.</summary>
     [Fact]
     public void No_run_of_the_program_needs_a_folder_of_the_system()
     {

@@ -9,7 +9,7 @@ public sealed class RelayLogFilesTests : IDisposable
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
-    /// <summary>As mysqld does it: the index no longer names an applied file, and then the file is deleted.</summary>
+    /// <summary>Purges as mysqld does: first removes an applied file from the index, then deletes the file.</summary>
     [Fact]
     public async Task A_file_that_is_purged_meanwhile_is_not_missing()
     {
@@ -32,7 +32,7 @@ public sealed class RelayLogFilesTests : IDisposable
 
             return problem;
         });
-        // A busy machine may begin late with the looks.
+        // On a busy machine, the checks may start late.
         var oldest = 1;
         for (; (oldest <= 5_000 || Volatile.Read(ref times) <= 10) && !looks.IsCompleted; oldest++)
         {

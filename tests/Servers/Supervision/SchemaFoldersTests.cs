@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Supervision;
 
-/// <summary>Folders as a real mysqld named them.</summary>
+/// <summary>The folder names are taken from a real mysqld.</summary>
 public sealed class SchemaFoldersTests : IDisposable
 {
     private readonly string _data = Directory.CreateTempSubdirectory("folders").FullName;

@@ -15,7 +15,7 @@ public sealed class ServerDefaultsTests : IDisposable
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    /// <summary>docs/mysqld-settings.md shows what a machine gets: the figures are those of the program.</summary>
+    /// <summary>The table in docs/mysqld-settings.md must match the computed defaults.</summary>
     [Fact]
     public void The_documented_table_is_what_machines_get()
     {

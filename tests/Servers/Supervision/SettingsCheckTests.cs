@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Supervision;
 
-/// <summary>What a person reads of what mysqld says about a setting.</summary>
+/// <summary>How mysqld's errors about a setting are shown to the user.</summary>
 public sealed class SettingsCheckTests
 {
     [Theory]

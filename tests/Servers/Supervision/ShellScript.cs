@@ -7,9 +7,8 @@ namespace MySqlHa.Tests.Servers.Supervision;
 internal static class ShellScript
 {
     /// <summary>
-    /// Written by a process of its own and renamed into place. Were this process to write it, another test that starts a program
-    /// in that moment would hand the open file to its child, and until that child has become its program, execve(2) refuses
-    /// the script: ETXTBSY.
+    /// Writes the script in a separate process and renames it into place. If this process wrote it, a child forked by a concurrent test
+    /// could inherit the open file. Until that child calls exec, execve(2) would refuse the script with ETXTBSY.
     /// </summary>
     internal static void Write(string path, string lines)
     {

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Supervision;
 
-/// <summary>A server's socket below a folder whose path is longer than the kernel takes for one.</summary>
+/// <summary>A server socket in a folder whose path exceeds the kernel's limit for socket paths.</summary>
 public sealed class SocketPathTests : IDisposable
 {
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("sock");
@@ -21,7 +21,7 @@ public sealed class SocketPathTests : IDisposable
             var relative = SocketPath.ForServer(run, "mysql.sock", data)!;
             Assert.Equal("../run/mysql.sock", relative);
 
-            // As a server whose working directory is its data would, without changing that of all tests.
+            // Binds the socket that a server in the data directory would bind, without changing the tests' working directory.
             var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             listener.Bind(new UnixDomainSocketEndPoint(SocketPath.ForUs(run, "mysql.sock")));
             listener.Listen();

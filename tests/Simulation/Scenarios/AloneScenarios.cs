@@ -2,10 +2,10 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>One node alone, and how it comes to be three.</summary>
+/// <summary>A single node, and its growth to three.</summary>
 internal static class AloneScenarios
 {
-    /// <summary>Whatever of it dies, it leads again by itself, with all that its clients were told OK for.</summary>
+    /// <summary>After any crash the node leads again automatically, with every confirmed commit.</summary>
     public static readonly Scenario Alone = new("one node alone leads again with its own tail", 1, s =>
     {
         ScriptedCommit Written()
@@ -30,7 +30,7 @@ internal static class AloneScenarios
         s.DemandLeader(seconds: 10, s[0]);
     });
 
-    /// <summary>With a second voter it would hang on both. So one that comes alone does not vote, and may go again.</summary>
+    /// <summary>With two voters the cluster would depend on both. So a second node does not vote, and losing it is harmless.</summary>
     public static readonly Scenario NoPair = new("one node gives no vote to a second before there is a third", 1, s =>
     {
         Open(s);
@@ -40,7 +40,7 @@ internal static class AloneScenarios
         s.DemandLeader(seconds: 10, s[0]);
     });
 
-    /// <summary>What it wrote alone is on the others before they count, and what it writes then is on one of them.</summary>
+    /// <summary>The new nodes get all earlier commits before they become ackers, and each later commit is on one of them.</summary>
     public static readonly Scenario Grown = new("one node becomes three", 1, s =>
     {
         _ = s.Write(s[0]);
@@ -55,14 +55,14 @@ internal static class AloneScenarios
         s.Step("the first is lost", s[0].LosePower);
         s.DemandLeader(seconds: 10, second, third);
         var leader = Script.Writable(second) ? second : third;
-        s.Demand("NothingLost", leader.Mysqld.Rows.Contains(last.Content), "the last commit is not on who leads");
+        s.Demand("NothingLost", leader.Mysqld.Rows.Contains(last.Content), "the last commit is not on the new leader");
     });
 
-    /// <summary>Its agent is restarted to take others in.</summary>
+    /// <summary>Restarts the agent so that it accepts other nodes.</summary>
     private static void Open(Script s)
     {
         (s[0].Standalone, s[0].Voters) = (false, 3);
         s.RestartAgent(s[0]);
-        s.Until("three shall vote", () => s[0].Core!.State.VotersTarget == 3);
+        s.Until("the voter target is three", () => s[0].Core!.State.VotersTarget == 3);
     }
 }

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>Who asked for what is in the log before what is done for it.</summary>
+/// <summary>A request and its caller are logged before the request takes effect.</summary>
 public sealed class AuditTests
 {
     [Fact]
@@ -20,7 +20,7 @@ public sealed class AuditTests
         script.Until("all are paused, and know the outcome", () => All(script).All(n =>
         {
             var state = n.Core!.State;
-            Assert.True(!state.Paused || state.Audit is [{ Request: "pause" }], "paused, and nobody asked for it");
+            Assert.True(!state.Paused || state.Audit is [{ Request: "pause" }], "paused without an audit entry");
             return state is { Paused: true, Audit: [{ Answer: not null }] };
         }));
         foreach (var entry in All(script).Select(n => n.Core!.State.Audit[0]))

@@ -4,7 +4,7 @@ using Xunit;
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>
-/// A follower that was just attached has applied all that it received, which is nothing: it is not taken for a healthy one.
+/// A follower that has just attached has received nothing, so it has nothing left to apply. That must not count as healthy.
 /// </summary>
 public sealed class CatchingUpTests
 {

@@ -3,7 +3,7 @@ using MySqlHa.Core;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R10: nodes whose data is made anew. n0 led and wrote; its server_id is the same in each of its data directories.</summary>
+/// <summary>R10: nodes whose data is recreated. n0 led and wrote; its server_id is the same in each of its data directories.</summary>
 internal static class CloneScenarios
 {
     /// <summary>n0 is cloned from n2, which has not applied T yet: the rest comes from n1, and n0 itself once wrote it.</summary>
@@ -11,18 +11,17 @@ internal static class CloneScenarios
     {
         s[2].Mysqld.ApplierStalled = true;
         var t = s.Write(s[0]);
-        s.Until("T is acknowledged, and on n1 and n2", () => t.Told == true && t.IsOn(s[1]) && s[2].Mysqld.Holds.Contains(s[0].Mysqld.Executed));
+        s.Until("T is acknowledged, and on n1 and n2",
+            () => t.Told == true && t.IsOn(s[1]) && s[2].Mysqld.Holds.Contains(s[0].Mysqld.Executed));
         FollowBehindN1(s);
         s.Ask(s[0], new ReinitRequest(2, s[0].Id));
         s.Until("n0 is cloned", () => s[0].Mysqld.Clones > 0);
-        s.Demand("Copied", !t.IsOn(s[0]), "the scenario is about a donor without T");
+        s.Demand("Copied", !t.IsOn(s[0]), "the scenario needs a donor without T");
         s.Until("n0 follows n1", () => Script.Follows(s[0], s[1]));
         s[2].Mysqld.ApplierStalled = false;
     });
 
-    /// <summary>
-    /// n0's host is lost while n0 is cloned, and with it all that n0 held. It gets a copy, not only what binary logs tell.
-    /// </summary>
+    /// <summary>n0's host fails during a clone, so n0 loses all its data. It must be cloned again, not merely replay binary logs.</summary>
     public static readonly Scenario Interrupted = new("a node whose reinit was interrupted is cloned", 3, s =>
     {
         var t = WriteAndFollow(s);
@@ -34,7 +33,7 @@ internal static class CloneScenarios
         DemandCopied(s, t);
     });
 
-    /// <summary>Only n0's agent is killed: mysqld clones on, unseen. What it leaves is not served.</summary>
+    /// <summary>Only n0's agent is killed, and mysqld continues the clone unsupervised. The resulting data is not served.</summary>
     public static readonly Scenario Unseen = new("a clone that nobody sees to its end is begun again", 3, s =>
     {
         var t = WriteAndFollow(s);
@@ -58,12 +57,13 @@ internal static class CloneScenarios
         var waits = s.Write(s[1]);
         s[0].StartAgent();
         _ = s.Within("n0 has T, and the commit is answered", () => waits.Told is not null && t.IsOn(s[0]), 10);
-        s.Demand("Answered", waits.Told == true && t.IsOn(s[0]), "n0 is there, and has not all that it once wrote, or a commit waits for it");
+        s.Demand("Answered", waits.Told == true && t.IsOn(s[0]),
+            "n0 is up but lacks its own earlier writes, or a commit waits for it");
     });
 
     /// <summary>
-    /// The same, but n1 has not all of its binary logs any more: n0 must be cloned, from n1, whose commits wait for n0. They are not
-    /// waited for, and nobody is told that one was acknowledged.
+    /// As above, but n1 has purged binary logs, so n0 must be cloned from n1, whose commits wait for n0. The clone does not wait for these
+    /// commits, and none of them is confirmed to a client.
     /// </summary>
     public static readonly Scenario CopiedFromWhoWaits = new("a leader whose commits wait for a node gives it its data", 3, s =>
     {
@@ -77,14 +77,14 @@ internal static class CloneScenarios
         var waits = s.Write(s[1]);
         s[0].StartAgent();
         _ = s.Within("n0 has T", () => Script.Follows(s[0], s[1]) && t.IsOn(s[0]), seconds: 30);
-        s.Demand("Copied", t.IsOn(s[0]), "n0 is there, and is never given the data");
+        s.Demand("Copied", t.IsOn(s[0]), "n0 is up but never gets the data");
         s.DemandLeader(seconds: 10, s[0], s[1]);
-        s.Demand("Answered", waits.Told == false, "a commit was acknowledged by nobody");
+        s.Demand("Answered", waits.Told == false, "an unacknowledged commit did not fail");
     });
 
     /// <summary>
-    /// The same, and n0 is lost once more when n1's mysqld was ended for it. n1 leads on, hears of nobody to be cloned, and knows all the
-    /// same that a marker would wait for nobody: n0 finds no commit in its way when it is back.
+    /// As above, and n0 fails again after n1's mysqld was killed for the clone. n1 leads again. It sees no node that needs a clone, but
+    /// knows that no follower could acknowledge a marker. So no commit blocks n0's clone when n0 returns.
     /// </summary>
     public static readonly Scenario LostAgain = new("a leader that is started anew knows who has long been missing", 3, s =>
     {
@@ -104,18 +104,20 @@ internal static class CloneScenarios
         s.For(3);
         s[0].StartAgent();
         _ = s.Within("n0 has T", () => Script.Follows(s[0], s[1]) && t.IsOn(s[0]), seconds: 30);
-        s.Demand("Undisturbed", s[1].Mysqld.Life == life, "n1's mysqld was ended a second time, for a marker that nobody could acknowledge");
+        s.Demand("Undisturbed", s[1].Mysqld.Life == life,
+            "n1's mysqld was killed a second time, for a marker that nobody could acknowledge");
         s.DemandLeader(seconds: 10, s[0], s[1]);
     });
 
     /// <summary>
-    /// n2, the only acker, is cloned from the leader n0, because n1 is not heard. Then a commit waits for n2, and the clone for that commit.
-    /// n1 returns. It is tagged nosync, so it can be a donor but acknowledges nothing.
+    /// n2, the only acker, is cloned from the leader n0, because n1 is unreachable. Then a commit waits for n2, and the clone for that
+    /// commit. n1 returns. It is tagged nosync, so it can be a donor but acknowledges nothing.
     /// </summary>
     public static readonly Scenario BlockedByCommits = new("a clone that waits for the leader's commits is taken from a follower", 3, s =>
     {
         WishScenarios.Tag(s, s[1], new NodeTags(NoSync: true));
-        s.Until("an epoch counts on n2 alone", () => s[0].Core!.State.Current is { Established: true, Ackers: [var only] } && only == s[2].Id);
+        s.Until("an epoch counts on n2 alone",
+            () => s[0].Core!.State.Current is { Established: true, Ackers: [var only] } && only == s[2].Id);
         s.For(1);
         s[0].Mysqld.ExpireLogs();
         s.CutControl(s[1]);
@@ -130,7 +132,7 @@ internal static class CloneScenarios
     });
 
     /// <summary>
-    /// n2 is in maintenance, its mysqld stopped, and n0's machine is replaced by a new one: with that, commits are acknowledged again.
+    /// n2 is in maintenance with its mysqld stopped, and n0's machine is replaced. The new machine must acknowledge commits.
     /// </summary>
     public static readonly Scenario Replaced = new("a new machine acknowledges where no other can", 3, s =>
     {
@@ -143,13 +145,13 @@ internal static class CloneScenarios
         var added = s.World.AddNode(inPlaceOf: s[0]);
         added.StartAgent();
         _ = s.Within("n3 follows", () => Script.Follows(added, s[1]), seconds: 40);
-        s.Demand("Copied", Script.Follows(added, s[1]), "n3 is there, and is never given the data");
+        s.Demand("Copied", Script.Follows(added, s[1]), "n3 is up but never gets the data");
         s.DemandLeader(seconds: 40, s[1], added);
-        s.Demand("Answered", waits.Told == false, "a commit was acknowledged by nobody");
+        s.Demand("Answered", waits.Told == false, "an unacknowledged commit did not fail");
         s.Ask(s.Controller!, new MaintenanceRequest(0, s[2].Id, null, null));
     });
 
-    /// <summary>n2's mysqld takes packets that are too small for a clone: n2 keeps its data, and goes on.</summary>
+    /// <summary>n2's max_allowed_packet is too small for a clone, so n2 keeps its data and keeps following.</summary>
     public static readonly Scenario NotCloneable = new("a node that could not be cloned keeps its data", 3, s =>
     {
         var before = s[2].Mysqld.Clone;
@@ -158,7 +160,8 @@ internal static class CloneScenarios
         var life = s[2].Mysqld.Life;
         s.Ask(s[2], new ReinitRequest(1, s[2].Id));
         s.For(5);
-        s.Demand("Undisturbed", s[2].Mysqld.Life == life && Script.Follows(s[2], s[0]), "n2 was healthy, and was given up for a clone that MySQL refuses");
+        s.Demand("Undisturbed", s[2].Mysqld.Life == life && Script.Follows(s[2], s[0]),
+            "n2 was healthy, but was stopped for a clone that MySQL refuses");
         s[2].Mysqld.Clone = before;
     });
 
@@ -173,7 +176,8 @@ internal static class CloneScenarios
     private static void FollowBehindN1(Script s)
     {
         s.AskFailover(to: s[1]);
-        s.Until("n1 leads, and the others follow", () => s.Leads(s[1], 2) && Script.Writable(s[1]) && Script.Follows(s[0], s[1]) && Script.Follows(s[2], s[1]));
+        s.Until("n1 leads, and the others follow",
+            () => s.Leads(s[1], 2) && Script.Writable(s[1]) && Script.Follows(s[0], s[1]) && Script.Follows(s[2], s[1]));
         s.For(0.5);
     }
 

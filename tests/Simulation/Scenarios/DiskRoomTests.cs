@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>Binary logs that go before their time, and settings while nobody leads.</summary>
+/// <summary>Early purging of binary logs, and changing settings without a leader.</summary>
 public sealed class DiskRoomTests
 {
     [Fact]
@@ -41,7 +41,7 @@ public sealed class DiskRoomTests
         Assert.True(s[0].Mysqld.Purged.IsEmpty);
     }
 
-    /// <summary>Two of three mysqlds do not start, so nobody may lead: a setting may be the reason, or the way out.</summary>
+    /// <summary>Two of three mysqlds fail to start, so no node may lead. A setting may be the cause or the fix.</summary>
     [Fact]
     public void A_setting_is_tried_and_set_where_a_mysqld_runs_though_nobody_leads()
     {

@@ -2,12 +2,12 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R16: what a server writes while another one leads.</summary>
+/// <summary>R16: errant transactions, which a server writes while another one leads.</summary>
 internal static class ErrantScenarios
 {
     /// <summary>
-    /// Jobs of reports had n1 and n2 write a transaction each, and n0 is lost before it has taken them in: neither holds all of the
-    /// other's.
+    /// Reporting jobs write one errant transaction each on n1 and n2. n0 fails before it absorbs them, so neither follower holds all of the
+    /// other's transactions.
     /// </summary>
     public static readonly Scenario BothWrote = new("what followers wrote by themselves keeps none of them from leading", 3, s =>
     {
@@ -16,7 +16,7 @@ internal static class ErrantScenarios
         s.DemandLeader(seconds: 10, s[1], s[2]);
     });
 
-    /// <summary>n2 wrote one, and follows another leader at once.</summary>
+    /// <summary>n2 writes an errant transaction and immediately follows a new leader.</summary>
     public static readonly Scenario NotCloned = new("a follower is not cloned for what it wrote by itself", 3, s =>
     {
         s.LetControl(s[1]);
@@ -27,7 +27,7 @@ internal static class ErrantScenarios
     });
 
     /// <summary>
-    /// n1 wrote one, the log that held it is over its time, and n1 leads next: what nobody else has could be fetched from nowhere.
+    /// n1 writes an errant transaction, its log expires, and n1 leads next. A node that lacked the transaction could no longer fetch it.
     /// </summary>
     public static readonly Scenario Expired = new("what a follower wrote by itself is on all nodes before its log is gone", 3, s =>
     {
@@ -41,7 +41,7 @@ internal static class ErrantScenarios
         s.Until("all follow", () => s.AllBut(1).All(n => Script.Follows(n, s[1])));
     });
 
-    /// <summary>The same, and the log is gone before any leader heard of it: who follows n1 takes it in by itself.</summary>
+    /// <summary>As above, but the log expires before any leader learns of the transaction. n1's followers absorb it themselves.</summary>
     public static readonly Scenario ExpiredAtOnce = new("who follows a leader takes in what that has no log of any more", 3, s =>
     {
         s.LetControl(s[2]);
@@ -65,28 +65,28 @@ internal static class ErrantScenarios
     });
 
     /// <summary>
-    /// An XA transaction is committed on n1 between its promise and the moment at which it leads. Nobody has received that when the next
-    /// node leads.
+    /// An XA transaction is committed on n1 between its promise and its promotion. No node has received it when the next node leads.
     /// </summary>
-    public static readonly Scenario EndedAsItOpened = new("an XA transaction that was committed just before a node led is committed", 3, s =>
-    {
-        s.LetControl(s[2]);
-        var branch = ScriptedBranch.PreparedOn(s, s[0]);
-        s.AskFailover(to: s[1]);
-        s.Until("n1 has promised", () => Script.Promised(s[1], 1));
-        s.CutData(s[1], s[0]);
-        s.CutData(s[1], s[2]);
-        var told = branch.End(s[1]);
-        s.Until("n1 leads", () => s.Leads(s[1], 2));
-        s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
-        s.Step("n1 is lost", () => Script.BreakMysqld(s[1]));
-        s.Until("another one leads", () => s.Leads(s[0], 3) || s.Leads(s[2], 3));
-        s.MendData(s[1], s[0]);
-        s.MendData(s[1], s[2]);
-    });
+    public static readonly Scenario EndedAsItOpened = new(
+        "an XA transaction that was committed just before a node led is committed", 3, s =>
+        {
+            s.LetControl(s[2]);
+            var branch = ScriptedBranch.PreparedOn(s, s[0]);
+            s.AskFailover(to: s[1]);
+            s.Until("n1 has promised", () => Script.Promised(s[1], 1));
+            s.CutData(s[1], s[0]);
+            s.CutData(s[1], s[2]);
+            var told = branch.End(s[1]);
+            s.Until("n1 leads", () => s.Leads(s[1], 2));
+            s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
+            s.Step("n1 is lost", () => Script.BreakMysqld(s[1]));
+            s.Until("another one leads", () => s.Leads(s[0], 3) || s.Leads(s[2], 3));
+            s.MendData(s[1], s[0]);
+            s.MendData(s[1], s[2]);
+        });
 
     /// <summary>
-    /// n2 and the leader do not hear each other. An XA transaction is committed on n2, whose data an operator wants to be made anew.
+    /// n2 and the leader cannot reach each other. An XA transaction is committed on n2, and an operator requests a reinit of n2.
     /// </summary>
     public static readonly Scenario EndedUnheard = new("what an XA transaction did on a node is known before its data is made anew", 3, s =>
     {
@@ -100,29 +100,30 @@ internal static class ErrantScenarios
         s.Ask(s[2], new ReinitRequest(1, s[2].Id));
         s.For(3);
         s.World.Network.Mend(s[0], s[2], control: true, data: false);
-        s.Until("n2's data was made anew", () => s[2].Mysqld.Clones == 1 && Script.Follows(s[2], s[0]), seconds: 30);
+        s.Until("n2 is cloned", () => s[2].Mysqld.Clones == 1 && Script.Follows(s[2], s[0]), seconds: 30);
     });
 
-    /// <summary>Two XA transactions are committed on n3. The leader is slow, and still takes the first one in when n3 is removed.</summary>
-    public static readonly Scenario EndedBeforeRemoval = new("an XA transaction committed on a member is committed when that is removed", 3, s =>
-    {
-        var leaving = s.AddFollower(s[0]);
-        var (first, second) = (ScriptedBranch.PreparedOn(s, s[0]), ScriptedBranch.PreparedOn(s, s[0]));
-        s[0].Mysqld.SlowStatements = TimeSpan.FromSeconds(3);
-        _ = first.End(leaving);
-        s.For(0.4);
-        var told = second.End(leaving);
-        s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
-        s.For(0.6);
-        s.Ask(s.Controller!, new RemoveRequest(0, leaving.Id));
-        s.Until("n3 is no member", () => s.AllBut(3).All(n => !n.Core!.State.Members.ContainsKey(leaving.Id)), seconds: 20);
-        s[0].Mysqld.SlowStatements = TimeSpan.Zero;
-        leaving.Retire();
-    });
+    /// <summary>Two XA transactions are committed on n3. The leader is slow, and is still absorbing the first when n3 is removed.</summary>
+    public static readonly Scenario EndedBeforeRemoval = new(
+        "an XA transaction committed on a member is committed when that is removed", 3, s =>
+        {
+            var leaving = s.AddFollower(s[0]);
+            var (first, second) = (ScriptedBranch.PreparedOn(s, s[0]), ScriptedBranch.PreparedOn(s, s[0]));
+            s[0].Mysqld.SlowStatements = TimeSpan.FromSeconds(3);
+            _ = first.End(leaving);
+            s.For(0.4);
+            var told = second.End(leaving);
+            s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
+            s.For(0.6);
+            s.Ask(s.Controller!, new RemoveRequest(0, leaving.Id));
+            s.Until("n3 is no member", () => s.AllBut(3).All(n => !n.Core!.State.Members.ContainsKey(leaving.Id)), seconds: 20);
+            s[0].Mysqld.SlowStatements = TimeSpan.Zero;
+            leaving.Retire();
+        });
 
     /// <summary>
-    /// The same is asked of all three nodes at once, and all say OK. The followers' appliers find the leader's XA COMMIT of what they have
-    /// committed already; and n0 is lost.
+    /// XA COMMIT is sent to all three nodes at once, and succeeds on each. The followers' appliers then receive the leader's XA COMMIT for
+    /// a transaction that they have already committed. Then n0 fails.
     /// </summary>
     public static readonly Scenario KnownEnd = new("an applier passes the end of an XA transaction that has the same end here", 3, s =>
     {
@@ -140,7 +141,8 @@ internal static class ErrantScenarios
         s.LetControl(s[2]);
         var branch = new ScriptedBranch(s, s[0]);
         s.AskSwitchover(to: s[1]);
-        s.Until("n0 said its last word", () => s[0].Core!.View(s[0].LocalNow) is not null && s.Opened(2) && s[0].Mysqld.ReadOnly && s.Leads(s[1], 2));
+        s.Until("n0 reported its final set",
+            () => s[0].Core!.View(s[0].LocalNow) is not null && s.Opened(2) && s[0].Mysqld.ReadOnly && s.Leads(s[1], 2));
         s.CutData(s[0], s[1]);
         _ = branch.Prepare();
         s.For(1);
@@ -148,7 +150,7 @@ internal static class ErrantScenarios
         s.Until("n0 follows", () => Script.Follows(s[0], s[1]), seconds: 20);
     });
 
-    /// <summary>n0 has said its last word when a client commits an XA transaction there: nobody acknowledges that any more.</summary>
+    /// <summary>A client commits an XA transaction on n0 after n0 reported its final set, so no follower acknowledges it.</summary>
     public static readonly Scenario LateEnd = new("an XA transaction that ends behind a leader's last word does not hold it up", 3, s =>
     {
         s.LetControl(s[2]);
@@ -161,7 +163,8 @@ internal static class ErrantScenarios
         s.For(0.5);
         s.MendData(s[0], s[1]);
         s.MendData(s[0], s[2]);
-        s.Demand("Answered", s.Within("n0 follows", () => Script.Follows(s[0], s[1]), seconds: 10), "n0 waits for an acknowledgement, and follows nobody");
+        s.Demand("Answered", s.Within("n0 follows", () => Script.Follows(s[0], s[1]), seconds: 10),
+            "n0 waits for an acknowledgement, and follows nobody");
     });
 
     /// <summary>The same, and n0's agent is restarted before n0 follows.</summary>
@@ -175,7 +178,7 @@ internal static class ErrantScenarios
         s.CutData(s[0], s[2]);
         s[0].Mysqld.SlowStatements = TimeSpan.FromMilliseconds(100);
         _ = branch.End(s[0]);
-        s.Until("n0 wrote down that it leads no more", () => s[0].Core!.Local.Released >= 1);
+        s.Until("n0 recorded the release of its epoch", () => s[0].Core!.Local.Released >= 1);
         s.RestartAgent(s[0]);
         s[0].Mysqld.SlowStatements = TimeSpan.Zero;
         s.For(0.5);
@@ -210,7 +213,7 @@ internal static class ErrantScenarios
         s.For(2);
     });
 
-    /// <summary>The applier of n4 fails, and a client ends an XA transaction there. The next leader takes long to become writable.</summary>
+    /// <summary>n4's applier fails, and a client ends an XA transaction there. The next leader is slow to become writable.</summary>
     public static readonly Scenario NotWritableYet = new("a clone waits for a leader that is being promoted", 5, s =>
     {
         s.LetControl(s[2]);
@@ -228,7 +231,7 @@ internal static class ErrantScenarios
     });
 
     /// <summary>
-    /// n1 has the highest priority. The last report that it has of n2 when it begins to lead was made for n0, which had the end already.
+    /// n1 has the highest priority. When it starts to lead, its latest report from n2 was made for n0, which already had the XA outcome.
     /// </summary>
     public static readonly Scenario ReportForEarlierLeader = new("the end of an XA transaction is never taken in as an empty one", 5, s =>
     {
@@ -243,14 +246,14 @@ internal static class ErrantScenarios
         s.DemandLeader(seconds: 10, s[1], s[2], s[3], s[4]);
     });
 
-    /// <summary>n0 takes in how an XA transaction ended on n2. All but n1 receive that. Then n0 is lost, and n2's agent pauses.</summary>
+    /// <summary>n0 absorbs an XA outcome from n2, and all nodes except n1 receive it. Then n0 fails, and n2's agent pauses.</summary>
     private static void LoseLeaderThatTookInAnEnd(Script s, bool commit)
     {
         s.LetControl(s[3]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
         s.CutData(s[0], s[1]);
         s.Demand("Answered", branch.End(s[2], commit)() == true, "MySQL lets an XA transaction end on a read-only server");
-        s.Until("n0 has taken it in", () => s[0].Mysqld.Branches.Prepared.Count == 0);
+        s.Until("n0 has absorbed it", () => s[0].Mysqld.Branches.Prepared.Count == 0);
         s.For(0.4);
         s[2].Freeze(SimProcess.Agent, TimeSpan.FromSeconds(0.8));
         Script.BreakMysqld(s[0]);

@@ -12,7 +12,7 @@ public sealed class HealthyServerTests
     {
         var s = Founded();
         s.LetControl(s[2]);
-        // A leader gives way only to a follower whose disk has room.
+        // A leader hands over only to a follower with free disk space.
         s.Step("the followers' disks are full", () => Note("the disk is full", s[1], s[2]));
         s.For(1);
         s.Step("the leader's too, for a while", () => Note("the disk is full", s[0]));

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>A node that knows nobody waits to be added; whoever cannot be is refused with the reason.</summary>
+/// <summary>A node without peers waits to be added. A node that cannot be added is refused with the reason.</summary>
 public sealed class InvitingTests
 {
     private static readonly AddRequest Add = new(0, "10.0.0.4", 9638, null);
@@ -53,7 +53,7 @@ public sealed class InvitingTests
         Assert.Contains("empty its data directory", refused.Reason.Text, StringComparison.Ordinal);
     }
 
-    /// <summary>The former id is alive in gossip still; it is not the one that is meant.</summary>
+    /// <summary>Gossip still lists the former id as alive, but the request refers to the new id.</summary>
     [Fact]
     public void Who_comes_back_with_empty_data_is_added_at_once()
     {
@@ -70,7 +70,7 @@ public sealed class InvitingTests
         script.Until("it follows", () => Script.Follows(anew, script[0]), seconds: 30);
     }
 
-    /// <summary>Somebody of another cluster of this group is in the ring, by gossip alone: a newcomer joins neither, and says so.</summary>
+    /// <summary>Gossip lists a node of another cluster in the same group. A new node joins neither cluster and reports why.</summary>
     [Fact]
     public void Where_the_ring_holds_two_clusters_of_the_group_who_is_added_is_refused_with_both()
     {
@@ -91,7 +91,7 @@ public sealed class InvitingTests
         script.Until("the other one is confirmed dead, and it joins", () => Script.Follows(node, script[0]), seconds: 60);
     }
 
-    /// <summary>What it is that keeps it, only its own status tells.</summary>
+    /// <summary>Only the node's own status shows why it does not join.</summary>
     [Fact]
     public void Who_answers_and_never_asks_to_join_is_refused_by_name()
     {
@@ -102,8 +102,8 @@ public sealed class InvitingTests
         var answer = Asked(script, script[2], Add);
 
         Assert.Equal((OperatorOutcome.Refused, "does-not-ask"), (answer.Outcome, answer.Reason.Code));
-        Assert.Contains("n3 (10.0.0.4) answers, but has not asked to join for 30 s: 'mysqlha status --address 10.0.0.4'", answer.Reason.Text,
-            StringComparison.Ordinal);
+        Assert.Contains("n3 (10.0.0.4) answers, but has not asked to join for 30 s: 'mysqlha status --address 10.0.0.4'",
+            answer.Reason.Text, StringComparison.Ordinal);
         Assert.Empty(node.Core!.ClusterId);
     }
 
@@ -208,7 +208,7 @@ public sealed class InvitingTests
         return node;
     }
 
-    /// <summary>Says of itself twice a second that it lives, to all, so that nobody confirms it dead.</summary>
+    /// <summary>Announces the member as alive to all nodes twice a second, so that none confirms it dead.</summary>
     private void KeepAlive(Script script, MemberRecord far)
     {
         foreach (var node in script.World.Nodes)

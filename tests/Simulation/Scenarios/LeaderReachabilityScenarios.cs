@@ -1,9 +1,11 @@
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>I4 where agents hear each other and mysqlds do not.</summary>
+/// <summary>I4 if the agents reach each other but the mysqlds do not.</summary>
 internal static class LeaderReachabilityScenarios
 {
-    /// <summary>n0's agent is heard by all, its mysqld by none: no commit of it is acknowledged. n1 and n2 reach each other.</summary>
+    /// <summary>
+    /// n0's agent is reachable but its mysqld is not, so none of its commits is acknowledged. n1 and n2 reach each other.
+    /// </summary>
     public static readonly Scenario LeaderCutOff = new("a leader whose mysqld alone is cut off is replaced", 3, s =>
     {
         s.CutData(s[0], s[1]);
@@ -14,7 +16,7 @@ internal static class LeaderReachabilityScenarios
         s.Demand("Undisturbed", s.Leads(s[1], 2) || s.Leads(s[2], 2), "the next leader, which its acker reaches, lost the lead again");
     });
 
-    /// <summary>Packets of n0's mysqld do not arrive, those to it do.</summary>
+    /// <summary>Packets from n0's mysqld are lost, but packets to it arrive.</summary>
     public static readonly Scenario LeaderUnheard = new("a leader whose mysqld is not heard is replaced", 3, s =>
     {
         s.AllBut(0).ToList().ForEach(n => s.World.Network.Cut(s[0], n, control: false, data: true));
@@ -28,7 +30,7 @@ internal static class LeaderReachabilityScenarios
         s.DemandLeader(6, s[1], s[2], s[3], s[4]);
     });
 
-    /// <summary>No mysqld reaches another: nobody would do better than n0, which leads on and says so.</summary>
+    /// <summary>No mysqld reaches another, so no node would do better than n0. It keeps leading and reports the problem.</summary>
     public static readonly Scenario NobodyBetter = new("a leader that is cut off stays where nobody would do better", 3, s =>
     {
         s.CutData(s[0], s[1]);
@@ -36,14 +38,14 @@ internal static class LeaderReachabilityScenarios
         s.CutData(s[1], s[2]);
         var t = s.Write(s[0]);
         s.For(8);
-        s.Demand("Undisturbed", s.Leads(s[0], 1), "n0 lost the lead though nobody else is reached by enough");
+        s.Demand("Undisturbed", s.Leads(s[0], 1), "n0 lost the lead though no other node is reachable by enough followers");
         s.Demand("Undisturbed", Says(s, "data-plane-cut"), "the controller does not say that the data plane is cut");
         s.MendData(s[0], s[1]);
         s.Until("T is acknowledged", () => t.Told == true, 5);
-        s.Until("nothing is said any more", () => !Says(s, "data-plane-cut"), 5);
+        s.Until("the problem is no longer reported", () => !Says(s, "data-plane-cut"), 5);
     });
 
-    /// <summary>n0 reaches n2, which is enough: n1 is no reason to take the lead from it.</summary>
+    /// <summary>n0 reaches n2, which is enough: losing n1 is no reason for a failover.</summary>
     public static readonly Scenario OneFollowerCutOff = new("a leader that enough followers reach stays", 3, s =>
     {
         s.CutData(s[0], s[1]);

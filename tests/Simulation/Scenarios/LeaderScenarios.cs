@@ -2,12 +2,12 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R10, R11, R12 and the fence: a leader's mysqld and its agent, ending, frozen and coming back.</summary>
+/// <summary>R10, R11, R12 and fencing: a leader's mysqld or agent dies, freezes or restarts.</summary>
 internal static class LeaderScenarios
 {
     /// <summary>
-    /// The acknowledgement of T is lost while n0 waits for T to change to the next file of its binary log. No marker can be written, and n1
-    /// and n2 hold T, so nobody acknowledges it again.
+    /// The acknowledgement of T is lost while n0's binary log rotation waits for T. No marker can be written, and n1 and n2 already hold T,
+    /// so neither acknowledges it again.
     /// </summary>
     public static readonly Scenario LostBesideRotation = new("writes go on where no marker can free a lost acknowledgement", 3, s =>
     {
@@ -21,13 +21,13 @@ internal static class LeaderScenarios
         s.Until("the last commit of the file is acknowledged", () => last.Told == true);
         s.For(0.01);
         followers.ForEach(f => (f.Mysqld.AckDelay, f.Mysqld.AcksLost) = (TimeSpan.Zero, false));
-        s.Demand("Answered", s.Within("another leads", () => followers.Any(f => s.Leads(f, 2)), 15), "writes stand for good");
+        s.Demand("Answered", s.Within("another leads", () => followers.Any(f => s.Leads(f, 2)), 15), "writes are blocked for ever");
         s.DemandLeader(5, s[1], s[2]);
     });
 
     /// <summary>
-    /// T is in n0's binary log alone when its mysqld dies: the restart commits T. n0 leads again, and nobody may read T before a
-    /// marker was acknowledged: then n0 is lost, and n1 leads without T, which nobody was told of.
+    /// T is only in n0's binary log when mysqld dies, and the restart commits it. n0 leads again, but no client may read T before a marker
+    /// is acknowledged. Then n0 fails, and n1 leads without T, which was never confirmed.
     /// </summary>
     public static readonly Scenario NothingReadEarly = new("nobody reads before a marker is acknowledged", 3, s =>
     {
@@ -45,8 +45,8 @@ internal static class LeaderScenarios
     });
 
     /// <summary>
-    /// T is on n0 and n1 alone, one acknowledgement too few, when n0 is lost. With n4 unheard n1's promise is needed, so it leads, with T
-    /// applied, and reaches nobody: it is lost too, and the others lead without T. Nobody may have read it on a leader.
+    /// When n0 fails, T is only on n0 and n1, one acknowledgement short. n4 is unreachable, so n1's promise is needed and n1 leads with T
+    /// applied. n1 reaches no follower and fails too; the others lead without T. No client may have read T on a leader.
     /// </summary>
     public static readonly Scenario UnsettledUnread = new("nobody reads on a new leader what only it has", 5, s =>
     {
@@ -82,7 +82,7 @@ internal static class LeaderScenarios
         s.DemandLeader(10, s[1], s[2]);
     });
 
-    /// <summary>n0 hears nobody and its mysqld ends: it stays down, for another node may lead by now.</summary>
+    /// <summary>n0 is isolated and its mysqld dies. It stays down, because another node may lead by now.</summary>
     public static readonly Scenario StaysDown = new("mysqld stays down until a majority told the epochs", 3, s =>
     {
         s.CutControl(s[0]);
@@ -101,8 +101,8 @@ internal static class LeaderScenarios
     });
 
     /// <summary>
-    /// Agent and mysqld of n1 are frozen when the opening statement is under way: thawed, mysqld would run it, though another leads by
-    /// then.
+    /// n1's agent and mysqld freeze while the statement that makes it writable is in flight. After thawing, mysqld would run it although
+    /// another node leads by then.
     /// </summary>
     public static readonly Scenario FrozenOpening = new("a guard ends a mysqld that would be opened late", 3, s =>
     {
@@ -115,8 +115,8 @@ internal static class LeaderScenarios
     });
 
     /// <summary>
-    /// Agent and guard of n0 are frozen, so nothing fences its mysqld. Its clients can read old data there; but none that writes is told
-    /// OK, for the followers promised.
+    /// n0's agent and guard are frozen, so nothing fences its mysqld. Clients can read stale data there, but no write is confirmed, because
+    /// the followers have promised.
     /// </summary>
     public static readonly Scenario FrozenGuard = new("a mysqld that nobody fences acknowledges nothing", 3, s =>
     {
@@ -132,7 +132,7 @@ internal static class LeaderScenarios
     });
 
     /// <summary>
-    /// n0's agent is back within its lease, and not heard at once: mysqld runs on, the epoch is the same, and no commit in between failed.
+    /// n0's agent restarts within its lease and is briefly unreachable. mysqld keeps running, the epoch stays, and no commit fails.
     /// </summary>
     public static readonly Scenario QuickRestart = new("an agent back within its lease changes nothing", 3, s =>
     {
@@ -150,8 +150,8 @@ internal static class LeaderScenarios
     });
 
     /// <summary>
-    /// n1's agent dies as soon as n1 leads. The next one finds in its log that epoch 2 was opened, and not yet that this is committed: it
-    /// holds the lease of an epoch that it does not know of, and goes on.
+    /// n1's agent dies as soon as n1 leads. The next agent's log has the entry that opens epoch 2, but not yet as committed. So it holds
+    /// the lease of an epoch that it does not know, and must keep leading.
     /// </summary>
     public static readonly Scenario RestartAtOnce = new("an agent back before its log tells of its epoch changes nothing", 3, s =>
     {
@@ -165,7 +165,7 @@ internal static class LeaderScenarios
     });
 
     /// <summary>
-    /// The clock of n0 jumps, so semi-sync goes off there. T comes a second later, while no follower is attached, and n0 is lost.
+    /// n0's clock jumps, which times semi-sync out. A second later T is written while no follower is attached, and n0 fails.
     /// </summary>
     public static readonly Scenario SemiSyncOff = new("a leader whose semi-sync went off switches it on again", 3, s =>
     {
@@ -175,7 +175,7 @@ internal static class LeaderScenarios
         s.CutData(s[0], s[2]);
         var t = s.Write(s[0]);
         s.For(0.1);
-        s.Demand("NothingLost", t.Told is null, "a client was told OK for what nobody else has");
+        s.Demand("NothingLost", t.Told is null, "a commit was confirmed although no follower has it");
         s.Step("n0's host is lost", () => s[0].LosePower());
         s.DemandLeader(10, s[1], s[2]);
     });
@@ -191,27 +191,27 @@ internal static class LeaderScenarios
         s.Demand("Answered", t.Told == true, "T's client still waits, 3 s after both followers had T");
     });
 
-    /// <summary>n0 leads and keeps its lease, so no other node is opened; and nobody can write to n0.</summary>
+    /// <summary>n0 is read-only but keeps its lease, so no other node is promoted and no client can write.</summary>
     public static readonly Scenario ReadOnlyByHand = new("a leader that somebody made read-only is opened again", 3, s =>
     {
         s.Step("n0 is made read-only by hand", s[0].Mysqld.CloseForWrites);
         s.For(1);
         s.DemandLeader(5, [.. s.AllBut()]);
-        s.Demand("Undisturbed", s.Leads(s[0], 1), "it cost n0 its epoch");
+        s.Demand("Undisturbed", s.Leads(s[0], 1), "n0 lost its epoch");
     });
 
     /// <summary>
-    /// On a busy machine every statement of the agent waits for seconds, the look at mysqld among them; connections are taken. A kill
-    /// would cost a recovery, which makes the machine busier.
+    /// On a busy machine all of the agent's statements, including probes, take seconds, but mysqld accepts connections. A kill would cause
+    /// a recovery, which adds load.
     /// </summary>
     public static readonly Scenario BusyMachine = new("a mysqld that is slow is left alone", 3, s =>
     {
         s[0].Mysqld.SlowStatements = s[1].Mysqld.SlowStatements = TimeSpan.FromSeconds(8);
         s.For(20);
-        s.Demand("Undisturbed", s.Leads(s[0], 1), "a leader whose mysqld is only slow was given up");
+        s.Demand("Undisturbed", s.Leads(s[0], 1), "a leader whose mysqld is only slow was replaced");
     });
 
-    /// <summary>The agent of a follower stands still for a while: its own silence is none of mysqld's.</summary>
+    /// <summary>A follower's agent freezes for a while. It must not count that time as mysqld being unresponsive.</summary>
     public static readonly Scenario PausedAgent = new("an agent that stood still does not blame its mysqld", 3, s =>
     {
         for (var time = 0; time < 5; time++)
@@ -222,8 +222,8 @@ internal static class LeaderScenarios
     });
 
     /// <summary>
-    /// An account is made on n0 while no follower is attached. The statement waits for an acknowledgement, and holds the lock without which
-    /// no follower can log in to give one: nothing but the end of that mysqld frees the two.
+    /// An account is created on n0 while no follower is attached. The statement waits for an acknowledgement and holds a lock that blocks
+    /// the followers' logins. Only killing mysqld resolves this deadlock.
     /// </summary>
     public static readonly Scenario NobodyCanLogIn = new("a commit that keeps its ackers out does not stop all writes", 3, s =>
     {
@@ -247,7 +247,7 @@ internal static class LeaderScenarios
         s.DemandLeader(20, s[1], s[2]);
     });
 
-    /// <summary>T is on n0 alone, and its client waits, when n0 is fenced. A kill tells it nothing; a shutdown would tell it OK.</summary>
+    /// <summary>n0 is fenced while T is only on n0 and its client waits. A kill does not confirm T; a shutdown would.</summary>
     public static readonly Scenario KilledNotAsked = new("the fence tells no client OK", 3, s =>
     {
         s.CutData(s[0], s[1]);
@@ -258,8 +258,8 @@ internal static class LeaderScenarios
     });
 
     /// <summary>
-    /// n0 loses T, of which n4 holds a copy that was never acknowledged. Cloned, n0 leads again and commits: under its former
-    /// server_uuid that commit would have T's number. n1 leads, and n4 is back at last: it would take its T for that commit, and skip it.
+    /// n0 loses T, which n4 holds but which was never confirmed. After a clone, n0 leads again and commits. Under the old server_uuid that
+    /// commit would reuse T's GTID. When n4 finally returns and follows n1, it would mistake T for that commit and skip it.
     /// </summary>
     public static readonly Scenario NewIdentity = new("a server that lost transactions gets another identity", 5, s =>
     {

@@ -3,7 +3,7 @@ using MySqlHa.Core;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R2: who may lead next, and when. I4: that somebody does.</summary>
+/// <summary>R2: which node may lead next, and when. I4: some node eventually does.</summary>
 internal static class LeaderSelectionScenarios
 {
     /// <summary>T is on n0 and n1. n2's promise alone does not show that it holds everything.</summary>
@@ -39,9 +39,8 @@ internal static class LeaderSelectionScenarios
     });
 
     /// <summary>
-    /// n0 hands over to n1, which alone acknowledged T; n0 is tagged nosync, so epoch 2 counts on n2, which is slow. n1's agent is
-    /// told to restart, and the next one finds a server that lets clients in. That says nothing of epoch 2: n2 by itself may not lead when
-    /// n1 is lost.
+    /// n0 hands over to n1, the only node that acknowledged T. n0 is tagged nosync, so the acker of epoch 2 is n2, which is slow. n1's
+    /// agent restarts and finds its server open to clients. That does not establish epoch 2: n2 alone may not lead after n1 fails.
     /// </summary>
     public static readonly Scenario TakenOverAtOnce = new("an agent that takes a leader over has seen no commit acknowledged", 3, s =>
     {
@@ -50,7 +49,7 @@ internal static class LeaderSelectionScenarios
         s.Until("all know the tags", () => s.World.Nodes.All(n => n.Core!.State.Members[s[0].Id].Tags.NoSync));
         s.LetControl(s[2]);
         s.AskSwitchover(to: s[1]);
-        s.Until("n2 is behind n1", () => Script.Follows(s[2], s[1]));
+        s.Until("n2 follows n1", () => Script.Follows(s[2], s[1]));
         s.CutControl(s[0]);
         s.Until("epoch 2 is open", () => Script.EpochOn(s[1]) == 2);
         s[2].Mysqld.ReceiveDelay = TimeSpan.FromSeconds(20);
@@ -73,8 +72,8 @@ internal static class LeaderSelectionScenarios
     });
 
     /// <summary>
-    /// n2 acknowledged T, and a marker behind it, of which n0's agent hears late: n2 is tagged nosync, and n0 leads epoch 2, which counts
-    /// on n1, by then. That marker says nothing of epoch 2: n1, which is slow, may not lead by itself when n0 is lost.
+    /// n2 acknowledges T and a later marker, but n0's agent gets the result late. By then n2 is tagged nosync, and n0 leads epoch 2 with n1
+    /// as acker. The marker does not establish epoch 2: n1, which is slow, may not lead by itself after n0 fails.
     /// </summary>
     public static readonly Scenario LateMarker = new("a marker of an earlier epoch establishes nothing", 3, s =>
     {
@@ -94,8 +93,8 @@ internal static class LeaderSelectionScenarios
     });
 
     /// <summary>
-    /// T is on n0 and n1, and epoch 2 is open for n1, when n1's data is lost: it may not lead with none, and n2 have to throw its own away.
-    /// n0, which has T, leads when it is back.
+    /// T is on n0 and n1. n1 loses its data after epoch 2 is opened for it. It must not lead without data, which would force n2 to discard
+    /// its own. n0, which has T, leads when it returns.
     /// </summary>
     public static readonly Scenario DataLostAtOnce = new("who lost its data before it began does not lead", 3, s =>
     {
@@ -122,7 +121,7 @@ internal static class LeaderSelectionScenarios
         s.DemandLeader(10, s[1], s[2]);
     });
 
-    /// <summary>The same, and n1's mysqld dies with T unapplied: one that is started does not apply by itself.</summary>
+    /// <summary>As above, and n1's mysqld dies with T unapplied. A restarted mysqld does not start its applier by itself.</summary>
     public static readonly Scenario AppliedAnew = new("a restarted mysqld applies what its node promised", 3, s =>
     {
         s[1].Mysqld.ApplierStalled = true;
@@ -134,7 +133,9 @@ internal static class LeaderSelectionScenarios
         s.DemandLeader(10, s[1], s[2]);
     });
 
-    /// <summary>W is half of the voters, rounded down: any majority that is left has promises enough. With W = 1 of five not.</summary>
+    /// <summary>
+    /// W is half of the voters, rounded down, so any surviving majority has enough promises. With W = 1 of five it would not.
+    /// </summary>
     public static readonly Scenario MajorityLeads = new("three of five nodes lead on", 5, s =>
     {
         var t = s.Write(s[0]);

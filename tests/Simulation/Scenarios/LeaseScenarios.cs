@@ -3,7 +3,7 @@ using MySqlHa.Core;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>Leases: no two nodes that are writable believe in themselves at once, whoever is frozen, slow, away or newly elected.</summary>
+/// <summary>Two writable nodes never hold a lease at the same time, even if nodes are frozen, slow, absent or newly elected.</summary>
 internal static class LeaseScenarios
 {
     /// <summary>
@@ -17,8 +17,8 @@ internal static class LeaseScenarios
     });
 
     /// <summary>
-    /// n0, frozen, is writable until its guard's clock says so, which is a slow one; the controller's is a fast one. Epoch 2 is open at
-    /// once, but n1 is not made writable before the guard has killed n0's mysqld.
+    /// n0's agent is frozen, so n0 is writable until its guard's deadline. The guard's clock is slow and the controller's is fast. Epoch 2
+    /// opens at once, but n1 does not become writable before the guard has killed n0's mysqld.
     /// </summary>
     public static readonly Scenario OldGuardFirst = new("the next leader waits for the old one's guard", 3, s =>
     {
@@ -29,7 +29,8 @@ internal static class LeaseScenarios
     { Drift = 0.009 };
 
     /// <summary>
-    /// Answers reach n0 late, then its questions reach nobody. A lease runs from its question: the controller counts no further.
+    /// Grants reach n0 late, and then its requests are lost. A lease starts at the request, because the controller waits no longer than
+    /// that.
     /// </summary>
     public static readonly Scenario FromTheQuestion = new("a late answer does not stretch a lease", 3, s =>
     {
@@ -42,8 +43,8 @@ internal static class LeaseScenarios
     });
 
     /// <summary>
-    /// n0's agent is restarted with three times the lease that its epoch has, as while that is changed from node to node. Then it is cut
-    /// off: the others give it up after a lease of the epoch, so it may count no further itself.
+    /// n0's agent restarts with three times the epoch's lease, as in a rolling change of that setting. Then it is cut off. The others
+    /// replace it after the epoch's lease, so n0 must not use its longer one.
     /// </summary>
     public static readonly Scenario LongerLease = new("a leader counts by no more than the lease of its epoch", 3, s =>
     {
@@ -55,8 +56,8 @@ internal static class LeaseScenarios
     });
 
     /// <summary>
-    /// The agents of n1 and n2 are restarted with a third of the lease that the epoch of n0 has. Then n0 is cut off: it counts on by its
-    /// own, and whichever of them controls waits as long, though it would give up a leader of its own times sooner.
+    /// The agents of n1 and n2 restart with a third of the epoch's lease. Then n0 is cut off and still uses the full lease. The controller
+    /// must wait that long, although its own setting is shorter.
     /// </summary>
     public static readonly Scenario ShorterLease = new("a controller waits for as long as the lease of the epoch is", 3, s =>
     {
@@ -76,13 +77,13 @@ internal static class LeaseScenarios
     {
         s.LetControl(s[1]);
         s.Step("the agent of n0 is frozen", () => s[0].Freeze(SimProcess.Agent, TimeSpan.FromSeconds(5)));
-        s.Step("n1 hands the controller's part over", () => s[1].Step(StopAsked.Instance));
+        s.Step("n1 hands over the controller role", () => s[1].Step(StopAsked.Instance));
         s.Until("another leads", () => s.AllBut(0).Any(n => s.Leads(n, 2)));
     });
 
     /// <summary>
-    /// n0's agent was restarted on purpose and is long back when n0 is lost; n1 leads, and is lost too. Nobody waits for the end of n0's
-    /// absence: that n1 led says that n0 does not any more.
+    /// n0 is replaced after a planned restart of its agent. n1 leads and then fails too. No node waits for the end of n0's announced
+    /// absence: n1's leadership proves that n0 no longer leads.
     /// </summary>
     public static readonly Scenario AbsenceIsOver = new("an absence of an earlier leader does not hold the next but one up", 3, s =>
     {
@@ -125,7 +126,7 @@ internal static class LeaseScenarios
     });
 
     /// <summary>
-    /// The same agent announces another absence. What it said of the first one, being back from it, does not end the second.
+    /// The same agent announces a second absence. Its report of returning from the first does not end the second.
     /// </summary>
     public static readonly Scenario AwayAgain = new("an agent that was away before may be away again", 3, s =>
     {
@@ -135,7 +136,7 @@ internal static class LeaseScenarios
         s.For(1);
         s[0].Step(StopAsked.Instance);
         s.Until("n0 may stop again", () => s[0].Core!.MayStop);
-        s.For(0.5); // in which it still asks for its lease
+        s.For(0.5); // meanwhile it still renews its lease
         s.Step("n0's agent is away again", s[0].StopAgent, () => s[0].RestEnds = s.World.Now + Weights.Timing.Rest);
         s.For(3);
         s[0].StartAgent();
@@ -151,7 +152,7 @@ internal static class LeaseScenarios
         node.StartAgent();
     }
 
-    /// <summary>n0's agent announced that it restarts, and is away. The controller changes: that one too leaves n0 in peace.</summary>
+    /// <summary>n0's agent announces a restart and stops. The controller changes, and the new one does not replace n0 either.</summary>
     public static readonly Scenario AnnouncedAbsence = new("an announced absence is known to every controller", 3, s =>
     {
         var life = s[0].Mysqld.Life;
@@ -159,7 +160,7 @@ internal static class LeaseScenarios
         s[0].Step(StopAsked.Instance);
         s.Until("n0 may stop", () => s[0].Core!.MayStop);
         s.Step("n0's agent is away", s[0].StopAgent, () => s[0].RestEnds = s.World.Now + Weights.Timing.Rest);
-        s.Step("n1 hands the controller's part over", () => s[1].Step(StopAsked.Instance));
+        s.Step("n1 hands over the controller role", () => s[1].Step(StopAsked.Instance));
         s.For(3);
         s[0].StartAgent();
         s.For(2);
@@ -167,8 +168,8 @@ internal static class LeaseScenarios
     });
 
     /// <summary>
-    /// The same, and the agent of n2, which has applied the log's word of n0's absence, is restarted before it controls: it reads the log
-    /// again, and has told people of that entry already. All agents are restarted one after the other in an upgrade.
+    /// As above, but n2's agent restarts after applying the entry about n0's absence and before becoming controller. It replays an entry
+    /// whose event it has already reported. This happens in an upgrade, which restarts all agents in turn.
     /// </summary>
     public static readonly Scenario AbsenceReadAgain = new("an announced absence is known to an agent that was restarted since", 3, s =>
     {
@@ -179,17 +180,17 @@ internal static class LeaseScenarios
         s.Step("n0's agent is away", s[0].StopAgent, () => s[0].RestEnds = s.World.Now + Weights.Timing.Rest);
         s.RestartAgent(s[2]);
         s.For(0.5);
-        s.Step("n1 hands the controller's part over", () => s[1].Step(StopAsked.Instance));
+        s.Step("n1 hands over the controller role", () => s[1].Step(StopAsked.Instance));
         s.For(2.5);
         s[0].StartAgent();
         s.For(2);
         s.Demand("Undisturbed", s[0].Mysqld.Life == life && s.Leads(s[0], 1), "an announced absence cost n0 its mysqld or its epoch");
     });
 
-    /// <summary>n0 leads still; then it is cut off, and another takes over.</summary>
+    /// <summary>Asserts that n0 still leads, then cuts it off until another node takes over.</summary>
     private static void LeadsOnUntilCutOff(Script s)
     {
-        s.Demand("Undisturbed", s.Leads(s[0], 1), "n0 lost its epoch by another lease");
+        s.Demand("Undisturbed", s.Leads(s[0], 1), "n0 lost its epoch because the lease setting changed");
         s.CutControl(s[0]);
         s.Until("another leads", () => s.AllBut(0).Any(n => s.Leads(n, 2)));
         s.For(1);

@@ -1,10 +1,10 @@
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>Between "works" and "cut off": a network that loses packets, and holds up what comes behind them.</summary>
+/// <summary>A degraded network that loses packets and thereby delays the following ones.</summary>
 internal static class LossScenarios
 {
     /// <summary>
-    /// n0 is gone, and the receivers of the others do not stop at once: they are trying to connect. Nothing is the matter with them.
+    /// n0 is down, and the other nodes' receivers are slow to stop because they are trying to connect. These nodes are healthy.
     /// </summary>
     public static readonly Scenario SlowToStop = new("a receiver that stops late is no reason to kill a mysqld", 3, s =>
     {
@@ -16,7 +16,7 @@ internal static class LossScenarios
     });
 
     /// <summary>
-    /// One packet in ten is lost between any two nodes, each way. All live and reach each other: nobody gives the leader up.
+    /// One packet in ten is lost between any two nodes, each way. All nodes are alive and reachable, so the leader stays.
     /// </summary>
     public static readonly Scenario OneInTen = new("one packet in ten lost changes no leader", 3, s =>
     {

@@ -2,11 +2,11 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>Who may acknowledge, where not all members are ackers.</summary>
+/// <summary>Which nodes may acknowledge if not all members are ackers.</summary>
 internal static class MembershipScenarios
 {
     /// <summary>
-    /// n3 follows and is no acker. It alone receives T, and then n0 is lost: n1 and n2 are enough to go on, so T must not have been
+    /// n3 follows but is not an acker. Only n3 receives T, and then n0 fails. n1 and n2 suffice for a failover, so T must not have been
     /// acknowledged.
     /// </summary>
     public static readonly Scenario OnlyAckersAcknowledge = new("what a node that is no acker received does not count", 3, s =>
@@ -21,8 +21,8 @@ internal static class MembershipScenarios
     });
 
     /// <summary>
-    /// n2's disk is put back to a copy of before: it has forgotten what it voted, promised and took into its log since. The others say so,
-    /// it counts no more, and made anew it is a member as any.
+    /// n2's disk is restored from an older copy, which loses its later votes, promises and log entries. The other nodes report this and n2
+    /// no longer counts. After it is recreated, it is a normal member.
     /// </summary>
     public static readonly Scenario DiskWentBack = new("a node whose disk went back to an older copy counts no more", 3, s =>
     {
@@ -35,20 +35,22 @@ internal static class MembershipScenarios
         s.Step("n2's machine is put back to its snapshot", s[2].LosePower, goBack);
         s.For(3);
         s[2].StartAgent();
-        s.Demand("Answered", s.Within("all say so", () => s.World.Nodes.All(n => Says(n, "disk-went-back")), 10), "nobody says that n2's disk went back");
+        s.Demand("Answered", s.Within("all say so", () => s.World.Nodes.All(n => Says(n, "disk-went-back")), 10),
+            "no node reports that n2's disk went back");
         s.For(2);
         s.Demand("Answered", !s[2].Mysqld.Running && s[2].Core!.RaftTerm == 0, "n2 goes on as if it had forgotten nothing");
         s[2].Retire();
         var anew = s.World.AddNode(inPlaceOf: s[2]);
         anew.StartAgent();
-        s.Until("the new node votes, and n2 is no member", () => s[0].Core!.Voters.Contains(anew.Id) && !s[0].Core!.State.Members.ContainsKey(s[2].Id), seconds: 60);
+        s.Until("the new node votes, and n2 is removed",
+            () => s[0].Core!.Voters.Contains(anew.Id) && !s[0].Core!.State.Members.ContainsKey(s[2].Id), seconds: 60);
     });
 
     private static bool Says(SimNode node, string code) => node.Core!.View(node.LocalNow).Reasons.Any(r => r.Code == code);
 
     /// <summary>
-    /// n0 loses all that it keeps but its id, so its log and its votes too. With n2, which lacks what n0 and n1 committed last, it would be
-    /// a majority that never heard of that: it is not let in under its id. It is removed, and the others go on.
+    /// n0 loses all persistent state except its id, including its log and votes. n2 lacks the last entry that n0 and n1 committed, so n0
+    /// and n2 would form a majority without it. n0 is therefore not admitted under its id. It is removed, and the others continue.
     /// </summary>
     public static readonly Scenario RecordLost = new("a voter that lost its record does not vote any more", 3, s =>
     {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>An operator is told how it went, and what is told is so.</summary>
+/// <summary>The answer to an operator's request reports its actual outcome.</summary>
 public sealed class OperatorAnswerTests
 {
     [Fact]
@@ -40,7 +40,7 @@ public sealed class OperatorAnswerTests
     {
         var script = Founded(seed: 1);
         script.LetControl(script[1]);
-        // n1 cannot get behind it beforehand, so all promise, and it is late.
+        // n1 cannot follow n2 in advance, so all nodes promise, and n2's promise is late.
         script[2].Mysqld.SetAccess([], [script[1].Id]);
         script[2].Mysqld.SlowStatements = TimeSpan.FromSeconds(1);
         Assert.Equal("another-leads", Switchover(script, script[2]).Reason.Code);

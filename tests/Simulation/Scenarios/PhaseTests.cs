@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>How long each part of a change of leader took is in the history, as far as it was seen.</summary>
+/// <summary>The history records the duration of each observed phase of a leader change.</summary>
 public sealed class PhaseTests
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class PhaseTests
         Assert.Equal(phases.Writable, phases.Clients);
         Assert.InRange(phases.Apply!.Value, phases.Close!.Value, phases.Writable!.Value);
         Assert.Null(phases.Release);
-        // Within a heartbeat of what was seen from outside: the controller hears of it by a report.
+        // Allow one heartbeat of difference from the external measurement, because the controller learns of it from a report.
         Assert.InRange(phases.Clients!.Value, took - 220, took + 220);
     }
 
@@ -54,7 +54,7 @@ public sealed class PhaseTests
         var script = Founded();
         script[0].KillMysqld("killed");
         script.Until("epoch 1 is closed", () => Script.KnowsClosed(script.Controller ?? script[0], 1));
-        // Every agent that goes on began after that.
+        // Restart all agents, so that none has observed the close.
         script.World.Nodes.ToList().ForEach(n => n.StopAgent());
         script.World.Nodes.ToList().ForEach(n => n.StartAgent());
         script.Until("another leads", () => script.World.Nodes.Any(n => Script.EpochOn(n) == 2 && Script.Writable(n)), seconds: 30);

@@ -2,10 +2,10 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R8: switchovers that operators planned for a time.</summary>
+/// <summary>R8: scheduled switchovers.</summary>
 internal static class PlanScenarios
 {
-    /// <summary>The best follower is to replace n0 in three seconds. n0 is lost before: whoever leads then is left alone.</summary>
+    /// <summary>The best follower is to replace n0 in three seconds, but n0 fails first. The new leader is not replaced.</summary>
     public static readonly Scenario LeaderLost = new("a plan is over with the leader that it was to replace", 3, s =>
     {
         s.LetControl(s[1]);

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>Switchovers that are planned for a time: when they begin, when they do not, and what is told of it.</summary>
+/// <summary>Scheduled switchovers: when they start, when they are dropped, and what is reported.</summary>
 public sealed class PlanTests
 {
     [Fact]
@@ -53,7 +53,7 @@ public sealed class PlanTests
         Assert.Equal("mysqld-down", Ask(script, Plan(script[1], 60_000) with { DryRun = true }).Reason.Code);
         var answer = Ask(script, Plan(script[1], 60_000));
         Assert.Equal("planned", answer.Reason.Code);
-        Assert.Contains("As it is now it could not begin: mysqld on n1", answer.Reason.Text, StringComparison.Ordinal);
+        Assert.Contains("At present it could not begin: mysqld on n1", answer.Reason.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -92,7 +92,9 @@ public sealed class PlanTests
         Assert.Contains(at.Answers, a => a.Reason.Code is "new-leader");
     }
 
-    /// <summary>Whenever it comes, a paused cluster ends with a leader: one that let go meanwhile cannot take it back.</summary>
+    /// <summary>
+    /// A paused cluster must end up with a leader whenever the cancellation arrives, although a released epoch cannot be resumed.
+    /// </summary>
     [Fact]
     public void Wherever_a_cancellation_meets_a_switchover_there_is_a_leader_in_the_end()
     {
@@ -160,7 +162,8 @@ public sealed class PlanTests
         script.For(2);
         var state = script.Controller!.Core!.State;
         Assert.Null(state.Plan);
-        Assert.Contains("no controller could start it until", state.Epochs.SelectMany(e => e.PlansDropped).Single().Reason, StringComparison.Ordinal);
+        Assert.Contains("no controller could start it until",
+            state.Epochs.SelectMany(e => e.PlansDropped).Single().Reason, StringComparison.Ordinal);
         Assert.DoesNotContain(state.Epochs, e => e.OpenReason.Contains("planned", StringComparison.Ordinal));
     }
 
@@ -190,7 +193,7 @@ public sealed class PlanTests
         Assert.Contains("leads already", Assert.Single(script[2].Core!.State.Current!.PlansDropped).Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>What an older agent wrote knows of no plans, no phases.</summary>
+    /// <summary>State written by an older agent has no plans and no phases.</summary>
     [Fact]
     public void A_state_of_an_older_agent_is_read()
     {
@@ -215,7 +218,7 @@ public sealed class PlanTests
         var before = at.Answers.Count;
         script.Ask(at, request);
         script.Until("the operator is answered", () => at.Answers.Count > before, seconds: 40);
-        script.Until("the audit tells the outcome", () => at.Core!.State.Audit.All(e => e.Answer is not null));
+        script.Until("the audit has the outcome", () => at.Core!.State.Audit.All(e => e.Answer is not null));
         return at.Answers[^1];
     }
 

@@ -2,12 +2,14 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R1: a promise is made by a fenced node, of what it holds once nothing more comes in, and outlives its agent.</summary>
+/// <summary>
+/// R1: only a fenced node promises. The promise lists what the node holds after its receiver has stopped, and survives an agent restart.
+/// </summary>
 internal static class PromiseScenarios
 {
     /// <summary>
-    /// n1 promised, and its agent starts again with an older state, in which epoch 1 is open. It must not attach to n0, whose frozen
-    /// agent fences nothing: n2 is opened with the old promise, and n4, slow to stop, and n1 would acknowledge T behind its back.
+    /// After n1 has promised, its agent restarts with an older state in which epoch 1 is open. It must not attach to n0, whose frozen agent
+    /// cannot fence. n2's epoch is opened on the old promise, so n1 and the slow n4 would acknowledge a T that n2 lacks.
     /// </summary>
     public static readonly Scenario KeptPromise = new("an agent that comes back to an older state keeps its promise", 5, s =>
     {
@@ -25,7 +27,7 @@ internal static class PromiseScenarios
         bool OlderState() => Script.EpochOn(s[1]) == 1 && !Script.KnowsClosed(s[1], 1);
         if (!s.Within("n1 is back in epoch 1, and n2 is opened", () => OlderState() && s.Opened(2), 3))
         {
-            return; // the disk of n1 held already that the close is committed: no older state to come back to
+            return; // n1 had already persisted the close as committed, so there is no older state to test
         }
 
         s.For(0.2);
@@ -34,8 +36,8 @@ internal static class PromiseScenarios
     });
 
     /// <summary>
-    /// T waits on n0 when its epoch ends. n0 is killed before it promises: else T waits on through epoch 2, and is acknowledged when
-    /// n0 leads again: a commit of epoch 1 that epochs 2 and 3 did not begin with.
+    /// T is waiting on n0 when its epoch ends. n0's mysqld must be killed before n0 promises. Otherwise T would wait through epoch 2 and be
+    /// acknowledged when n0 leads again, although epochs 2 and 3 began without it.
     /// </summary>
     public static readonly Scenario FencedFirst = new("a leader is fenced before it promises", 3, s =>
     {
@@ -65,8 +67,8 @@ internal static class PromiseScenarios
     });
 
     /// <summary>
-    /// Commits flow while n1 promises, and its acknowledgements are two seconds under way: their clients are told OK when n2 or n1
-    /// leads already. What was acknowledged is in what n1 promised, so the next leader began with it.
+    /// Commits continue while n1 promises, and its acknowledgements take two seconds. Clients get their OK when n1 or n2 already leads.
+    /// n1's promise covers every acknowledged commit, so the next leader has them from its start.
     /// </summary>
     public static readonly Scenario LateAcknowledgement = new("an acknowledgement that comes late is of what was promised", 3, s =>
     {

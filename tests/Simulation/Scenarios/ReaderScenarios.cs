@@ -1,9 +1,9 @@
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R14: what was received is applied, whatever clients hold and whatever ended the applier.</summary>
+/// <summary>R14: received transactions are applied, despite client locks and applier errors.</summary>
 internal static class ReaderScenarios
 {
-    /// <summary>Clients of both followers keep their locks for ever, T waits behind them, and n0 is lost.</summary>
+    /// <summary>Clients of both followers keep their locks for ever, the locks block T, and n0 is lost.</summary>
     public static readonly Scenario LeaderLost = new("readers on followers do not keep a failover from happening", 3, s =>
     {
         s.Step("readers keep their locks", () => s[1].Mysqld.HoldByReader(), () => s[2].Mysqld.HoldByReader());
@@ -28,10 +28,10 @@ internal static class ReaderScenarios
         s[1].Mysqld.HoldByReader();
         _ = s.Write(s[0]);
         s.For(3);
-        s.Demand("Undisturbed", s[1].Mysqld.ReaderHolds, "a reader was ended at once though nobody waits for its node");
+        s.Demand("Undisturbed", s[1].Mysqld.ReaderHolds, "a reader was killed at once though nobody waits for its node");
     });
 
-    /// <summary>Row locks are waited for until MySQL's limit, and then the applier of n1 is off. Its reader hangs up later.</summary>
+    /// <summary>n1's applier stops after MySQL's row lock timeout. The reader disconnects later.</summary>
     public static readonly Scenario GivenUp = new("an applier that gave up a lock is started again", 3, s =>
     {
         s[1].Mysqld.HoldByReader(rows: true);
@@ -40,7 +40,7 @@ internal static class ReaderScenarios
         s[1].Mysqld.EndReaders();
     });
 
-    /// <summary>The same, and its reader never hangs up: each start of the applier ends like the one before.</summary>
+    /// <summary>As above, but the reader never disconnects, so the applier times out after each start.</summary>
     public static readonly Scenario GivenUpAgain = new("a reader for whom the applier gives up is ended too", 3, s =>
     {
         s[1].Mysqld.HoldByReader(rows: true);
@@ -48,7 +48,7 @@ internal static class ReaderScenarios
         s.Until("n1's applier ended", () => s[1].Mysqld.ApplierErrorNumber == 1205);
     });
 
-    /// <summary>T collides with something on n1, which can never apply it.</summary>
+    /// <summary>T conflicts with data on n1, so n1 can never apply it.</summary>
     public static readonly Scenario Collision = new("who cannot apply what it received is cloned", 3, s =>
     {
         s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
@@ -62,7 +62,7 @@ internal static class ReaderScenarios
         s.For(2);
         s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
         _ = s.Write(s[0]);
-        s.Until("n1 stops to receive", () => !Script.Follows(s[1], s[0]));
+        s.Until("n1 stops receiving", () => !Script.Follows(s[1], s[0]));
         _ = s.Write(s[0]);
         s.Demand("Answered", s.Within("n1 follows", () => Script.Follows(s[1], s[0]), 30), "n1 never gets new data");
         s.For(1);
@@ -99,6 +99,6 @@ internal static class ReaderScenarios
         s.Demand("Applicable", commit.Told is null, "a commit was acknowledged by a node whose applier has failed");
         s[1].Mysqld.ClearTheWay();
         s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 2), "a repaired node does not follow again");
-        s.Demand("Undisturbed", s[1].Mysqld.Clones == 0, "n1 was cloned for an error that passed");
+        s.Demand("Undisturbed", s[1].Mysqld.Clones == 0, "n1 was cloned for a transient error");
     });
 }

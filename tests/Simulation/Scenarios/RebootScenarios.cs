@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>The leader's host is rebooted in order.</summary>
+/// <summary>An orderly reboot of the leader's host.</summary>
 internal static class RebootScenarios
 {
     private static readonly TimeSpan Away = TimeSpan.FromSeconds(10);

@@ -2,10 +2,12 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R6 and R7: what was acknowledged stays on the node that did, or the node says that it may be gone.</summary>
+/// <summary>R6 and R7: a node keeps the transactions that it acknowledged, or reports that it may have lost them.</summary>
 internal static class ReceiptScenarios
 {
-    /// <summary>T is acknowledged by n1, not applied. n1's agent sets the receiver up anew while n0 is out of reach: T must stay.</summary>
+    /// <summary>
+    /// n1 has acknowledged T but not applied it. Its agent reconfigures the receiver while n0 is unreachable. T must survive.
+    /// </summary>
     public static readonly Scenario KeptRelayLog = new("a receiver that is set up anew keeps what is not applied", 3, s =>
     {
         s[1].Mysqld.ApplierStalled = true;
@@ -21,8 +23,8 @@ internal static class ReceiptScenarios
     });
 
     /// <summary>
-    /// T is acknowledged by n1, not applied. n0 is lost in a pause, so nobody follows it yet, and n1's mysqld is started anew meanwhile:
-    /// both of its replication threads are off, and its agent sets it up. T must stay.
+    /// n1 has acknowledged T but not applied it. n0 fails during a pause, so it is not replaced yet. n1's mysqld restarts with both
+    /// replication threads off, and its agent configures replication. T must survive.
     /// </summary>
     public static readonly Scenario StartedAnew = new("a follower that is started anew keeps what is not applied", 3, s =>
     {
@@ -39,7 +41,7 @@ internal static class ReceiptScenarios
     });
 
     /// <summary>
-    /// n1 loses its power, and the last file of its relay log with it. It has to apply again what n0 commits from then on.
+    /// n1 loses power and the last file of its relay log. It must still apply n0's later commits.
     /// </summary>
     public static readonly Scenario TornRelayLog = new("a relay log that cannot be read is dropped", 3, s =>
     {
@@ -54,7 +56,7 @@ internal static class ReceiptScenarios
     });
 
     /// <summary>
-    /// T is on n0 and in n1's relay log, whose last file somebody deletes while mysqld is down. n0 is waited for: it alone has T.
+    /// T is on n0 and in n1's relay log, whose last file is deleted while mysqld is down. The cluster waits for n0, which alone has T.
     /// </summary>
     public static readonly Scenario DroppedRelayLog = new("what was in a dropped relay log proves nothing", 3, s =>
     {
@@ -71,7 +73,7 @@ internal static class ReceiptScenarios
         s.DemandLeader(10, s[0], s[1], s[2]);
     });
 
-    /// <summary>T is in n1's page cache when n0 and n1 lose their power. n1 is back, perhaps without T: n0 is waited for.</summary>
+    /// <summary>T is in n1's page cache when n0 and n1 lose power. n1 may return without T, so the cluster waits for n0.</summary>
     public static readonly Scenario DoubtfulReceipts = new("receipts from before a power loss prove nothing", 3, s =>
     {
         s[1].Mysqld.ApplierStalled = true;
@@ -87,7 +89,7 @@ internal static class ReceiptScenarios
         s.DemandLeader(10, s[0], s[1], s[2]);
     });
 
-    /// <summary>n1's host was booted anew: a marker of n0 shows that n1 has everything again, so it counts when n0 is lost.</summary>
+    /// <summary>After n1 reboots, a marker from n0 proves that n1 has everything again, so its promise counts when n0 fails.</summary>
     public static readonly Scenario WholeAgain = new("a marker makes receipts whole again", 3, s =>
     {
         s[1].LosePower();
@@ -117,8 +119,8 @@ internal static class ReceiptScenarios
     });
 
     /// <summary>
-    /// The same, and n1 led, as a follower of before. It is back with one other: what it committed itself is in its synced
-    /// binary log, whatever its receipts are worth.
+    /// As above, but the leader was n1, a former follower. It returns with one other node. Its own commits are in its synced binary log,
+    /// even if its acknowledgement history is in doubt.
     /// </summary>
     public static readonly Scenario AllLostLeaderFirst = new("all nodes lost, the leader and one more back", 3, s =>
     {

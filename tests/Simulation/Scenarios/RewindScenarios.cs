@@ -1,9 +1,9 @@
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R10: what becomes of a leader's commits that nobody acknowledged. T is in n0's binary log alone when n0 ends.</summary>
+/// <summary>R10: a leader's unacknowledged commits. In each scenario, T is only in n0's binary log when n0 dies.</summary>
 internal static class RewindScenarios
 {
-    /// <summary>n0's host is lost. n0 comes back behind n1: T is archived and cut, and n0 follows with the data that it had.</summary>
+    /// <summary>n0's host fails and returns after the failover. T is archived and cut, and n0 follows with its own data.</summary>
     public static readonly Scenario HostBack = new("a returning leader's tail is cut", 3, s =>
     {
         var t = WriteAlone(s);
@@ -14,7 +14,7 @@ internal static class RewindScenarios
         DemandRewound(s, t);
     });
 
-    /// <summary>Only n0's mysqld is killed. Its agent, which could start it at once, waits to be told what to cut.</summary>
+    /// <summary>Only n0's mysqld is killed. Its agent, which could start it at once, waits to learn what to cut.</summary>
     public static readonly Scenario MysqldBack = new("a killed leader waits for its successor", 3, s =>
     {
         var t = WriteAlone(s);
@@ -36,8 +36,8 @@ internal static class RewindScenarios
     });
 
     /// <summary>
-    /// n2 is not heard of when n0's mysqld ends, so n0's promise is needed, and a moment later it is not: n0 is not started for it. Whoever
-    /// leads then, n0 keeps its data.
+    /// n2 is briefly unreachable when n0's mysqld dies, so n0's promise is briefly needed. n0 does not start mysqld for that promise, and
+    /// keeps its data whichever node leads next.
     /// </summary>
     public static readonly Scenario PromisedAtRest = new("a crashed leader is not started to promise", 3, s =>
     {
@@ -50,10 +50,10 @@ internal static class RewindScenarios
         s.World.Network.Heal();
         s.DemandLeader(10, [.. s.World.Nodes]);
         s.For(3);
-        s.Demand("Rewound", s[0].Mysqld.Clones == 0, "n0 was cloned for a commit that its start made, before it was known what follows");
+        s.Demand("Rewound", s[0].Mysqld.Clones == 0, "n0 was cloned because its start committed T before the next epoch was known");
     });
 
-    /// <summary>n2 is not heard of, so n0 has to lead on; and its mysqld takes minutes to start. Then n2 is back.</summary>
+    /// <summary>n2 is unreachable, so n0 has to lead again, but its mysqld is very slow to start. Then n2 returns.</summary>
     public static readonly Scenario SlowStart = new("others lead where the chosen leader's mysqld takes long to start", 3, s =>
     {
         s[0].Mysqld.SlowStart = TimeSpan.FromSeconds(40);
@@ -67,7 +67,7 @@ internal static class RewindScenarios
         s.DemandLeader(seconds: 25, s[1], s[2]);
     });
 
-    /// <summary>n0's agent dies when T is archived and not cut; and again, when T is cut and nobody knows.</summary>
+    /// <summary>n0's agent dies after archiving T but before cutting it, and again after the cut but before reporting it.</summary>
     public static readonly Scenario Interrupted = new("an interrupted rewind is done again", 3, s =>
     {
         var t = WriteAlone(s);
@@ -84,7 +84,9 @@ internal static class RewindScenarios
         DemandRewound(s, t);
     });
 
-    /// <summary>Somebody switches semi-sync off on n0, and its agent sees it: T is in the engine, so it is archived, n0 cloned.</summary>
+    /// <summary>
+    /// Semi-sync is disabled manually on n0, and its agent notices. The engine has committed T, so T is archived and n0 is cloned.
+    /// </summary>
     public static readonly Scenario SwitchedOff = new("what the engine committed is archived, and the node cloned", 3, s =>
     {
         Isolate(s);
@@ -97,7 +99,9 @@ internal static class RewindScenarios
         DemandNamed(s);
     });
 
-    /// <summary>The same, but n0 dies before its agent looks: T is cut, and in the engine all the same. The start shows it.</summary>
+    /// <summary>
+    /// As above, but n0 dies before the next probe. T is cut but remains in the engine, which the agent detects after the start.
+    /// </summary>
     public static readonly Scenario FoundAfterStart = new("what the cut did not undo is found before the node follows", 3, s =>
     {
         Isolate(s);
@@ -122,7 +126,7 @@ internal static class RewindScenarios
         s.Demand("Converges", s[0].Mysqld.Clones == 1, "n0 follows with other data than the leader's");
     });
 
-    /// <summary>An XA transaction that all nodes have stands before T in n0's binary log.</summary>
+    /// <summary>An XA transaction that all nodes have precedes T in n0's binary log.</summary>
     public static readonly Scenario BehindXa = new("a tail is cut behind an XA transaction that stays", 3, s =>
     {
         _ = s[0].Mysqld.Branches.Begin("x", s.World.NextContent());

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>What comes between: a change of the configuration, a pause, a failover, a removal, a maintenance, a second cancel.</summary>
+/// <summary>
+/// Events during a rolling restart: a configuration change, a pause, a failover, a removal, maintenance, a second cancellation.
+/// </summary>
 public sealed partial class RollingScenarioTests
 {
     [Theory]
@@ -143,7 +145,9 @@ public sealed partial class RollingScenarioTests
         Settle(s);
     }
 
-    /// <summary>Each step of the record begins the patience anew: one that cancels in a loop would keep it for ever.</summary>
+    /// <summary>
+    /// Each update of the record resets the timeout, so cancelling in a loop could otherwise prolong the restart for ever.
+    /// </summary>
     [Fact]
     public void What_is_cancelled_twice_does_not_wait_longer_for_that()
     {
@@ -157,8 +161,8 @@ public sealed partial class RollingScenarioTests
     }
 
     [Theory]
-    [InlineData(false, "goes on with those that are left")]
-    [InlineData(true, "begins with all")]
+    [InlineData(false, "continues with the remaining nodes")]
+    [InlineData(true, "restarts all nodes")]
     public void What_comes_of_asking_again_is_told_as_it_is(bool all, string told)
     {
         var s = Waiting(3);
@@ -172,7 +176,7 @@ public sealed partial class RollingScenarioTests
 
     private static MysqldState MysqldOf(Script s, SimNode node) => s.Controller!.Core!.View(s.Controller.LocalNow).Member(node.Id)!.Mysqld;
 
-    /// <summary>Five nodes, of which n1 is in its step and does not start.</summary>
+    /// <summary>Five nodes during n1's restart step; n1's mysqld fails to start.</summary>
     private static Script Down()
     {
         var s = Waiting(5);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>A rolling restart, driven by the controller: step by step, and what ends it.</summary>
+/// <summary>A rolling restart, driven by the controller: its steps and the conditions that stop it.</summary>
 public sealed partial class RollingScenarioTests
 {
     private const string AtStart = SimMysqld.AtStart + "x";
@@ -34,7 +34,7 @@ public sealed partial class RollingScenarioTests
         Assert.Equal(1, down);
         Assert.Equal(["n1", "n2", "n3", "n4", "n0"], rolling.Done.Select(d => $"n{s.World.Node(d).Number}"));
         Assert.Equal([s[0].Id], rolling.Steps.Where(r => r.HandsOver).Select(r => r.Node));
-        // Of the numbers that a term has (2^20) a step takes one, however long it takes.
+        // A step uses one of the term's 2^20 token numbers, however long it takes.
         Assert.All(rolling.Steps.Where(r => !r.HandsOver), r => Assert.InRange(r.Token & 0xFFFFF, 1, 100));
         Assert.All(s.World.Nodes, n => Assert.NotEqual(lives[n], n.Mysqld.Life));
         Assert.All(s.World.Nodes, n => Assert.Equal("1", n.Mysqld.Variables[AtStart]));
@@ -65,7 +65,7 @@ public sealed partial class RollingScenarioTests
         s.LetControl(s[4]);
         _ = Ask(s, new RollingRequest(0, false, false));
         s.Until("n1 is being restarted", () => !s[1].Mysqld.Running);
-        s.Step("who drives it loses power", s[4].LosePower);
+        s.Step("the controller loses power", s[4].LosePower);
         s.Until("somebody else controls", () => s.Controller is { } next && next != s[4]);
         s.Until("it is over", () => Known(s) is { EndedAt: > 0 }, seconds: 120);
         var rolling = Known(s)!;
@@ -82,7 +82,7 @@ public sealed partial class RollingScenarioTests
         Assert.Contains(view.Reasons, r => r.Code == "rolling-stopped" && r.Text.Contains("n4", StringComparison.Ordinal));
         Assert.Contains(view.Audit, a => a.Request == "restart --rolling" && a.Reason?.Code == "driver-lost");
 
-        // Asked again, it goes on with those that are left.
+        // A second request continues with the remaining nodes.
         s[4].StartAgent();
         s.Until("n4 follows again", () => s[4].Mysqld.Running && Script.Follows(s[4], s[0]), seconds: 30);
         s.For(1);
@@ -108,7 +108,8 @@ public sealed partial class RollingScenarioTests
         Assert.Equal(code, Known(s)!.End!.Reason.Code);
         Assert.Contains("n1 is not heard any more", Known(s)!.End!.Reason.Text, StringComparison.Ordinal);
         s[1].StartAgent();
-        s.Until("n1 follows again, with what it waited for", () => Script.Follows(s[1], s[0]) && s[1].Mysqld.Variables.ContainsKey(AtStart), seconds: 30);
+        s.Until("n1 follows again, with the pending setting",
+            () => Script.Follows(s[1], s[0]) && s[1].Mysqld.Variables.ContainsKey(AtStart), seconds: 30);
         Settle(s);
     }
 
@@ -136,7 +137,8 @@ public sealed partial class RollingScenarioTests
         s.Until("that is known", () => s.Controller!.Core!.View(s.Controller.LocalNow).Member(s[2].Id)!.Mysqld == MysqldState.Stopped);
         _ = Ask(s, new RollingRequest(0, false, false));
         var (life, restarted) = (s[1].Mysqld.Life, false);
-        _ = s.Within("it is over, or n1 is restarted", () => (restarted |= s[1].Mysqld.Life != life) || Known(s) is { EndedAt: > 0 }, seconds: 120);
+        _ = s.Within("it is over, or n1 is restarted",
+            () => (restarted |= s[1].Mysqld.Life != life) || Known(s) is { EndedAt: > 0 }, seconds: 120);
         Assert.Equal(blindly, restarted);
         if (!blindly)
         {
@@ -184,7 +186,7 @@ public sealed partial class RollingScenarioTests
         var script = new Script(nodes, seed: 7, mutation, verbose: false);
         script.Found();
         _ = Ask(script, Change(value));
-        script.Until("all say what waits", () => script.Controller is { Core: { } core } at
+        script.Until("all report the pending setting", () => script.Controller is { Core: { } core } at
             && core.View(at.LocalNow).Configuration!.Members.All(m => m.PendingRestart.SequenceEqual([AtStart])));
         return script;
     }
@@ -200,7 +202,7 @@ public sealed partial class RollingScenarioTests
 
     private static OperatorAnswer Ask(Script script, OperatorRequest request)
     {
-        script.Until("somebody controls", () => script.Controller is not null);
+        script.Until("there is a controller", () => script.Controller is not null);
         var at = script.Controller!;
         var before = at.Answers.Count;
         script.Ask(at, request);

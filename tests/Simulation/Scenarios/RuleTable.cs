@@ -94,7 +94,8 @@ internal static class RuleTable
             new() { Controller = new ControllerRules { AbandonSlowPreparation = false } }, "Answered"),
 
         new("R1", LeaderSelectionScenarios.AppliedAnew, "who promises leaves the applier off",
-            new() { Effects = new EffectFaults { PromisesWithoutApplying = true }, Mysqld = new MysqldRules { RestartApplier = false } }, "MajorityLeads"),
+            new() { Effects = new EffectFaults { PromisesWithoutApplying = true }, Mysqld = new MysqldRules { RestartApplier = false } },
+            "MajorityLeads"),
 
         new("R9", LeaderSelectionScenarios.MajorityLeads, "one acknowledgement is enough in five voters",
             new() { Controller = new ControllerRules { AcknowledgeByMajority = false } }, "MajorityLeads"),
@@ -104,7 +105,7 @@ internal static class RuleTable
         new("R9", AloneScenarios.NoPair, "a second voter before there is a third",
             new() { Controller = new ControllerRules { AvoidTwoVoters = false } }, "MajorityLeads"),
         new("R9", AloneScenarios.Grown, "new ackers are written into the epoch in which nobody had to acknowledge",
-            new() { Mysqld = new MysqldRules { RestoreSemiSync = false }, Controller = new ControllerRules { NewEpochForNewAckers = false } }, "NothingLost"),
+            new() { Mysqld = new() { RestoreSemiSync = false }, Controller = new() { NewEpochForNewAckers = false } }, "NothingLost"),
 
         new("R10", LeaderScenarios.StaysDown, "mysqld is started unasked",
             new() { Core = new NodeRules { ConfirmEpochBeforeStart = false } }, "StaysDown"),
@@ -113,7 +114,8 @@ internal static class RuleTable
         new("R10", LeaderScenarios.UnsettledUnread, "a new leader is read from whoever else has what it applied",
             new() { Mysqld = new MysqldRules { HideUnsettled = false } }, "NothingReadIsUndone"),
         new("R12", LeaderScenarios.LostAcknowledgements, "where four markers wait no other is written",
-            new() { Core = new NodeRules { RepeatMarkers = false }, Mysqld = new MysqldRules { ReplaceStuckLeader = false } }, "MajorityLeads"),
+            new() { Core = new NodeRules { RepeatMarkers = false }, Mysqld = new MysqldRules { ReplaceStuckLeader = false } },
+            "MajorityLeads"),
         new("R10", RewindScenarios.HostBack, "the tail is cut without an archive",
             new() { Effects = new EffectFaults { CutsUnarchived = true } }, "NothingSilent"),
         new("R10", RewindScenarios.HostBack, "more is cut than the next epoch lacks",
@@ -167,7 +169,8 @@ internal static class RuleTable
         new("Clones", CloneScenarios.NotCloneable, "a node's data is given up before it is asked whether it could be cloned",
             new() { Mysqld = new MysqldRules { CheckBeforeClone = false } }, "Undisturbed"),
         new("Clones", CloneScenarios.Replaced, "a new member counts behind a marker only",
-            new() { Mysqld = new MysqldRules { NewcomersCountAtOnce = false, PromiseAtRest = false } }, "MajorityLeads"), // as where its log cannot be read
+            new() { Mysqld = new MysqldRules { NewcomersCountAtOnce = false, PromiseAtRest = false } }, // as if its log were unreadable
+            "MajorityLeads"),
         new("Clones", CloneScenarios.Replaced, "who votes stays while nobody acknowledges",
             new() { Controller = new ControllerRules { ChangeVotersWithoutAcks = false } }, "MajorityLeads"),
 
@@ -271,7 +274,11 @@ internal static class RuleTable
         new("R16", ErrantScenarios.ExpiredAtOnce, "nobody takes in what has no log any more",
             new() { Core = new NodeRules { TakeInErrants = false } }, "MajorityLeads"),
         new("R16", ErrantScenarios.EndedOnFollower, "an XA transaction's end on a follower is surplus, and not taken in",
-            new() { Mysqld = new MysqldRules { IgnoreErrants = false, WaitForPromotion = false }, Core = new NodeRules { TakeInErrants = false } }, "EndsHold"),
+            new()
+            {
+                Mysqld = new MysqldRules { IgnoreErrants = false, WaitForPromotion = false },
+                Core = new NodeRules { TakeInErrants = false },
+            }, "EndsHold"),
         new("R16", ErrantScenarios.EndedAsItOpened, "what ended just before a node led counts as what it wrote as a leader",
             new() { Core = new NodeRules { KeepLateXaEnds = false } }, "EndsHold"),
         new("R16", ErrantScenarios.ReportForEarlierLeader, "an errant transaction that no report describes is taken in as an empty one",
@@ -290,7 +297,8 @@ internal static class RuleTable
             new() { Core = new NodeRules { PassKnownXaEnds = false } }, "MajorityLeads"),
         new("R8", ErrantScenarios.LastWord, "sessions within an XA transaction outlive the last word",
             new() { Effects = new EffectFaults { KeepsXaSessions = true } }, "EndsHold"),
-        new("R8", ErrantScenarios.LateEndUnseen, "who said its last word waits for what its server wrote after that, whatever its agent knows",
+        new("R8", ErrantScenarios.LateEndUnseen,
+            "who said its last word waits for what its server wrote after that, whatever its agent knows",
             new() { Core = new NodeRules { EndWaitsAfterFinalSet = false } }, "Answered"),
         new("R8", ErrantScenarios.LateEnd, "who said its last word waits for what its server wrote after that",
             new() { Core = new NodeRules { EndWaitsAfterFinalSet = false } }, "Answered"),
@@ -374,18 +382,18 @@ internal static class RuleTable
         ["NodeRules.FallBackToGoodSettings"] = "Simulation/Scenarios/SettingsScenarioTests",
     };
 
-    /// <summary>Rules without a row: what they are about is not built, so nothing can go wrong with it.</summary>
+    /// <summary>Rules without a row, because the feature that they govern is not implemented.</summary>
     public static readonly IReadOnlyDictionary<string, string> NotBuilt = new Dictionary<string, string>
     {
         ["R3"] = "(ackers, W) is constant within an epoch; MembershipTests has the mutant that changes them in the open one",
         ["R4"] = "(ackers, W) is constant within an epoch: an epoch's number is its version; see R3",
     };
 
-    /// <summary>Parts of rules that have rows for the rest.</summary>
+    /// <summary>Rules that the rows cover only in part, with the reason.</summary>
     public static readonly IReadOnlyDictionary<string, string> NotBuiltInPart = new Dictionary<string, string>
     {
         ["R5"] = "a leaving node that is not locked out has its mutant in MembershipTests, under random faults",
-        ["R8"] = "the next leader is armed as semi-sync source in the flip, not before: an armed one that loses its follower blocks its applier",
-        ["R9"] = "W is at least 1 wherever more than one votes: there is no policy by which a commit needs nobody",
+        ["R8"] = "the next leader enables semi-sync at the hand-over, not before: losing its follower would then block its applier",
+        ["R9"] = "W is at least 1 if more than one node votes: no policy allows a commit without an acknowledgement",
     };
 }

@@ -1,12 +1,12 @@
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>A short course of events with a name: what happens, step by step, to a founded cluster whose first leader is n0.</summary>
+/// <summary>A named sequence of steps on a newly founded cluster whose first leader is n0.</summary>
 internal sealed record Scenario(string Name, int Nodes, Action<Script> Steps)
 {
     /// <summary>The largest share by which a node's clock runs too fast or too slow.</summary>
     public double Drift { get; init; }
 
-    /// <summary>Plays it and demands that everything comes together in the end. The seed only moves times a little.</summary>
+    /// <summary>Runs the scenario and checks that the cluster converges. The seed only varies the timing slightly.</summary>
     public World Play(int seed, Mutation? mutation = null, bool verbose = false)
     {
         var script = new Script(Nodes, seed, mutation, verbose, Drift);
@@ -18,7 +18,7 @@ internal sealed record Scenario(string Name, int Nodes, Action<Script> Steps)
         }
         catch (ScriptOver)
         {
-            // A checker spoke; the rest of the course means nothing.
+            // A checker failed, so the remaining steps are meaningless.
         }
         catch (ScriptStuck stuck)
         {

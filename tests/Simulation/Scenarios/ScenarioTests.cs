@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>
-/// Each scenario holds; without its rule the checker named in <see cref="RuleTable"/> notices. To read the course of one:
+/// Each scenario passes, and without its rule the checker named in <see cref="RuleTable"/> fails. To read a scenario's transcript:
 /// <c>dotnet test tests/tests.csproj --filter "DisplayName~WORDS OF ITS NAME" --logger "console;verbosity=detailed"</c>.
 /// </summary>
 public sealed partial class ScenarioTests(ITestOutputHelper output)
@@ -19,7 +19,7 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
 
     public static TheoryData<string> Mutants => [.. RuleTable.Rows.Select(r => r.ToString())];
 
-    /// <summary>All that the scenario files hold.</summary>
+    /// <summary>All scenarios declared in this namespace.</summary>
     private static IEnumerable<Scenario> All =>
         from type in typeof(Scenario).Assembly.GetTypes()
         where type.Namespace == typeof(Scenario).Namespace
@@ -69,7 +69,7 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
             }
             catch (InvalidOperationException ended)
             {
-                // An agent that gets another entry than the committed one that it has ends itself, before the checker can compare the logs.
+                // An agent aborts if it receives an entry that conflicts with a committed one, before the checker can compare the logs.
                 if (checker == "SameHistory" && ended.Message.Contains("is committed here", StringComparison.Ordinal))
                 {
                     output.WriteLine($"seed {seed}: {ended.Message}");
@@ -80,7 +80,7 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
             }
         }
 
-        Assert.Fail($"{row}: {checker} saw nothing in {MutantSeeds} plays of '{scenario.Name}'. Instead:\n"
+        Assert.Fail($"{row}: {checker} found no violation in {MutantSeeds} runs of '{scenario.Name}'. Instead:\n"
             + string.Join('\n', others.Take(12)));
     }
 
@@ -129,7 +129,8 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
         from part in new object[] { mutation.Mysqld, mutation.Controller, mutation.Core, mutation.Effects }
         from property in part.GetType().GetProperties()
         where property.PropertyType == typeof(bool)
-        select ($"{part.GetType().Name}.{property.Name}", (bool)property.GetValue(part)! == part is EffectFaults); // a rule is off, or a fault on
+        select ($"{part.GetType().Name}.{property.Name}",
+            (bool)property.GetValue(part)! == part is EffectFaults); // a rule is off, or a fault on
 
     [GeneratedRegex(@"^\| (?<rule>R\d+|Leases|Late effects|Fence|Data plane|Writable|Clones) \| .*\|$", RegexOptions.Multiline)]
     private static partial Regex RuleLine();

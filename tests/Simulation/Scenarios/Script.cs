@@ -5,8 +5,8 @@ using MySqlHa.Failover;
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>
-/// The verbs of scenarios, over a <see cref="World"/> without any fault of its own: what a script does not say does not happen.
-/// A step that waits throws <see cref="ScriptStuck"/> when it waited in vain, and <see cref="ScriptOver"/> when a checker spoke.
+/// The steps available to scenarios. The <see cref="World"/> has no random faults, so only scripted ones occur.
+/// A step that waits throws <see cref="ScriptStuck"/> on a timeout, and <see cref="ScriptOver"/> if a checker failed.
 /// </summary>
 internal sealed class Script
 {
@@ -34,10 +34,10 @@ internal sealed class Script
         For(0.5);
     }
 
-    /// <summary>The node that is sure to be the controller; null while none is.</summary>
+    /// <summary>The controller, or null unless exactly one node considers itself the controller.</summary>
     public SimNode? Controller => World.Nodes.Where(n => n.Core?.IsController == true).Take(2).ToList() is [var one] ? one : null;
 
-    /// <summary>Hands the controller's part on until it is this node's; each hands it to the lowest other node, n0 left out.</summary>
+    /// <summary>Hands the controller role over until this node has it. Each node passes it to the lowest other node except n0.</summary>
     public void LetControl(SimNode node)
     {
         while (Controller is { } other && other != node)
@@ -49,7 +49,7 @@ internal sealed class Script
         For(0.5);
     }
 
-    /// <summary>The epoch that the node knows: its number, and whether it is closed.</summary>
+    /// <summary>The number of the latest epoch that the node knows.</summary>
     public static long EpochOn(SimNode node) => node.Core?.State.Current?.Number ?? 0;
 
     public static bool KnowsClosed(SimNode node, long epoch) =>
@@ -69,7 +69,7 @@ internal sealed class Script
     /// <summary>Some node has applied the opening of this epoch.</summary>
     public bool Opened(long epoch) => World.Nodes.Any(n => EpochOn(n) >= epoch);
 
-    /// <summary>Is writable in this epoch, or was made so just now.</summary>
+    /// <summary>Whether the node is writable in this epoch, including just after its promotion.</summary>
     public bool Leads(SimNode node, long epoch) =>
         World.Checkers.EpochOf(node) == epoch && node.Mysqld is { Running: true, ReadOnly: false } && EpochOn(node) == epoch;
 
@@ -82,16 +82,16 @@ internal sealed class Script
         }
     }
 
-    /// <summary>Waits for what the script is about: stuck where it does not come.</summary>
+    /// <summary>Waits for the condition, and throws <see cref="ScriptStuck"/> on a timeout.</summary>
     public void Until(string what, Func<bool> condition, double seconds = 10)
     {
         if (!Within(what, condition, seconds))
         {
-            throw new ScriptStuck($"after {seconds} s: not yet that {what}");
+            throw new ScriptStuck($"timed out after {seconds} s waiting until {what}");
         }
     }
 
-    /// <summary>Waits for it, and goes on where it does not come.</summary>
+    /// <summary>Waits for the condition, and returns false on a timeout.</summary>
     public bool Within(string what, Func<bool> condition, double seconds)
     {
         World.Log(null, $"---- until {what}");
@@ -110,7 +110,7 @@ internal sealed class Script
         Run(TimeSpan.FromSeconds(seconds));
     }
 
-    /// <summary>A demand of the scenario's own, under a checker's name.</summary>
+    /// <summary>Asserts a condition of the scenario, and reports a failure under a checker's name.</summary>
     public void Demand(string checker, bool holds, string otherwise)
     {
         if (!holds)
@@ -120,21 +120,21 @@ internal sealed class Script
         }
     }
 
-    /// <summary>I4, first half: within so many seconds the majority that is up has a leader whose commits are acknowledged.</summary>
+    /// <summary>I4, first half: within the given time the majority that is up has a leader whose commits are acknowledged.</summary>
     public void DemandLeader(double seconds, params SimNode[] among)
     {
         var led = Within("a majority leads", () => among.Any(n => Writable(n)), seconds);
         Demand("MajorityLeads", led, $"{string.Join(", ", among.Select(n => $"n{n.Number}"))} are up and reach each other, but none leads");
         var commit = Write(among.First(Writable));
         _ = Within("a commit is acknowledged", () => commit.Told is not null, seconds);
-        Demand("MajorityLeads", commit.Told == true, "a leader is there, but its commit is not acknowledged");
+        Demand("MajorityLeads", commit.Told == true, "there is a leader, but its commit is not acknowledged");
     }
 
     /// <summary>Writable, open to clients, and in its lease.</summary>
     public static bool Writable(SimNode node) =>
         node.Mysqld is { Running: true, ReadOnly: false, Offline: false } && node.LocalNow < node.LeaseUntil;
 
-    /// <summary>A client commits on the node, whatever the node is.</summary>
+    /// <summary>A client commits on the node, whatever its role.</summary>
     public ScriptedCommit Write(SimNode on) => Send(on, (content, told) => on.Mysqld.Write(content, agent: false, told));
 
     public ScriptedCommit ChangeAccount(SimNode on, bool blocksAgent = false) =>
@@ -151,14 +151,14 @@ internal sealed class Script
         return commit;
     }
 
-    /// <summary>A commit whose client has gone, on a server that lets nobody read: whether it stays is nobody's concern.</summary>
+    /// <summary>Commits with no client waiting, on a server closed to readers. The commit may therefore be kept or lost.</summary>
     public void WriteUnheard(SimNode on)
     {
         on.Mysqld.SetOffline(true);
         on.Mysqld.Write(World.NextContent(), agent: true, _ => { });
     }
 
-    /// <summary>A commit that its client is told OK for, received by these nodes only.</summary>
+    /// <summary>Writes a commit that only these nodes receive, and waits until it is confirmed.</summary>
     public ScriptedCommit WriteReceivedBy(SimNode leader, params SimNode[] receivers)
     {
         foreach (var other in World.Nodes.Where(n => n != leader && !receivers.Contains(n)))
@@ -171,7 +171,7 @@ internal sealed class Script
         return commit;
     }
 
-    /// <summary>A new machine, which follows and does not vote: no more voters are wanted.</summary>
+    /// <summary>Adds a machine that follows but does not vote, because the voter target is already met.</summary>
     public SimNode AddFollower(SimNode leader)
     {
         var node = World.AddNode();
@@ -183,10 +183,10 @@ internal sealed class Script
 
     public void CutData(SimNode a, SimNode b) => Cut(a, b, control: false, data: true);
 
-    /// <summary>The node's agent is heard by none and hears none; replication flows on.</summary>
+    /// <summary>Cuts the node's agent off in both directions; replication continues.</summary>
     public void CutControl(SimNode node) => AllBut(node.Number).ToList().ForEach(n => Cut(node, n, control: true, data: false));
 
-    /// <summary>The node's agent is heard by none, but hears.</summary>
+    /// <summary>Drops the outgoing messages of the node's agent; incoming ones still arrive.</summary>
     public void CutOutgoing(SimNode node) =>
         AllBut(node.Number).ToList().ForEach(n => World.Network.Cut(node, n, control: true, data: false));
 
@@ -207,7 +207,7 @@ internal sealed class Script
         at.StepIf(at.AgentLife, new OperatorCalled(_calls++, request, by ?? World.Operator));
     }
 
-    /// <summary>An operator asks the controller to give the leader up.</summary>
+    /// <summary>An operator asks the controller to replace the leader.</summary>
     public void AskFailover(SimNode to) => Ask(Controller!, new FailoverRequest(0, to.Id, AcceptDataLoss: false));
 
     public void AskSwitchover(SimNode to) => Ask(Controller!, new SwitchoverRequest(0, to.Id));
@@ -219,7 +219,7 @@ internal sealed class Script
     }
 
     /// <summary>
-    /// mysqld ends and does not start again until the script settles, and nobody can read its log: its disk is broken, say.
+    /// Simulates a broken disk: kills mysqld, which cannot start until the script settles, and makes its log unreadable.
     /// </summary>
     public static void BreakMysqld(SimNode node)
     {
@@ -227,7 +227,7 @@ internal sealed class Script
         node.KillMysqld("killed");
     }
 
-    /// <summary>All that failed is mended; everything must come together, with nothing lost.</summary>
+    /// <summary>Heals all faults, and checks that the cluster converges with nothing lost.</summary>
     public void Settle()
     {
         foreach (var node in World.Nodes)
@@ -249,7 +249,7 @@ internal sealed class Script
     private void Tell(SimNode on, ScriptedCommit commit, long epoch, bool ok)
     {
         commit.Told = ok;
-        World.Log(on, $"client of row {commit.Content} is told {(ok ? "OK" : "nothing: its connection is lost")}");
+        World.Log(on, $"client of row {commit.Content} gets {(ok ? "OK" : "nothing: its connection is lost")}");
         if (ok)
         {
             World.Checkers.Acknowledged(on, commit.Content, epoch);

@@ -1,4 +1,4 @@
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>A script's next step did not come about: the course is not the one that it tells of.</summary>
+/// <summary>A step of a script timed out: the run deviates from the scenario.</summary>
 internal sealed class ScriptStuck(string message) : Exception(message);

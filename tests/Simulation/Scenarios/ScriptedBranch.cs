@@ -10,21 +10,22 @@ internal sealed class ScriptedBranch
     public ScriptedBranch(Script script, SimNode on)
     {
         (_script, _on, _row) = (script, on, script.World.NextContent());
-        script.Demand("Answered", on.Mysqld.Branches.Begin(Name, _row), $"n{on.Number} takes no XA transaction");
+        script.Demand("Answered", on.Mysqld.Branches.Begin(Name, _row), $"n{on.Number} refuses the XA transaction");
     }
 
     public string Name => $"x{_row}";
 
-    /// <summary>Prepared, and known to all.</summary>
+    /// <summary>Prepares a transaction on the leader, and waits until all nodes have it.</summary>
     public static ScriptedBranch PreparedOn(Script script, SimNode leader)
     {
         var branch = new ScriptedBranch(script, leader);
         var told = branch.Prepare();
-        script.Until("it is prepared everywhere", () => told() == true && script.World.Nodes.All(n => n.Mysqld.Branches.Prepared.ContainsKey(branch.Name)));
+        script.Until("it is prepared everywhere",
+            () => told() == true && script.World.Nodes.All(n => n.Mysqld.Branches.Prepared.ContainsKey(branch.Name)));
         return branch;
     }
 
-    /// <summary>XA PREPARE by its own session. What that is told; null: nothing yet.</summary>
+    /// <summary>XA PREPARE in the original session. The returned function gives the result, or null while it is pending.</summary>
     public Func<bool?> Prepare()
     {
         bool? told = null;
@@ -47,7 +48,7 @@ internal sealed class ScriptedBranch
         on.Mysqld.Branches.End(Name, commit, ok =>
         {
             told = ok;
-            _script.World.Log(on, $"client of XA transaction {Name} is told {(ok ? "OK" : "nothing, or that it is unknown")}");
+            _script.World.Log(on, $"client of XA transaction {Name} gets {(ok ? "OK" : "no answer, or an unknown-transaction error")}");
             if (ok)
             {
                 _script.World.Checkers.Ended(on, Name, commit);

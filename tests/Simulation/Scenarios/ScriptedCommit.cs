@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>One client's commit in a script, and what its client was told: null as long as it waits.</summary>
+/// <summary>One client's commit in a script, and its result, which is null while the client waits.</summary>
 internal sealed class ScriptedCommit(long content)
 {
     public long Content => content;

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>The cluster's configuration and restarts that are asked for, step by step.</summary>
+/// <summary>Scripted tests of the cluster's configuration and of requested restarts.</summary>
 public sealed class SettingsScenarioTests
 {
     private const string AtStart = SimMysqld.AtStart + "x";
@@ -19,7 +19,7 @@ public sealed class SettingsScenarioTests
         Assert.Equal((OperatorOutcome.Done, "configuration"), (answer.Outcome, answer.Reason.Code));
         Assert.Contains(AtStart, answer.Reason.Text, StringComparison.Ordinal);
         s.Until("all have what can be set live", () => s.World.Nodes.All(n => n.Mysqld.Variables.GetValueOrDefault("live") == "1"));
-        s.Until("all say what waits", () => s.World.Nodes.All(n => Told(s, n).PendingRestart.SequenceEqual([AtStart])));
+        s.Until("all report the pending setting", () => s.World.Nodes.All(n => Told(s, n).PendingRestart.SequenceEqual([AtStart])));
         Assert.All(s.World.Nodes, n => Assert.DoesNotContain(AtStart, n.Mysqld.Variables.Keys));
         var pid = s[1].Mysqld.Life;
         var done = Ask(s, new RestartRequest(0, s[1].Id), seconds: 20);
@@ -30,7 +30,7 @@ public sealed class SettingsScenarioTests
         s.Until("nothing waits there", () => Told(s, s[1]).PendingRestart.IsEmpty);
         Assert.True(s.Leads(s[0], 1));
 
-        // Back at what it was started with: nothing waits any more, and the one that has it already is to lose it.
+        // After unsetting, the other nodes match their start values again. Only n1, which has the setting, needs a restart.
         _ = Ask(s, new ConfigRequest(0, null, [AtStart, "live"], null, false));
         s.Until("it is unset live", () => s.World.Nodes.All(n => !n.Mysqld.Variables.ContainsKey("live")));
         s.Until("only n1 waits", () => s.World.Nodes.All(n => Told(s, n).PendingRestart.IsEmpty == (n != s[1])));
@@ -48,8 +48,10 @@ public sealed class SettingsScenarioTests
         Assert.Equal("nothing-changes", Ask(s, new ConfigRequest(0, null, null, null, false)).Reason.Code);
         Assert.Equal("bad-name", Ask(s, Set(("Live-x", "1"))).Reason.Code);
         Assert.Equal("bad-value", Ask(s, Set(("live", new string('x', 501)))).Reason.Code);
-        var all = Ask(s, new ConfigRequest(0, Set(("live", "bad"), ("Odd-x", "1"), ("b", new string('x', 501))).Set, ["nothing"], null, false));
-        Assert.All((string[])["'Odd-x'", "b: one line", "nothing is not set", "live"], w => Assert.Contains(w, all.Reason.Text, StringComparison.Ordinal));
+        var all = Ask(
+            s, new ConfigRequest(0, Set(("live", "bad"), ("Odd-x", "1"), ("b", new string('x', 501))).Set, ["nothing"], null, false));
+        Assert.All((string[])["'Odd-x'", "b: one line", "nothing is not set", "live"],
+            w => Assert.Contains(w, all.Reason.Text, StringComparison.Ordinal));
         Assert.Equal("too-many", Ask(s, Set([.. Enumerable.Range(0, 101).Select(n => ($"v{n}", "1"))])).Reason.Code);
         Assert.Equal(0, s[0].Core!.State.Settings.Version);
         Assert.Equal("configuration", Ask(s, Set(("live", "1")) with { IfVersion = 0 }).Reason.Code);
@@ -80,12 +82,12 @@ public sealed class SettingsScenarioTests
         _ = Ask(s, Set((AtStart, SimMysqld.Deadly), ("live", "2")));
         s.Until("all have what can be set live", () => s.World.Nodes.All(n => n.Mysqld.Variables.GetValueOrDefault("live") == "2"));
         s.Ask(s.Controller!, new RestartRequest(0, s[1].Id));
-        s.Until("n1 says that it does not start so", () => Told(s, s[1]).Problems.Any(p => p.Code == "configuration-refused"), seconds: 30);
+        s.Until("n1 reports the failed start", () => Told(s, s[1]).Problems.Any(p => p.Code == "configuration-refused"), seconds: 30);
         s.Until("it follows", () => Script.Follows(s[1], s[0]), seconds: 20);
         Assert.Equal("good", s[1].Mysqld.Variables[AtStart]);
-        s.Until("it says what waits", () => Told(s, s[1]).PendingRestart.Contains(AtStart));
+        s.Until("n1 reports the pending setting", () => Told(s, s[1]).PendingRestart.Contains(AtStart));
 
-        // It stays so through a restart of its agent, and the next version is tried.
+        // The fallback survives an agent restart, and the next version of the configuration is tried.
         s.RestartAgent(s[1]);
         s[1].KillMysqld("killed");
         s.Until("it follows again", () => s[1].Mysqld.Running && Script.Follows(s[1], s[0]), seconds: 20);
@@ -155,7 +157,7 @@ public sealed class SettingsScenarioTests
     public void Two_that_are_asked_for_at_once_do_not_leave_the_leader_without_a_follower(bool together)
     {
         var s = Founded(new Mutation { Controller = new ControllerRules { RestartOneAtATime = !together } });
-        // Of itself a controller knows at once.
+        // A controller knows of its own restart at once.
         var (one, other) = (s.AllBut(0, s.Controller!.Number).Single(), s.Controller);
         s.Ask(other, new RestartRequest(0, one.Id));
         Assert.Equal(together ? "restarted" : "too-few-followers", Ask(s, new RestartRequest(0, other.Id), seconds: 20).Reason.Code);
@@ -248,7 +250,7 @@ public sealed class SettingsScenarioTests
 
     private static OperatorAnswer Ask(Script script, OperatorRequest request, double seconds = 10, Caller? by = null)
     {
-        script.Until("somebody controls", () => script.Controller is not null);
+        script.Until("there is a controller", () => script.Controller is not null);
         var at = script.Controller!;
         var before = at.Answers.Count;
         script.Ask(at, request, by);
@@ -256,9 +258,11 @@ public sealed class SettingsScenarioTests
         return at.Answers[^1];
     }
 
-    /// <summary>What the controller knows of it.</summary>
+    /// <summary>The controller's view of the node's configuration.</summary>
     private static MemberConfigurationView Told(Script script, SimNode node) =>
-        script.Controller is { Core: { } core } at ? core.View(at.LocalNow).Configuration!.Member(node.Id)! : new() { Number = 0, Id = node.Id, Name = "" };
+        script.Controller is { Core: { } core } at
+            ? core.View(at.LocalNow).Configuration!.Member(node.Id)!
+            : new() { Number = 0, Id = node.Id, Name = "" };
 
     private static void Settle(Script script)
     {

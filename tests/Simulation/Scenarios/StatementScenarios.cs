@@ -2,10 +2,10 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R15: a planned change of leader looks what clients do before it stops any write.</summary>
+/// <summary>R15: a switchover checks for running client statements before it stops any write.</summary>
 internal static class StatementScenarios
 {
-    /// <summary>A client of n0 writes for hours. The switchover is given up with a reason, and all write on meanwhile.</summary>
+    /// <summary>A client's statement on n0 runs for hours. The switchover is dropped with a reason, and writes never stop.</summary>
     public static readonly Scenario LongStatement = new("a switchover does not stop a leader in the middle of a long statement", 3, s =>
     {
         var life = s[0].Mysqld.Life;
@@ -17,16 +17,18 @@ internal static class StatementScenarios
         {
             var commit = s.Write(s[0]);
             s.For(0.2);
-            s.Demand("Undisturbed", commit.Told == true && s[0].Mysqld.StatementSince is not null, "clients are disturbed by a switchover that cannot be");
+            s.Demand("Undisturbed", commit.Told == true && s[0].Mysqld.StatementSince is not null,
+                "clients are disturbed by a switchover that cannot proceed");
         }
 
         s.Until("the operator is answered", () => s[2].Answers.Count > answers);
-        s.Demand("Undisturbed", s[2].Answers[^1] is { Outcome: OperatorOutcome.Refused, Reason.Text: var text } && text.Contains("session 18", StringComparison.Ordinal),
+        s.Demand("Undisturbed", s[2].Answers[^1] is { Outcome: OperatorOutcome.Refused, Reason.Text: var text }
+            && text.Contains("session 18", StringComparison.Ordinal),
             $"answered with {s[2].Answers[^1]}");
-        s.Demand("Undisturbed", s[0].Mysqld.Life == life && !s.Opened(2), "n0 does not lead on");
+        s.Demand("Undisturbed", s[0].Mysqld.Life == life && !s.Opened(2), "n0 no longer leads");
     });
 
-    /// <summary>The same, and the operator wants it: the statement is ended first, then n1 leads. No mysqld is killed.</summary>
+    /// <summary>As above, but forced: the statement is killed first, then n1 leads. No mysqld is killed.</summary>
     public static readonly Scenario Forced = new("a forced switchover ends a long statement first", 3, s =>
     {
         var life = s[0].Mysqld.Life;
@@ -38,7 +40,7 @@ internal static class StatementScenarios
     });
 
     /// <summary>
-    /// A client of n0 writes when the switchover begins. Then n0's agent is restarted, and its log begins behind that entry.
+    /// A client of n0 writes when the switchover begins. Then n0's agent is restarted, and its log begins after that entry.
     /// </summary>
     public static readonly Scenario Restarted = new("a leader whose agent restarts from a snapshot looks what its clients do", 3, s =>
     {
@@ -54,7 +56,7 @@ internal static class StatementScenarios
         s.Demand("Answered", s.Within("n1 leads", () => s.Leads(s[1], 2), 5), "the switchover waits though no client is in its way");
     });
 
-    /// <summary>All is decided, and at the last moment a client of n0 begins to write for hours.</summary>
+    /// <summary>After the hand-over is decided, a client starts a statement on n0 that would run for hours.</summary>
     public static readonly Scenario LastMoment = new("a statement that began as its leader stopped is ended", 3, s =>
     {
         var life = s[0].Mysqld.Life;

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>Clients hear of a switchover for which all is in place a moment before it: half of them are logged in when it comes.</summary>
+/// <summary>A fully prepared switchover is announced to clients shortly before it happens, so half of them are already logged in.</summary>
 public sealed class SuccessorTests
 {
     [Fact]
@@ -27,7 +27,8 @@ public sealed class SuccessorTests
         Assert.Equal([0, 1, 2], told.Keys.Order());
         Assert.All(told.Values, at => Assert.InRange(opened - at, notice * 0.8, notice * 4));
         script.Until("n1 leads", () => script.Leads(script[1], 2));
-        script.Until("all go there", () => script.World.Nodes.All(n => n.Core!.Routes is { Successor: null } r && r.Writer?.Node == script[1].Id));
+        script.Until("all route writers to n1",
+            () => script.World.Nodes.All(n => n.Core!.Routes is { Successor: null } r && r.Writer?.Node == script[1].Id));
     }
 
     [Fact]
@@ -36,7 +37,7 @@ public sealed class SuccessorTests
         var script = Founded();
         script.CutData(script[1], script[2]);
         script.AskSwitchover(script[1]);
-        script.Until("the longer way is taken", () =>
+        script.Until("the slow path is taken", () =>
         {
             Assert.All(script.World.Nodes, n => Assert.Null(n.Core!.Routes.Successor));
             return script.World.Nodes.Any(n => n.Core!.State.Switchover is { Behind.IsEmpty: true });

@@ -2,12 +2,12 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R8, late effects, and what operators ask for.</summary>
+/// <summary>R8, late effects, and operator requests.</summary>
 internal static class SwitchoverScenarios
 {
     /// <summary>
-    /// n0 handed over to n1. n2 has not heard of it and still receives from n0. An opening statement of n0's former agent,
-    /// late on its way, finds that another agent holds the effects lock, and opens nothing.
+    /// n0 has handed over to n1. n2 does not know that and still receives from n0. A delayed statement of n0's former agent would make n0
+    /// writable, but has no effect because another agent holds the effects lock.
     /// </summary>
     public static readonly Scenario LateStatement = new("a late statement of an agent that is gone opens nothing", 3, s =>
     {
@@ -25,8 +25,8 @@ internal static class SwitchoverScenarios
     });
 
     /// <summary>
-    /// T waits on n0 when a switchover makes it read-only: the variable reads 1, but the statement hangs, for T's client may yet
-    /// be told OK. It may not be taken for done: n1 would lead without T, and n2 acknowledge it after that.
+    /// T is waiting on n0 when a switchover makes n0 read-only. The variable reads 1, but the statement hangs, because T may still be
+    /// confirmed. The demotion must not count as done: n1 would lead without T, and n2 could then acknowledge T.
     /// </summary>
     public static readonly Scenario HangingDemotion = new("read-only is done when the statement returned", 3, s =>
     {
@@ -64,28 +64,28 @@ internal static class SwitchoverScenarios
     });
 
     /// <summary>
-    /// n2 is behind n1, and epoch 2 is open for n1. n0 does not hear of it: it serves on in its lease, and n1 acknowledges. So
-    /// n1 waits for n0's last word, and as it does not come, epoch 2 comes to nothing.
+    /// n2 follows n1, and epoch 2 is open for n1. n0 does not learn of it and keeps serving within its lease, with n1 acknowledging. n1
+    /// waits for n0's final set, which never arrives, so epoch 2 is abandoned.
     /// </summary>
     public static readonly Scenario WordThatDoesNotCome = new("who takes over waits for the old leader's last word", 3, s =>
     {
         s.LetControl(s[2]);
         s.AskSwitchover(to: s[1]);
-        s.Until("n2 is behind n1, and n0 is ready", () => Script.Announces(s[2]));
+        s.Until("n2 follows n1, and n0 is ready", () => Script.Announces(s[2]));
         s.CutControl(s[0]);
         s.Until("epoch 2 is open", () => Script.EpochOn(s[1]) == 2);
         var commit = s.Write(s[0]);
         s.Until("n0 serves on", () => commit.Told == true, 0.5);
         s.Until("one of the others leads", () => Script.Writable(s[1]) || Script.Writable(s[2]));
-        s.Demand("Undisturbed", s.World.Checkers.EpochOf(s[1]) != 2, "n1 led epoch 2, though n0 had not said how it ended");
+        s.Demand("Undisturbed", s.World.Checkers.EpochOf(s[1]) != 2, "n1 led epoch 2, though n0 had not reported its final set");
     });
 
-    /// <summary>n1 acknowledged T, and its applier stands, when n0 says with what it stopped: n1 leads when it has applied T.</summary>
+    /// <summary>n1 has acknowledged T, but its applier is stalled when n0 reports its final set. n1 leads only after applying T.</summary>
     public static readonly Scenario LastTransactions = new("who takes over applies the old leader's last transactions first", 3, s =>
     {
         s.LetControl(s[2]);
         s.AskSwitchover(to: s[1]);
-        s.Until("n2 is behind n1, and n0 is ready", () => Script.Announces(s[2]));
+        s.Until("n2 follows n1, and n0 is ready", () => Script.Announces(s[2]));
         s.CutControl(s[0]);
         s.Until("epoch 2 is open", () => Script.EpochOn(s[1]) == 2);
         s[1].Mysqld.ApplierStalled = true;
@@ -98,8 +98,8 @@ internal static class SwitchoverScenarios
     });
 
     /// <summary>
-    /// n2 acknowledged T, which is still on its way to n1; then n2 gets behind n1, epoch 2 is open for n1, and n0 is lost before its last
-    /// word. n1 stands for nothing but epoch 2, in which nothing was committed: n2, which holds T, leads epoch 3.
+    /// n2 has acknowledged T, which is still in transit to n1. Then n2 follows n1, epoch 2 opens for n1, and n0 fails before reporting its
+    /// final set. n1's promise covers only epoch 2, which has no commits, so n2, which holds T, leads epoch 3.
     /// </summary>
     public static readonly Scenario LostBeforeItsWord = new("an epoch that was handed over proves nothing about the one before", 3, s =>
     {
@@ -113,7 +113,7 @@ internal static class SwitchoverScenarios
         s.DemandLeader(seconds: 10, s[1], s[2]);
     });
 
-    /// <summary>The same, and n0's mysqld starts again. What epoch 2 began with is not known: nothing is cut by it.</summary>
+    /// <summary>As above, and n0's mysqld restarts. The first set of epoch 2 is unknown, so no rewind is based on it.</summary>
     public static readonly Scenario BackInAHandOver = new("nothing is cut by an epoch whose first set is not known", 3, s =>
     {
         s.LetControl(s[2]);
@@ -126,24 +126,25 @@ internal static class SwitchoverScenarios
     });
 
     /// <summary>
-    /// n1, which followed, leads epoch 2; epoch 3 is open for n0 when all hosts lose their power, before n1's last word. Nobody's receipts
-    /// prove anything any more: what was acknowledged in epoch 2 is told by n1's own binary log, though the epoch that is over is
-    /// another's.
+    /// n1, a former follower, leads epoch 2. All hosts lose power after epoch 3 opens for n0 but before n1 reports its final set. Every
+    /// acknowledgement history is now in doubt. n1's binary log proves what was acknowledged in epoch 2, although the last closed epoch is
+    /// n0's.
     /// </summary>
-    public static readonly Scenario DarkInAHandOver = new("behind a hand-over that came to nothing the leader before is the witness", 3, s =>
-    {
-        s.LetControl(s[2]);
-        s.AskSwitchover(to: s[1]);
-        s.Until("n1 leads, and all follow", () => s.Leads(s[1], 2) && s.AllBut(1).All(n => Script.Follows(n, s[1])));
-        s.For(3);
-        var commit = s.Write(s[1]);
-        s.Until("T is acknowledged", () => commit.Told == true);
-        s.AskSwitchover(to: s[0]);
-        s.Until("epoch 3 is open", () => s.Opened(3));
-        s.Step("the power fails", s.World.Nodes.Select(n => (Action)n.LosePower));
-        s.Step("the power is back", s.World.Nodes.Select(n => (Action)n.StartAgent));
-        s.DemandLeader(seconds: 15, [.. s.World.Nodes]);
-    });
+    public static readonly Scenario DarkInAHandOver = new(
+        "behind a hand-over that came to nothing the leader before is the witness", 3, s =>
+        {
+            s.LetControl(s[2]);
+            s.AskSwitchover(to: s[1]);
+            s.Until("n1 leads, and all follow", () => s.Leads(s[1], 2) && s.AllBut(1).All(n => Script.Follows(n, s[1])));
+            s.For(3);
+            var commit = s.Write(s[1]);
+            s.Until("T is acknowledged", () => commit.Told == true);
+            s.AskSwitchover(to: s[0]);
+            s.Until("epoch 3 is open", () => s.Opened(3));
+            s.Step("the power fails", s.World.Nodes.Select(n => (Action)n.LosePower));
+            s.Step("the power is back", s.World.Nodes.Select(n => (Action)n.StartAgent));
+            s.DemandLeader(seconds: 15, [.. s.World.Nodes]);
+        });
 
     /// <summary>n0 has handed over to n1, and n2, which was to acknowledge, is lost: n1's commits wait for n0.</summary>
     public static readonly Scenario NeededAtOnce = new("who handed over follows at once where its acknowledgement is needed", 3, s =>
@@ -155,7 +156,7 @@ internal static class SwitchoverScenarios
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         var commit = s.Write(s[1]);
         _ = s.Within("a commit is acknowledged", () => commit.Told is not null, 1);
-        s.Demand("Answered", commit.Told == true, "a commit waits for a node that is there");
+        s.Demand("Answered", commit.Told == true, "a commit waits for a node that is up");
     });
 
     /// <summary>n0 has handed over to n1; n2 is attached, and none of its acknowledgements arrives: n1's commits need n0's.</summary>
@@ -168,20 +169,20 @@ internal static class SwitchoverScenarios
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         var commit = s.Write(s[1]);
         _ = s.Within("a commit is acknowledged", () => commit.Told is not null, 2);
-        s.Demand("Answered", commit.Told == true, "a commit waits for a node that is there");
+        s.Demand("Answered", commit.Told == true, "a commit waits for a node that is up");
     });
 
-    /// <summary>The follower that should get behind n1 cannot: the switchover goes the longer way, and n1 leads all the same.</summary>
+    /// <summary>The other follower cannot attach to n1 in advance. The switchover takes the slow path, and n1 still leads.</summary>
     public static readonly Scenario OutOfPlace = new("a follower that cannot get behind the next leader does not stop a switchover", 3, s =>
     {
         s.LetControl(s[2]);
         s[1].Mysqld.SetAccess([], [s[2].Id]);
         s.AskSwitchover(to: s[1]);
-        s.Demand("Answered", s.Within("n1 leads", () => s.Leads(s[1], 2), 10), "the switchover waits for a follower that cannot come");
+        s.Demand("Answered", s.Within("n1 leads", () => s.Leads(s[1], 2), 10), "the switchover waits for a follower that cannot attach");
         s.Until("n2 follows n1", () => Script.Follows(s[2], s[1]));
     });
 
-    /// <summary>An operator saw epoch 1 and asks for a failover; in the meantime one happened. It is about a leader that is gone.</summary>
+    /// <summary>An operator requests a failover of epoch 1, but one has already happened. The request refers to a former leader.</summary>
     public static readonly Scenario StaleRequest = new("a request made under an older epoch is refused", 3, s =>
     {
         Script.BreakMysqld(s[0]);
@@ -192,8 +193,8 @@ internal static class SwitchoverScenarios
     });
 
     /// <summary>
-    /// n2 hears of the hand-over two milliseconds after n0, and sends it clients till then. They would have a statement refused by a
-    /// server that has become read-only, and not know their connection for what it is.
+    /// n2 learns of the hand-over two milliseconds after n0, and routes clients to n0 until then. If n0 were already read-only, it would
+    /// refuse their statements, and they would not know that their connection is stale.
     /// </summary>
     public static readonly Scenario LastToHear = new("who hands over stops when nobody sends it clients any more", 3, s =>
     {

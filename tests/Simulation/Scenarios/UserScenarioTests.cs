@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>Accounts of tools: whoever is asked, the leader's agent sees to it.</summary>
+/// <summary>The leader's agent manages tool accounts, whichever node receives the request.</summary>
 public sealed class UserScenarioTests
 {
     private static readonly AddUserRequest Backup = new(0, "dumps", UserRules.Backup, null);
@@ -39,7 +39,7 @@ public sealed class UserScenarioTests
         s.Until("the epoch is over, or nobody hears", () => Ask(s, s[2], Backup).Outcome != OperatorOutcome.Done);
     }
 
-    /// <summary>Its server keeps the password that it replicates with, and an account for backups reads it.</summary>
+    /// <summary>An older agent's server stores its replication password, which a backup account could read.</summary>
     [Fact]
     public void An_account_for_backups_waits_for_older_agents()
     {

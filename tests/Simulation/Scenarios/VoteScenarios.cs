@@ -2,24 +2,24 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R13: who votes, as operators wish and as the dead make necessary.</summary>
+/// <summary>R13: voters change on operator request, and to replace dead ones.</summary>
 internal static class VoteScenarios
 {
-    /// <summary>n3 takes the vote of one that nobody wished to vote, and gives it back: as many vote as before.</summary>
+    /// <summary>n3 takes the vote of a node that was not set to vote, and returns it. The number of voters stays the same.</summary>
     public static readonly Scenario AsWished = new("who is wished to vote votes, who is not does not", 3, s =>
     {
         var added = s.AddFollower(s[0]);
         s.Ask(s.Controller!, new VotingRequest(0, added.Id, Votes: true));
         var votes = s.Within("n3 votes, and three do", () => Voters(s) is { Count: 3 } voters && voters.Contains(added.Id), seconds: 20);
-        s.Demand("WishesKept", votes, "n3 was wished to vote, is ready to, and does not");
+        s.Demand("WishesKept", votes, "n3 is set to vote and is ready, but does not vote");
         s.For(1);
         s.Ask(s.Controller!, new VotingRequest(0, added.Id, Votes: false));
         bool Follows() => Voters(s) is { Count: 3 } voters && !voters.Contains(added.Id);
         var follows = s.Within("n3 votes no more, and three do", Follows, seconds: 20);
-        s.Demand("WishesKept", follows, "n3 was wished to follow without a vote, and votes");
+        s.Demand("WishesKept", follows, "n3 is set not to vote, but votes");
     });
 
-    /// <summary>n3 is to vote and cannot: until it can, the others keep their votes, and may lose one of them.</summary>
+    /// <summary>n3 is set to vote but is not ready. Meanwhile the others keep their votes, so the cluster survives losing one.</summary>
     public static readonly Scenario NotReady = new("no vote is taken while nobody is ready to have it", 3, s =>
     {
         var added = s.AddFollower(s[0]);
@@ -31,7 +31,7 @@ internal static class VoteScenarios
         s.DemandLeader(seconds: 10, s[0], s[2]);
     });
 
-    /// <summary>n1 is dead, n3 follows and has its vote after a while: then n0 may be lost too.</summary>
+    /// <summary>n1 is dead, and after a while the follower n3 gets its vote. The cluster then survives losing n0 too.</summary>
     public static readonly Scenario DeadForLong = new("a voter that is dead for long loses its vote to one that lives", 3, s =>
     {
         var added = s.AddFollower(s[0]);

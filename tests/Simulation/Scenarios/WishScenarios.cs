@@ -3,10 +3,10 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
-/// <summary>R13: tags, maintenance and a pause choose among what is safe.</summary>
+/// <summary>R13: tags, maintenance and pauses only select among safe options.</summary>
 internal static class WishScenarios
 {
-    /// <summary>n1 would be taken before n2, as it is before it in all that decides otherwise.</summary>
+    /// <summary>Without the tag, n1 would rank above n2.</summary>
     public static readonly Scenario NotTheTagged = new("who is tagged nofailover is passed over", 3, s =>
     {
         Tag(s, s[1], new NodeTags(NoFailover: true));
@@ -15,7 +15,7 @@ internal static class WishScenarios
         s.Demand("WishesKept", Script.Writable(s[2]), "n1 is tagged nofailover and leads, though n2 could");
     });
 
-    /// <summary>T is on n0 and n1 only: nothing is lost for a tag. n1 hands over to n2 once that has T.</summary>
+    /// <summary>T is only on n0 and n1. A tag never causes data loss, so n1 leads, and hands over once n2 has T.</summary>
     public static readonly Scenario NothingLostForIt = new("who alone holds a commit leads whatever its tags, and hands over", 3, s =>
     {
         Tag(s, s[1], new NodeTags(NoFailover: true));
@@ -26,7 +26,7 @@ internal static class WishScenarios
         s.Demand("WishesKept", led, "n1 is tagged nofailover and leads on, though n2 follows it and could");
     });
 
-    /// <summary>Of two that hold the same the one with the higher priority leads.</summary>
+    /// <summary>If two nodes hold the same transactions, the one with the higher priority leads.</summary>
     public static readonly Scenario HigherFirst = new("the higher priority leads", 3, s =>
     {
         Tag(s, s[2], new NodeTags(Priority: 500));
@@ -35,7 +35,7 @@ internal static class WishScenarios
         s.Demand("WishesKept", Script.Writable(s[2]), "n2 has the higher priority, and n1 leads");
     });
 
-    /// <summary>n1 does not acknowledge: a new epoch says so. Commits wait for n2 alone from then on.</summary>
+    /// <summary>A new epoch removes n1 from the ackers. Commits then wait only for n2.</summary>
     public static readonly Scenario NoAcknowledgement = new("who is tagged nosync acknowledges nothing", 3, s =>
     {
         Tag(s, s[1], new NodeTags(NoSync: true));
@@ -49,7 +49,7 @@ internal static class WishScenarios
         s.MendData(s[0], s[2]);
     });
 
-    /// <summary>n2, which alone acknowledges, is gone: n1 does so again, tagged as it is.</summary>
+    /// <summary>n2, the only acker, fails. n1 acknowledges again despite its tag.</summary>
     public static readonly Scenario NobodyElseLives = new("who is tagged nosync acknowledges where all others are dead", 3, s =>
     {
         Tag(s, s[1], new NodeTags(NoSync: true));
@@ -64,7 +64,7 @@ internal static class WishScenarios
     });
 
     /// <summary>
-    /// n2, which alone acknowledges, has a row that its applier collides with: n1 acknowledges while n2 is cloned, tagged as it is.
+    /// The applier of n2, the only acker, fails on a conflicting row. n1 acknowledges despite its tag while n2 is cloned.
     /// </summary>
     public static readonly Scenario NobodyElseApplies = new("who is tagged nosync acknowledges while the only other one is cloned", 3, s =>
     {
@@ -79,12 +79,14 @@ internal static class WishScenarios
             s.For(0.001);
         }
 
-        s.Demand("Converges", s.Within("n2 is cloned", () => s[2].Mysqld.Clones == 1, seconds: 30), "n2 can apply nothing, and is never cloned");
-        s.Demand("WishesKept", s.Within("n2 alone is counted on again", () => Ackers(s) is [var only] && only == s[2].Id, seconds: 30), "n1 is counted on for good");
+        s.Demand("Converges", s.Within("n2 is cloned", () => s[2].Mysqld.Clones == 1, seconds: 30),
+            "n2 can apply nothing, and is never cloned");
+        s.Demand("WishesKept", s.Within("only n2 is an acker again", () => Ackers(s) is [var only] && only == s[2].Id, seconds: 30),
+            "n1 remains an acker");
     });
 
     /// <summary>
-    /// n0 leads and is gone. Of the others n1 is tagged nosync: it acknowledges all the same what n2 commits, from the beginning.
+    /// The leader n0 fails. n1 is tagged nosync, but acknowledges n2's commits from the start.
     /// </summary>
     public static readonly Scenario LeaderGone = new("who is tagged nosync acknowledges where the other is the lost leader", 3, s =>
     {
@@ -94,7 +96,7 @@ internal static class WishScenarios
         s.DemandLeader(seconds: 2.5, s[1], s[2]);
     });
 
-    /// <summary>n2 leads, and before it is told that a commit is acknowledged n0, which alone shall do so, is gone.</summary>
+    /// <summary>n2 leads, and n0, its only acker, fails before the first commit is acknowledged.</summary>
     public static readonly Scenario GoneAtOnce = new("an epoch that only the dead could establish is given up", 3, s =>
     {
         Tag(s, s[1], new NodeTags(NoSync: true));
@@ -102,9 +104,11 @@ internal static class WishScenarios
         s.LetControl(s[1]);
         s.AskSwitchover(to: s[2]);
         s.Until("n2 leads", () => s.Leads(s[2], 3));
-        s.Demand("WishesKept", s[1].Core!.State.Current is { Established: false, Ackers: [var only] } && only == s[0].Id, "n1 is counted on");
+        s.Demand("WishesKept", s[1].Core!.State.Current is { Established: false, Ackers: [var only] } && only == s[0].Id,
+            "n1 is an acker");
         s.Step("n0 is gone", s[0].LosePower);
-        s.Demand("MajorityLeads", s.Within("another epoch is open", () => s.Opened(4), seconds: 10), "commits wait for n0 alone, which is gone");
+        s.Demand("MajorityLeads", s.Within("another epoch is open", () => s.Opened(4), seconds: 10),
+            "commits wait for n0 alone, which is gone");
         s.DemandLeader(seconds: 10, s[1], s[2]);
     });
 
@@ -127,7 +131,7 @@ internal static class WishScenarios
         s.Demand("WishesKept", over, "n0 is in maintenance and leads on");
     });
 
-    /// <summary>While the cluster is paused a lost leader is not replaced; when that is over it is.</summary>
+    /// <summary>A lost leader is not replaced until the pause ends.</summary>
     public static readonly Scenario Paused = new("nobody is replaced while the cluster is paused", 3, s =>
     {
         s.Pause(true);
@@ -138,7 +142,7 @@ internal static class WishScenarios
         s.DemandLeader(seconds: 10, s[1], s[2]);
     });
 
-    /// <summary>A planned switchover does not begin in a pause: it would be the cluster's own doing.</summary>
+    /// <summary>A planned switchover does not begin in a pause, because it counts as an automatic action.</summary>
     public static readonly Scenario PausedPlan = new("a plan does not begin in a pause", 3, s =>
     {
         s.Ask(s.Controller!, new PlanSwitchoverRequest(0, s[1].Id, null, 2000, DryRun: false));
@@ -150,7 +154,8 @@ internal static class WishScenarios
         s.Until("n1 leads", () => Script.Writable(s[1]));
     });
 
-    private static NodeId[] Ackers(Script s) => s[2].Core?.State.Current is { Closed: false, Established: true } open ? [.. open.Ackers] : [];
+    private static NodeId[] Ackers(Script s) =>
+        s[2].Core?.State.Current is { Closed: false, Established: true } open ? [.. open.Ackers] : [];
 
     internal static void Tag(Script s, SimNode node, NodeTags tags)
     {

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Api;
 
-/// <summary>Who may do what, by which token.</summary>
+/// <summary>Authorisation by token and role.</summary>
 public sealed class AccessTests : IDisposable
 {
     private const string Admin = "mha_admin";
@@ -59,7 +59,8 @@ public sealed class AccessTests : IDisposable
         _ = await SendAsync(api, HttpMethod.Delete, "/v1/pause", RunningApi.Token);
 
         Assert.Equal(["anna", "ring"], api.Callers.Select(c => c.Name));
-        Assert.All(api.Callers, c => Assert.True(c is { Role: "admin" } && IPAddress.Parse(c.From).ToString().StartsWith("127.", StringComparison.Ordinal)));
+        Assert.All(api.Callers, c => Assert.True(
+            c is { Role: "admin" } && IPAddress.Parse(c.From).ToString().StartsWith("127.", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -118,8 +119,8 @@ public sealed class AccessTests : IDisposable
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", "mha_other")).Status);
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", RunningApi.Token)).Status);
         await UntilAsync(() => told.Count == 1);
-        Assert.Contains("line 2 is none of a token", told[0], StringComparison.Ordinal);
-        Assert.Contains("1 from before are in force", told[0], StringComparison.Ordinal);
+        Assert.Contains("line 2 is not a token entry", told[0], StringComparison.Ordinal);
+        Assert.Contains("1 loaded earlier and the ring's stay valid", told[0], StringComparison.Ordinal);
         Assert.DoesNotContain("pasted", told[0], StringComparison.Ordinal);
 
         File.Delete(_directory.File("tokens"));
@@ -150,7 +151,8 @@ public sealed class AccessTests : IDisposable
         Assert.Equal(status ?? 200, context.Response.StatusCode);
         if (status is not null)
         {
-            Assert.Contains("token-in-plain", Encoding.UTF8.GetString(((MemoryStream)context.Response.Body).ToArray()), StringComparison.Ordinal);
+            Assert.Contains(
+                "token-in-plain", Encoding.UTF8.GetString(((MemoryStream)context.Response.Body).ToArray()), StringComparison.Ordinal);
         }
     }
 
@@ -167,7 +169,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Theory]
-    [InlineData("anna admin sha256:12", "line 1 is none of a token")]
+    [InlineData("anna admin sha256:12", "line 1 is not a token entry")]
     [InlineData("anna chief sha256:0000000000000000000000000000000000000000000000000000000000000000", "line 1: the role is not allowed")]
     [InlineData("ring admin sha256:0000000000000000000000000000000000000000000000000000000000000000", "line 1: the name is not allowed")]
     [InlineData("\n#x\na;b read sha256:0000000000000000000000000000000000000000000000000000000000000000", "line 3: the name is not allowed")]
@@ -178,7 +180,7 @@ public sealed class AccessTests : IDisposable
     {
         for (var until = DateTime.UtcNow.AddSeconds(20); !condition();)
         {
-            Assert.True(DateTime.UtcNow < until, "it did not come about within 20 s");
+            Assert.True(DateTime.UtcNow < until, "the condition was not met within 20 s");
             await Task.Delay(20);
         }
     }
@@ -201,7 +203,7 @@ public sealed class AccessTests : IDisposable
 
     private void Write(string text)
     {
-        // As people's tools do: the new file takes the old one's place.
+        // Replace the file by renaming, as common tools do.
         File.WriteAllText(_directory.File("tokens.new"), text);
         File.Move(_directory.File("tokens.new"), _directory.File("tokens"), overwrite: true);
     }

@@ -66,7 +66,7 @@ public sealed class EventStreamTests
         }
     }
 
-    /// <summary>Nothing happens, so nothing tells whether they read: who comes takes the place of the one that was there first.</summary>
+    /// <summary>Without events the node cannot detect whether clients read, so a new stream evicts the oldest.</summary>
     [Fact]
     public async Task Streams_that_nobody_reads_keep_nobody_out_and_who_lost_its_place_goes_on_where_it_was()
     {
@@ -88,7 +88,7 @@ public sealed class EventStreamTests
                 }
                 catch (HttpRequestException) when (DateTime.UtcNow < until)
                 {
-                    await Task.Delay(20); // the others have their timeout
+                    await Task.Delay(20); // the other streams have not timed out yet
                 }
             }
 
@@ -103,7 +103,7 @@ public sealed class EventStreamTests
         }
     }
 
-    /// <summary>It asks for the stream and takes nothing more than its machine's buffers do.</summary>
+    /// <summary>The client requests the stream but never reads, so its socket buffers fill up.</summary>
     [Fact]
     public async Task A_connection_that_takes_nothing_is_closed()
     {
@@ -116,7 +116,7 @@ public sealed class EventStreamTests
         var text = new string('x', 100_000);
         api.Book.Add(DateTimeOffset.UnixEpoch, Enumerable.Repeat(new ClusterEvent("long", text, EventScope.Cluster), 300));
 
-        // Whoever writes to a connection that the other side has closed hears of it, and need not read for it.
+        // A write fails after the server has closed the connection, so the test detects the close without reading.
         using var deadline = new CancellationTokenSource(Deadline);
         _ = await Assert.ThrowsAnyAsync<IOException>(async () =>
         {

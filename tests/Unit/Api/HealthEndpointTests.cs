@@ -6,11 +6,11 @@ namespace MySqlHa.Tests.Unit.Api;
 
 public sealed class HealthEndpointTests
 {
-    /// <summary>What is asked of each state, in this order.</summary>
+    /// <summary>The paths that are requested in each state, in this order.</summary>
     private static readonly string[] Paths =
         ["/health", "/primary", "/replica", "/replica?lag=1", "/read-only", "/read-only?lag=1", "/readiness"];
 
-    /// <summary>The same questions by other names.</summary>
+    /// <summary>Aliases of these paths.</summary>
     private static readonly Dictionary<string, string[]> Names = new()
     {
         ["/primary"] = ["/leader", "/master", "/read-write"],
@@ -25,10 +25,10 @@ public sealed class HealthEndpointTests
 
     private static readonly bool[] AsFollower = [true, false, true, true, true, true, true];
 
-    /// <summary>While any lag will do.</summary>
+    /// <summary>Passes only the checks without a lag limit.</summary>
     private static readonly bool[] AsLateFollower = [true, false, true, false, true, false, true];
 
-    /// <summary>What the node is, where it then answers 200, and a reason's code.</summary>
+    /// <summary>For each node state: which paths answer 200, and an expected reason code.</summary>
     private static readonly Dictionary<string, (ClusterView View, double Lease, bool[] Well, string Reason)> States = new()
     {
         ["a leader with a lease"] = (SampleCluster.SeenByLeader, 0.8, AsLeader, "not-a-follower"),
@@ -90,18 +90,18 @@ public sealed class HealthEndpointTests
                 }
             }
 
-            // It is about the agent, whatever the node is.
+            // Liveness checks the agent, regardless of the node's state.
             Assert.Equal(200, (await api.SendAsync(method, "/liveness")).Status);
         }
 
-        // Patroni's example asks no path; to read, that is a list.
+        // Patroni's example sends OPTIONS without a path; a GET of the root lists the resources.
         Assert.Equal(well[1] ? 200 : 503, (await api.SendAsync(HttpMethod.Options, "/")).Status);
         Assert.Equal(200, (await api.SendAsync(HttpMethod.Get, "/")).Status);
         var bodies = await Task.WhenAll(Paths.Select(async path => (await api.SendAsync(HttpMethod.Get, path)).Body));
         Assert.Contains(bodies, b => b.Contains($"\"code\":\"{reason}\"", StringComparison.Ordinal));
     }
 
-    /// <summary>A question that is never answered with no, or by another one in every state, would be no check.</summary>
+    /// <summary>A check is useless if it never fails, or if it agrees with another check in every state.</summary>
     [Fact]
     public void Each_question_tells_states_apart_that_no_other_question_tells()
     {
@@ -134,12 +134,12 @@ public sealed class HealthEndpointTests
     [InlineData("/replica?lagg=5s", "no parameter 'lagg'; allowed: lag")]
     [InlineData("/read-only?max-lag=5s", "no parameter 'max-lag'; allowed: lag")]
     [InlineData("/readiness?lag=5s&mode=write", "no parameter 'mode'; allowed: lag")]
-    [InlineData("/follower?lag=5s&lag=6s", "lag: '5s,6s' is not allowed; allowed is a time")]
-    [InlineData("/replica?lag=10MB", "lag: '10MB' is not allowed; allowed is a time, not a size")]
-    [InlineData("/primary?lag=5s", "no parameter 'lag'; it has none")]
-    [InlineData("/leader?x", "no parameter 'x'; it has none")]
-    [InlineData("/health?lag=5s", "no parameter 'lag'; it has none")]
-    [InlineData("/liveness?ttl=3", "no parameter 'ttl'; it has none")]
+    [InlineData("/follower?lag=5s&lag=6s", "lag: '5s,6s' is not allowed; pass a time")]
+    [InlineData("/replica?lag=10MB", "lag: '10MB' is not allowed; pass a time, not a size")]
+    [InlineData("/primary?lag=5s", "no parameter 'lag'; it takes no parameters")]
+    [InlineData("/leader?x", "no parameter 'x'; it takes no parameters")]
+    [InlineData("/health?lag=5s", "no parameter 'lag'; it takes no parameters")]
+    [InlineData("/liveness?ttl=3", "no parameter 'ttl'; it takes no parameters")]
     public async Task What_is_not_understood_is_refused_and_no_limit_is_lost_by_a_typo(string path, string words)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);

@@ -91,7 +91,8 @@ public sealed partial class MetricsEndpointTests
     [Fact]
     public async Task Reasons_problems_and_the_outlook_are_there_and_so_is_the_process()
     {
-        var view = SampleCluster.SeenByLeader.With(SampleCluster.Id3, m => m with { Problems = [new("disk-full", "x"), new("disk-full", "y")] });
+        var view = SampleCluster.SeenByLeader.With(
+            SampleCluster.Id3, m => m with { Problems = [new("disk-full", "x"), new("disk-full", "y")] });
         var (samples, _) = await ScrapeAsync(view with { Reasons = [new("paused", "x")] });
 
         double Of(string name, string label = "") =>
@@ -110,11 +111,12 @@ public sealed partial class MetricsEndpointTests
     public async Task A_node_that_is_alone_on_purpose_does_not_say_that_no_failover_is_possible()
     {
         var (samples, _) = await ScrapeAsync(SampleCluster.SeenByLeader with { Standalone = true });
-        Assert.DoesNotContain(samples, s => s.Name is "mysqlha_failover_possible" or "mysqlha_promises_needed" or "mysqlha_promises_possible");
+        Assert.DoesNotContain(
+            samples, s => s.Name is "mysqlha_failover_possible" or "mysqlha_promises_needed" or "mysqlha_promises_possible");
         Assert.Contains(samples, s => s.Name == "mysqlha_leader_writable");
     }
 
-    // Frozen: dashboards and alerts hold these numbers. A new state gets a new number; none is ever changed.
+    // Frozen: dashboards and alerts depend on these numbers. A new state gets a new number; none is ever changed.
     [Fact]
     public void The_numbers_of_states_never_change()
     {

@@ -58,7 +58,7 @@ public sealed class OperatorEndpointTests
     }
 
     /// <summary>
-    /// On the paths of <c>/v1</c> and on the one of before: who knows RFC 9457 reads it, and so does who knows only our answers.
+    /// On <c>/v1</c> and on the legacy path, the body is valid both as an RFC 9457 problem and as an operator answer.
     /// </summary>
     [Theory]
     [InlineData("/operator", StepDown, OperatorOutcome.Refused, 409, "Refused")]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Api;
 
-/// <summary>What a node tells of the other groups of its ring, over HTTP and by the command line.</summary>
+/// <summary>How a node reports the other groups of its ring, over HTTP and on the command line.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class OtherGroupsTests
 {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Api;
 
-/// <summary>What others said is for who shows a token: on no path anybody else reads it.</summary>
+/// <summary>Quoted output of other programs is shown only to callers with a token, on every path.</summary>
 public sealed class QuotationTests
 {
     private const string Secret = "S3CRET";
@@ -18,7 +18,7 @@ public sealed class QuotationTests
         "/health", "/leader", "/follower", "/read-only", "/readiness", "/liveness", "/raft/status", "/metrics", "/",
     ];
 
-    /// <summary>A node that has that to say wherever it may.</summary>
+    /// <summary>A view with the quotation in every field that can hold one.</summary>
     private static readonly ClusterView Talkative = SampleCluster.SeenByLeader.WithoutLeader().With(SampleCluster.Id1, m => m with
     {
         Health = MemberHealth.Critical,

@@ -9,10 +9,10 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Api;
 
-/// <summary>A real API on a loopback address of its own, with a node behind it that the test speaks for.</summary>
+/// <summary>A real API on its own loopback address, backed by a fake node that the test controls.</summary>
 internal sealed class RunningApi : IClusterPort, IAsyncDisposable
 {
-    /// <summary>The token that it takes as an admin's, and that <see cref="Client"/> sends.</summary>
+    /// <summary>The admin token, which <see cref="Client"/> sends.</summary>
     public const string Token = "mhr_0123456789abcdef";
 
     private static readonly Lazy<string> WithToken = new(() =>
@@ -33,12 +33,12 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
 
     public TimeSpan Lease => TimeSpan.FromSeconds(1);
 
-    /// <summary>Requests that came through, in order.</summary>
+    /// <summary>Requests that reached the node, in order.</summary>
     public List<OperatorRequest> Asked { get; } = [];
 
     public OperatorAnswer Answer { get; set; } = new(OperatorOutcome.Done, new Reason("switched", "127.0.61.2 leads"));
 
-    /// <summary>What the cluster does for a request, before it is answered.</summary>
+    /// <summary>Simulates the effect of a request; runs before the answer is sent.</summary>
     public Action<OperatorRequest> OnAsked { get; set; } = _ => { };
 
     public required HttpClient Client { get; init; }
@@ -48,7 +48,7 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
     /// <summary>A file with <see cref="Token"/>.</summary>
     public static string TokenFile => WithToken.Value;
 
-    /// <summary>Who asked, in order.</summary>
+    /// <summary>The callers of the requests, in order.</summary>
     public List<Caller> Callers { get; } = [];
 
     public EventHistory Book { get; } = new(1);
@@ -99,8 +99,9 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
         return ((int)response.StatusCode, await response.Content.ReadAsStringAsync(), response);
     }
 
-    /// <summary>As an agent does whose ring key is rotated.</summary>
-    public void UseRing(RingKeys keys) => _server!.UseRing(keys.All.Select(k => k.ApiToken), ApiCertificate.Mint(keys.First, ["127.0.61.10"]));
+    /// <summary>Replaces the tokens and the certificate, as an agent does when its ring key is rotated.</summary>
+    public void UseRing(RingKeys keys) =>
+        _server!.UseRing(keys.All.Select(k => k.ApiToken), ApiCertificate.Mint(keys.First, ["127.0.61.10"]));
 
     public async Task<JsonElement> JsonAsync(string path)
     {

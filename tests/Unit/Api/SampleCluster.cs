@@ -3,7 +3,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Unit.Api;
 
-/// <summary>A cluster of three in good order, seen by node 1, which leads; tests change what they are about.</summary>
+/// <summary>A healthy three-node cluster as seen by node 1, the leader. Tests override the fields they need.</summary>
 internal static class SampleCluster
 {
     public const string Uuid1 = "11111111-aaaa-11ef-8000-000000000001";
@@ -85,8 +85,12 @@ internal static class SampleCluster
                 Established = true,
                 OpenedAt = At("13:00:01"),
                 OpenReason = "the leader of epoch 6 died",
-                Phases = new EpochPhases { Zero = PhaseZero.MysqldEnd, Detect = 4, Close = 12, Open = 46, Writable = 110, Established = 1234 },
-                PlansDropped = [new DroppedPlanView(At("14:00:00"), Id2, At("14:01:00"), "db2 is not heard", false, "the switchover to db2")],
+                Phases = new EpochPhases
+                {
+                    Zero = PhaseZero.MysqldEnd, Detect = 4, Close = 12, Open = 46, Writable = 110, Established = 1234,
+                },
+                PlansDropped =
+                    [new DroppedPlanView(At("14:00:00"), Id2, At("14:01:00"), "db2 is not heard", false, "the switchover to db2")],
             },
         ],
         Explanation = new Explanation
@@ -103,8 +107,14 @@ internal static class SampleCluster
             PromisesPossible = 2,
             Members =
             [
-                new ExplainedMember { Id = Id2, Name = "db2", Address = "127.0.61.2", Rank = 1, CouldPromise = true, Missing = 0, ToApply = 0 },
-                new ExplainedMember { Id = Id3, Name = "db3", Address = "127.0.61.3", Reasons = [new Reason("not-heard", "db3 is not heard")] },
+                new ExplainedMember
+                {
+                    Id = Id2, Name = "db2", Address = "127.0.61.2", Rank = 1, CouldPromise = true, Missing = 0, ToApply = 0,
+                },
+                new ExplainedMember
+                {
+                    Id = Id3, Name = "db3", Address = "127.0.61.3", Reasons = [new Reason("not-heard", "db3 is not heard")],
+                },
             ],
         },
         Counters = ImmutableSortedDictionary.CreateRange<string, long>([new("datagrams-refused", 3), new("elections", 1)]),
@@ -136,7 +146,7 @@ internal static class SampleCluster
     public static ClusterView With(this ClusterView view, NodeId id, Func<MemberView, MemberView> change) =>
         view with { Members = [.. view.Members.Select(m => m.Id == id ? change(m) : m)] };
 
-    /// <summary>The epoch was closed and nobody leads.</summary>
+    /// <summary>The epoch was closed and there is no leader.</summary>
     public static ClusterView WithoutLeader(this ClusterView view) => view with
     {
         Election = ElectionStatus.Running,

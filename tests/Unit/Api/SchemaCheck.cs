@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace MySqlHa.Tests.Unit.Api;
 
 /// <summary>
-/// Holds a value against a JSON schema. Strict: a property that an object's schema does not name is wrong, and a keyword that this does
-/// not know is an error of the test.
+/// Validates a value against a JSON schema. Strict: a property that the schema does not list is a violation, and an unsupported keyword
+/// throws.
 /// </summary>
 internal sealed class SchemaCheck(JsonElement document)
 {
@@ -16,7 +16,7 @@ internal sealed class SchemaCheck(JsonElement document)
         "description", "format", "default", "minLength", "maxLength",
     ];
 
-    /// <summary>What is wrong, each with the place; empty: nothing.</summary>
+    /// <summary>Returns the violations, each with its path; empty if the value is valid.</summary>
     public IReadOnlyList<string> Against(JsonElement schema, JsonElement value, string place = "$")
     {
         if (schema.ValueKind == JsonValueKind.True)
@@ -31,7 +31,7 @@ internal sealed class SchemaCheck(JsonElement document)
 
         if (schema.EnumerateObject().FirstOrDefault(p => !Known.Contains(p.Name)) is { Value.ValueKind: not JsonValueKind.Undefined } odd)
         {
-            throw new InvalidOperationException($"{place}: the check does not know '{odd.Name}'");
+            throw new InvalidOperationException($"{place}: the check does not support '{odd.Name}'");
         }
 
         if (schema.TryGetProperty("anyOf", out var any))
@@ -54,7 +54,8 @@ internal sealed class SchemaCheck(JsonElement document)
             JsonValueKind.Object => [.. OfObject(schema, value, place)],
             JsonValueKind.Array when schema.TryGetProperty("items", out var items) =>
                 [.. value.EnumerateArray().SelectMany((v, i) => Against(items, v, $"{place}[{i}]"))],
-            JsonValueKind.String when schema.TryGetProperty("pattern", out var pattern) && !Regex.IsMatch(value.GetString()!, pattern.GetString()!) =>
+            JsonValueKind.String when schema.TryGetProperty("pattern", out var pattern)
+                && !Regex.IsMatch(value.GetString()!, pattern.GetString()!) =>
                 [$"{place}: {value} does not match {pattern}"],
             JsonValueKind.Number when schema.TryGetProperty("minimum", out var least) && value.GetDouble() < least.GetDouble() =>
                 [$"{place}: {value} is below {least}"],

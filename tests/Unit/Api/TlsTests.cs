@@ -29,7 +29,7 @@ public sealed class TlsTests
         Assert.Single(api.Asked);
     }
 
-    /// <summary>As curl with --cacert: by name and authority, dates and all.</summary>
+    /// <summary>Verifies host name, authority and validity dates, like curl with --cacert.</summary>
     [Fact]
     public async Task The_ring_s_authority_alone_is_enough_for_others()
     {
@@ -80,7 +80,7 @@ public sealed class TlsTests
 
         File.WriteAllText(options.CertificatePath!, "nonsense");
         await UntilAsync(() => Task.FromResult(told.Count == 1));
-        Assert.Contains("in force is the one from before", told[0], StringComparison.Ordinal);
+        Assert.Contains("active certificate: the previous one", told[0], StringComparison.Ordinal);
         Assert.Equal(second, await ThumbprintAsync(api));
 
         var third = Write(directory, "third");
@@ -104,7 +104,7 @@ public sealed class TlsTests
             OnProblem = told.Add,
         });
         Assert.True(Key.Vouches((await AskAsync(api, "/view", HttpMethod.Get, null)).Shown));
-        Assert.Contains("in force is the ring's own", Assert.Single(told), StringComparison.Ordinal);
+        Assert.Contains("active certificate: the ring's own", Assert.Single(told), StringComparison.Ordinal);
     }
 
     private static string Write(TemporaryDirectory directory, string name)
@@ -121,12 +121,13 @@ public sealed class TlsTests
     {
         for (var until = DateTime.UtcNow.AddSeconds(20); !await condition();)
         {
-            Assert.True(DateTime.UtcNow < until, "it did not come about within 20 s");
+            Assert.True(DateTime.UtcNow < until, "the condition was not met within 20 s");
             await Task.Delay(50);
         }
     }
 
-    private static async Task<string> ThumbprintAsync(RunningApi api) => (await AskAsync(api, "/leader", HttpMethod.Get, null)).Shown.Thumbprint;
+    private static async Task<string> ThumbprintAsync(RunningApi api) =>
+        (await AskAsync(api, "/leader", HttpMethod.Get, null)).Shown.Thumbprint;
 
     private static async Task<(int Status, X509Certificate2 Shown)> AskAsync(
         RunningApi api, string path, HttpMethod method, string? token, string? name = null)

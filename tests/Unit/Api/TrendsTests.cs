@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Api;
 
-/// <summary>The last hour, as a node remembers it.</summary>
+/// <summary>The samples that a node keeps of the last hour.</summary>
 public sealed class TrendsTests
 {
     private static readonly DateTimeOffset Start = new(2026, 3, 1, 10, 0, 0, TimeSpan.Zero);
@@ -35,7 +35,7 @@ public sealed class TrendsTests
         Assert.Equal(new Trend(Start.AddSeconds(4990), null, null, null, null), trends.Points[^1]);
         trends.Note(Seen(executed: 100), Start.AddSeconds(5000));
         trends.Note(Seen(executed: 90), Start.AddSeconds(5010));
-        Assert.Null(trends.Points[^1].Writes); // another leader, which lacks what was undone
+        Assert.Null(trends.Points[^1].Writes); // a new leader lacks the rolled-back transactions
     }
 
     private static ClusterView Seen(int executed)
@@ -47,7 +47,8 @@ public sealed class TrendsTests
             [
                 .. view.Members.Select(m => m with
                 {
-                    Executed = GtidSet.Parse($"{SampleCluster.Uuid1}:1-{executed}"), Connections = 20, DiskSize = 1000, DiskFree = 1000 - (250 * m.Number),
+                    Executed = GtidSet.Parse($"{SampleCluster.Uuid1}:1-{executed}"),
+                    Connections = 20, DiskSize = 1000, DiskFree = 1000 - (250 * m.Number),
                 }),
             ],
         };

@@ -9,15 +9,15 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Api;
 
-/// <summary>Everything under <c>/v1</c>, by its own document.</summary>
+/// <summary>Checks every operation under <c>/v1</c> against the OpenAPI document.</summary>
 public sealed class V1Tests
 {
-    // What a command does on its own machine, or makes of what it reads.
+    // Commands that act on the local machine or only process data that they read.
     private static readonly string[] WithoutTwin =
     [
         "install", "agent", "guard", "list", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
-        "restore", "restore-schema", "adopt-check", // where no agent runs yet
-        "election", // asks MySQL: its other face is SQL
+        "restore", "restore-schema", "adopt-check", // used before an agent runs
+        "election", // queries MySQL: its API is SQL
     ];
     private static readonly string[] Methods = ["get", "post", "put", "delete", "patch"];
 
@@ -34,7 +34,8 @@ public sealed class V1Tests
         Audit =
         [
             new AuditView(1, DateTimeOffset.UnixEpoch, "anna", "admin", "10.0.0.1", "db1", "pause", null, null),
-            new AuditView(2, DateTimeOffset.UnixEpoch, "ring", "admin", "10.0.0.2", "db2", "resume", OperatorOutcome.Refused, new Reason("a", "b")),
+            new AuditView(
+                2, DateTimeOffset.UnixEpoch, "ring", "admin", "10.0.0.2", "db2", "resume", OperatorOutcome.Refused, new Reason("a", "b")),
         ],
         Plan = new PlanView(DateTimeOffset.UnixEpoch, null, DateTimeOffset.UnixEpoch, "a switchover"),
         GroupsWhenRead = new Lazy<ImmutableArray<GroupView>>(SampleCluster.Ring),
@@ -82,7 +83,8 @@ public sealed class V1Tests
             }
 
             async Task ExpectAsync(
-                int status, string body, string member = "db2", string query = "", string token = RunningApi.Token, string type = "application/json")
+                int status, string body, string member = "db2", string query = "", string token = RunningApi.Token,
+                string type = "application/json")
             {
                 tried++;
                 using var request = new HttpRequestMessage(
@@ -100,8 +102,10 @@ public sealed class V1Tests
                 var text = await response.Content.ReadAsStringAsync();
                 Assert.True(status == (int)response.StatusCode, $"{place} {body}: {(int)response.StatusCode} instead of {status}: {text}");
                 Assert.True(
-                    operation.GetProperty("responses").TryGetProperty($"{status}", out var promised), $"{place} does not say that it answers {status}");
-                var schema = promised.GetProperty("content").GetProperty(response.Content.Headers.ContentType!.MediaType!).GetProperty("schema");
+                    operation.GetProperty("responses").TryGetProperty($"{status}", out var promised),
+                    $"{place} does not document status {status}");
+                var schema = promised.GetProperty("content").GetProperty(response.Content.Headers.ContentType!.MediaType!)
+                    .GetProperty("schema");
                 Assert.Empty(check.Against(schema, JsonDocument.Parse(text).RootElement, place));
             }
         }
@@ -119,7 +123,8 @@ public sealed class V1Tests
         {
             foreach (var method in Methods.Where(m => !described.Contains((m, path))))
             {
-                var (status, _, _) = await api.SendAsync(new HttpMethod(method.ToUpperInvariant()), path.Replace("{member}", "2", StringComparison.Ordinal));
+                var (status, _, _) = await api.SendAsync(
+                    new HttpMethod(method.ToUpperInvariant()), path.Replace("{member}", "2", StringComparison.Ordinal));
                 Assert.True(status == 405, $"{method} {path}: {status}");
             }
         }
@@ -198,7 +203,8 @@ public sealed class V1Tests
     private static async Task<RunningApi> StartAsync()
     {
         var api = await RunningApi.StartAsync(View);
-        api.Book.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent("epoch-opened", "db1 leads", EventScope.Cluster, SampleCluster.Id1, 7)]);
+        api.Book.Add(
+            DateTimeOffset.UnixEpoch, [new ClusterEvent("epoch-opened", "db1 leads", EventScope.Cluster, SampleCluster.Id1, 7)]);
         api.Book.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent("started", "it did", EventScope.Node)]);
         return api;
     }

@@ -17,7 +17,7 @@ public sealed class ArchiveEndTests
     public async Task Nothing_is_found_where_nothing_was_archived() =>
         Assert.Null(await ArchiveEnd.FindAsync(_vault, 7, CancellationToken.None));
 
-    /// <summary>Machines that were copied elect a leader of their own, in a later epoch.</summary>
+    /// <summary>Copied machines elect their own leader in a later epoch.</summary>
     [Fact]
     public async Task A_copied_cluster_that_archives_here_too_is_noticed()
     {
@@ -37,7 +37,7 @@ public sealed class ArchiveEndTests
         Assert.Equal(GtidSet.Of(Uuid, 1, 7), await ArchiveEnd.RequiredAsync(_vault, 2, CancellationToken.None));
     }
 
-    /// <summary>By epochs with the last object of each.</summary>
+    /// <summary><c>objects</c> lists pairs of epoch and last object number.</summary>
     [Theory]
     [InlineData(1, 1, "1:1")]
     [InlineData(9, 1, "9:1")]
@@ -70,7 +70,7 @@ public sealed class ArchiveEndTests
         Assert.Equal(newest == epoch ? last : 0, end.Number);
         Assert.InRange(_storage.Calls - before, 1, 60);
     }
-    /// <summary>A leader that has no binary log with more than this.</summary>
+    /// <summary>Archives as a leader whose binary log holds nothing beyond <c>executed</c>.</summary>
     private Task ArchiveAsync(long epoch, GtidSet executed) =>
         new LogArchiver(_vault, new LogCutter(""), epoch, "8.4.7", TimeProvider.System)
             .ArchiveAsync(new Executed(executed, GtidSet.Empty), DateTimeOffset.UtcNow, CancellationToken.None);

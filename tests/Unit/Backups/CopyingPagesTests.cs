@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Backups;
 
-/// <summary>Which pages of InnoDB's files count as broken.</summary>
+/// <summary>Detection of corrupt pages in InnoDB files.</summary>
 public sealed class CopyingPagesTests
 {
     private const int Size = 16384;

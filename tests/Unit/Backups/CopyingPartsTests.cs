@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Backups;
 
-/// <summary>Files of a folder as parts in the backups, and back.</summary>
+/// <summary>Uploading the files of a folder as backup parts, and restoring them.</summary>
 [Collection(MeasuredAlone.Name)]
 public sealed class CopyingPartsTests : IDisposable
 {
@@ -111,14 +111,14 @@ public sealed class CopyingPartsTests : IDisposable
         File.Copy(Part(1), Part(2), overwrite: true);
         await RefusedAsync(copy, "00000002", "");
 
-        // Whoever has the key can seal anything: the manifest's hashes hold against that.
+        // Anyone with the key can seal arbitrary content; the manifest's hashes detect that.
         File.Delete(Part(2));
         var other = await Vault.ReadAsync(ObjectNames.Part(Id, 1), CancellationToken.None);
         await Vault.WriteAsync(ObjectNames.Part(Id, 2), other, CancellationToken.None);
-        await RefusedAsync(copy, "00000002", "holds something else");
+        await RefusedAsync(copy, "00000002", "does not match the hash");
         File.Delete(Part(2));
         await Vault.WriteAsync(ObjectNames.Part(Id, 2), new byte[5000], CancellationToken.None);
-        await RefusedAsync(copy, "00000002", "is no part");
+        await RefusedAsync(copy, "00000002", "is not a part");
 
         await File.WriteAllBytesAsync(Part(2), good);
         await CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, new Reports(), CancellationToken.None);
@@ -141,7 +141,7 @@ public sealed class CopyingPartsTests : IDisposable
         var forged = copy with { Files = [new CopiedFile(path, 10)] };
         var refused = await Assert.ThrowsAsync<BackupDamagedException>(
             () => CopyWriter.RestoreAsync(Vault, Id, forged, Back, rate: 0, new Reports(), CancellationToken.None));
-        Assert.Contains("no place in a data directory", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("not a valid path in a data directory", refused.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(Back));
     }
 
@@ -155,10 +155,10 @@ public sealed class CopyingPartsTests : IDisposable
         Refused(good with { PartLength = 0 }, "0 bytes");
         Refused(good with { PartLength = int.MaxValue }, "2147483647 bytes");
         Refused(good with { Files = [.. good.Files, new CopiedFile("a", 0)] }, "'a' twice");
-        Refused(good with { Files = [.. good.Files, new CopiedFile("b", 0)] }, "a file and a folder alike");
-        Refused(good with { Folders = ["../x"] }, "no schema's");
-        Refused(good with { Folders = ["x/y"] }, "no schema's");
-        Refused(good with { Folders = ["a"] }, "a file and a folder alike");
+        Refused(good with { Files = [.. good.Files, new CopiedFile("b", 0)] }, "name for a file and a folder");
+        Refused(good with { Folders = ["../x"] }, "not a schema directory");
+        Refused(good with { Folders = ["x/y"] }, "not a schema directory");
+        Refused(good with { Folders = ["a"] }, "name for a file and a folder");
         Refused(good with { Files = [new CopiedFile("a", -1)] }, "-1 bytes");
         Refused(good with { Files = [new CopiedFile("a", long.MaxValue), new CopiedFile("b", long.MaxValue)] }, "larger than any disk");
         Refused(good with { Files = [new CopiedFile("a", long.MaxValue)] }, "larger than any disk");
@@ -248,7 +248,7 @@ public sealed class CopyingPartsTests : IDisposable
         Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).ToDictionary(
             f => Path.GetRelativePath(folder, f), f => Convert.ToHexString(File.ReadAllBytes(f))), StringComparer.Ordinal);
 
-    /// <summary>Forgets what it is given.</summary>
+    /// <summary>Discards all writes.</summary>
     private sealed class Nowhere : IBackupStorage
     {
         public long MostMemory { get; private set; }

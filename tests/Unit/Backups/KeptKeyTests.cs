@@ -23,7 +23,7 @@ public sealed class KeptKeyTests
         var answer = KeptKey.Answer(_keys, question.Name, question.Sealed);
         Assert.True(await KeptKey.ConfirmAsync(Vault, Id, answer, DateTimeOffset.UnixEpoch, CancellationToken.None));
         Assert.Null(await KeptKey.QuestionAsync(Vault, Id, CancellationToken.None));
-        Assert.True(await KeptKey.ConfirmAsync(Vault, Id, answer, DateTimeOffset.UtcNow, CancellationToken.None)); // by somebody else
+        Assert.True(await KeptKey.ConfirmAsync(Vault, Id, answer, DateTimeOffset.UtcNow, CancellationToken.None)); // a second caller
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class LogCutterTests : IDisposable
     private static long BytesRead() => long.Parse(
         File.ReadLines("/proc/self/io").First(l => l.StartsWith("rchar:", StringComparison.Ordinal))[6..], CultureInfo.InvariantCulture);
 
-    /// <summary>One transaction with so many row events of 1 KiB.</summary>
+    /// <summary>Writes one transaction with the given number of row events of 1 KiB.</summary>
     private void WriteLog(int events)
     {
         using var log = File.Create(Path.Combine(_directory, "binlog.000001"));

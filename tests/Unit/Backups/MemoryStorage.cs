@@ -3,26 +3,26 @@ using MySqlHa.Backups;
 
 namespace MySqlHa.Tests.Unit.Backups;
 
-/// <summary>A storage that a test can look into and change.</summary>
+/// <summary>In-memory storage that a test can inspect and modify.</summary>
 internal sealed class MemoryStorage : IBackupStorage
 {
     public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>How often something was asked of it.</summary>
+    /// <summary>The number of calls so far.</summary>
     public int Calls { get; private set; }
 
-    /// <summary>Each call throws this, where it is set.</summary>
+    /// <summary>If set, every call throws this exception.</summary>
     public BackupStorageException? Fault { get; set; }
 
-    /// <summary>The next objects are written, and then the answer is lost.</summary>
+    /// <summary>The number of upcoming writes that succeed but whose response is lost.</summary>
     public int LostAnswers { get; set; }
 
-    /// <summary>So many more objects can be written; null: any number.</summary>
+    /// <summary>The number of objects that can still be written; null for no limit.</summary>
     public int? Writable { get; set; }
 
     public string Place => "memory";
 
-    /// <summary>There is nothing to dispose of.</summary>
+    /// <summary>Creates a storage, which needs no disposal.</summary>
     public static MemoryStorage Make() => new();
 
     public Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)

@@ -5,7 +5,7 @@ using static MySqlHa.Tests.Unit.Backups.Restoring.History;
 
 namespace MySqlHa.Tests.Unit.Backups;
 
-/// <summary>What a follower held at a moment is restored, neither more nor less.</summary>
+/// <summary>Restoring exactly the GTID set that a follower held at one moment.</summary>
 public sealed class ProvingPointTests
 {
     private readonly History _history = new();

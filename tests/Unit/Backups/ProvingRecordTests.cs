@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Backups;
 
-/// <summary>The results of proofs are kept, and what is none is no result.</summary>
+/// <summary>Storing and validating the results of backup proofs.</summary>
 public sealed class ProvingRecordTests
 {
     private readonly MemoryStorage _storage = MemoryStorage.Make();

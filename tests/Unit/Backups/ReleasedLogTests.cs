@@ -24,7 +24,7 @@ public sealed class ReleasedLogTests
         Assert.True(ArchiveEnd.Behind(head, []).Lost.IsEmpty);
     }
 
-    /// <summary>Its names are those that this version writes, but for later ones.</summary>
+    /// <summary>The sample has the keys that this version writes, except those added later.</summary>
     [Fact]
     public void The_sample_has_the_names_that_are_written()
     {

@@ -25,7 +25,7 @@ public sealed class RetirementTests
         Assert.Equal((copies, logs), await Retirement.RunAsync(_vault, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
         Assert.Equal((0, 0), await Retirement.RunAsync(_vault, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
         Assert.Equal(((days - copies) * 3) + (days * 24) - logs, _storage.Objects.Count);
-        // What is left fits together: the oldest copy holds all that stands before the first object.
+        // The remainder has no gap: the oldest copy holds every transaction before the first log object.
         var left = await BaseCopies.ListAsync(_vault, CancellationToken.None);
         Assert.True(days == 0 || left[0].Copy.Transactions.Contains((await ArchiveEnd.BeganWithAsync(_vault, CancellationToken.None))!));
         Assert.True(days <= keep + 1 || left[0].Copy.Ended <= Now.AddDays(-keep));
@@ -82,7 +82,7 @@ public sealed class RetirementTests
         Assert.Null(BaseCopies.NewestOf(ids, Now.AddDays(-9)));
     }
 
-    /// <summary>A copy each day at its end, with all that was committed until then: a transaction an hour, archived one by one.</summary>
+    /// <summary>Archives one transaction per hour, each in its own object, and a full copy at the end of each day.</summary>
     private async Task ArchiveAsync(int days)
     {
         for (var hour = 1; hour <= days * 24; hour++)

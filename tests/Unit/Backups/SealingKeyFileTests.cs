@@ -53,10 +53,10 @@ public sealed class SealingKeyFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "it has no key")]
-    [InlineData("# only this\n", "it has no key")]
-    [InlineData("K1\nsecret words\n", "line 2 is no backup key")]
-    [InlineData("MYSQLHA-RING-KEY-1\n", "line 1 is no backup key")]
+    [InlineData("", "the file has no key")]
+    [InlineData("# only this\n", "the file has no key")]
+    [InlineData("K1\nsecret words\n", "line 2 is not a backup key")]
+    [InlineData("MYSQLHA-RING-KEY-1\n", "line 1 is not a backup key")]
     [InlineData("MYSQLHA-BACKUP-KEY-2 a b", "another format")]
     [InlineData("MYSQLHA-BACKUP-KEY-1 0123456789abcdef", "2 words instead of 3")]
     [InlineData("MYSQLHA-BACKUP-KEY-1 0123456789abcdef c2VjcmV0", "damaged")]

@@ -136,7 +136,7 @@ public sealed class StorageFolderTests : IDisposable
         Assert.True(await storage.PutAsync("c/small", new byte[1], default));
         var told = await Assert.ThrowsAsync<BackupStorageException>(() => storage.PutAsync("c/big", new byte[2 << 20], default));
         Assert.Equal(StorageProblem.Full, told.Problem);
-        Assert.Contains("no room is left", told.Message, StringComparison.Ordinal);
+        Assert.Contains("no space is left", told.Message, StringComparison.Ordinal);
         Assert.Null(await storage.GetAsync("c/big", default));
         Assert.Empty(Directory.GetFiles(Path.Combine(disk.Directory, FolderStorage.Unfinished)));
         Assert.True(await storage.PutAsync("c/fits", new byte[500_000], default));
@@ -152,7 +152,7 @@ public sealed class StorageFolderTests : IDisposable
         await mount.WaitForExitAsync();
         var told = await Assert.ThrowsAsync<BackupStorageException>(() => storage.PutAsync("c/2", new byte[1], default));
         Assert.Equal(StorageProblem.Denied, told.Problem);
-        Assert.Contains("can only be read", told.Message, StringComparison.Ordinal);
+        Assert.Contains("is read-only", told.Message, StringComparison.Ordinal);
         Assert.Single((await storage.GetAsync("c/1", default))!);
     }
 
@@ -179,7 +179,7 @@ public sealed class StorageFolderTests : IDisposable
         for (var i = 0; i < 4; i++)
         {
             var told = await Assert.ThrowsAsync<BackupStorageException>(() => calls.RunAsync("read 'x'", 0, Wait, default));
-            Assert.Equal("/mnt/gone: cannot read 'x': it did not answer within 0.1 s", told.Message);
+            Assert.Equal("/mnt/gone: cannot read 'x': the file system did not answer within 0.1 s", told.Message);
         }
 
         var refused = await Assert.ThrowsAsync<BackupStorageException>(() => calls.RunAsync("read 'x'", 0, () => true, default));

@@ -54,8 +54,8 @@ public sealed class AgentCommandTests : IDisposable
         var run = await CommandLineRun.OfAsync("agent", "--config", At("agent.yaml"), "--check");
         run.Expect(0);
         Assert.Null(run.Started);
-        Assert.Equal("n1 of group a: the configuration is in order", run.Output.Trim());
-        Assert.StartsWith("here it could not start yet:\n  ", run.Error, StringComparison.Ordinal);
+        Assert.Equal("n1 of group a: the configuration is valid", run.Output.Trim());
+        Assert.StartsWith("the agent cannot start on this machine yet:\n  ", run.Error, StringComparison.Ordinal);
         Assert.Contains("not-there-yet' does not exist", run.Error, StringComparison.Ordinal);
 
         await File.WriteAllTextAsync(At("agent.yaml"), Good + "tags: {priority: 1001}\n");
@@ -87,7 +87,7 @@ public sealed class AgentCommandTests : IDisposable
 
         run.Expect(2);
         Assert.Null(run.Started);
-        Assert.Contains("'192.0.2.7' is no address of this machine", run.Error, StringComparison.Ordinal);
+        Assert.Contains("'192.0.2.7' is not an address of this machine", run.Error, StringComparison.Ordinal);
         Assert.Contains("ring-key", run.Error, StringComparison.Ordinal);
     }
 

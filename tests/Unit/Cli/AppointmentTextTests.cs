@@ -42,14 +42,14 @@ public sealed class AppointmentTextTests
     public void What_is_no_time_is_refused_with_what_is_allowed(string text)
     {
         Assert.Null(AppointmentText.Parse(text, Now, Berlin, out var why));
-        Assert.StartsWith($"'{text}' is no time", why, StringComparison.Ordinal);
+        Assert.StartsWith($"'{text}' is not a valid time", why, StringComparison.Ordinal);
         Assert.Contains("+15m", why, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("2026-10-24T14:00:00", "without its offset from UTC, or Z")]
-    [InlineData("2026-10-24T12:30:00Z", "is past: it is 2026-10-24 12:30:00Z now")]
-    [InlineData("+32d", "further away than 31 days")]
+    [InlineData("2026-10-24T12:30:00Z", "is in the past: it is 2026-10-24 12:30:00Z now")]
+    [InlineData("+32d", "more than 31 days away")]
     public void What_is_past_or_too_far_or_undecided_is_refused(string text, string says)
     {
         Assert.Null(AppointmentText.Parse(text, Now, Berlin, out var why));
@@ -60,7 +60,7 @@ public sealed class AppointmentTextTests
     public void A_time_that_the_clocks_leave_out_is_refused()
     {
         Assert.Null(AppointmentText.Parse("2:30", At("2026-03-28T12:00Z"), Berlin, out var why));
-        Assert.Contains("left out on 2026-03-29", why, StringComparison.Ordinal);
+        Assert.Contains("does not exist on 2026-03-29", why, StringComparison.Ordinal);
     }
 
     private static DateTimeOffset At(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Cli;
 
-/// <summary>By what a command shows who asks, and knows who answers.</summary>
+/// <summary>How a command authenticates itself and verifies the node.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class ClientAccessTests : IDisposable
 {
@@ -77,7 +77,7 @@ public sealed class ClientAccessTests : IDisposable
         var run = await AskAsync(api, "--ring-key", _directory.File("other.key"));
 
         run.Expect(1);
-        Assert.Contains("shows a certificate that is not the ring's", run.Error, StringComparison.Ordinal);
+        Assert.Contains("presents a certificate that neither the ring's CA", run.Error, StringComparison.Ordinal);
         Assert.Empty(api.Asked);
     }
 

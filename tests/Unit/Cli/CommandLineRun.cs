@@ -7,20 +7,20 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Cli;
 
 /// <summary>
-/// One run of the program with what it printed. Commands share option objects, so the tests of this room run one after another.
+/// One run of the program, with its output. Commands share option objects, so the tests in this collection run sequentially.
 /// </summary>
 internal sealed record CommandLineRun(int Code, string Output, string Error, AgentOptions? Started)
 {
     public const string Collection = "command line";
 
-    // Made once: options that commands share remember every command that they were ever given to, and are looked through at each run.
+    // Built once: a shared option keeps a list of every command it was added to, and each run scans that list.
     public static readonly RootCommand Root = Made();
 
     private static AgentOptions? _started;
 
     private static RootCommand Made()
     {
-        Confirmation.Person = () => null; // whoever runs the tests from a terminal is not asked by them
+        Confirmation.Person = () => null; // never prompt, even if the tests run in a terminal
         return MysqlhaCommand.Build((options, _) =>
         {
             _started = options;
@@ -28,7 +28,7 @@ internal sealed record CommandLineRun(int Code, string Output, string Error, Age
         }, (_, _) => 18);
     }
 
-    /// <summary>Runs against the nodes, in this order.</summary>
+    /// <summary>Runs a command against the given API, with the admin token.</summary>
     public static Task<CommandLineRun> AgainstAsync(RunningApi api, params string[] args) =>
         OfAsync([.. args, "--address", api.Address.Authority, "--token-file", RunningApi.TokenFile]);
 

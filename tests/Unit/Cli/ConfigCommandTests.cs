@@ -102,7 +102,7 @@ public sealed class ConfigCommandTests
             RequestText.Of(asked, n => n.Short));
         Assert.Equal(4, asked.IfVersion);
 
-        // The body of the twin is such a file too.
+        // The body of the equivalent API request is a valid file too.
         var before = Console.In;
         try
         {
@@ -129,8 +129,8 @@ public sealed class ConfigCommandTests
         string[] told =
         [
             "max_connections: '[1, 2]' is not one value (settings.yaml line 2); allowed: one value, a line of at most 500 characters",
-            "3x: is no name of a setting (settings.yaml line 3); allowed: ",
-            "a_b: '6' is not all that is set for a_b (settings.yaml line 5); allowed: each name once",
+            "3x: is not a setting name (settings.yaml line 3); allowed: ",
+            "a_b: '6' is a second value for a_b (settings.yaml line 5); allowed: each name once",
             "back_log: is set and unset at once",
             "sql_mode: has no value (settings.yaml line 7); allowed: a value, '' for an empty one; or its name under 'unset'",
             "sett: is not known (settings.yaml line 9); allowed: ",
@@ -186,7 +186,7 @@ public sealed class ConfigCommandTests
         Assert.Equal("nothing waits for a restart\n", (await CommandLineRun.AgainstAsync(api, "restart", "--rolling", "--all")).Output);
         Assert.Equal(["restart --rolling, dry run", "restart --rolling --all"], api.Asked.Select(a => RequestText.Of(a, n => n.Short)));
 
-        // Three steps are over before anybody looks; the fourth ends while somebody does.
+        // Three steps finish before the first poll; the fourth finishes while the command is polling.
         api.Asked.Clear();
         api.Answer = Done("rolling-restart", "it begins");
         Timer? later = null;
@@ -231,7 +231,7 @@ public sealed class ConfigCommandTests
         run.Expect(exit);
         Assert.Equal($"db2: its mysqld is restarted\n{(ended > 0 ? "db2: follows again after 2.0 s\n" : "")}", run.Output);
         Assert.Contains($"db2 is not restarted: of something [{code}]", run.Error, StringComparison.Ordinal);
-        Assert.Contains("goes on with those that are left", run.Error, StringComparison.Ordinal);
+        Assert.Contains("continues with the remaining nodes", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -242,8 +242,8 @@ public sealed class ConfigCommandTests
         var end = new OperatorAnswer(OperatorOutcome.Refused, new Reason("paused", "db2 is not restarted"));
         api.OnAsked = _ => api.View = View with { Rolling = Rolling(0, 1) with { All = true, UnderWay = false, End = end } };
         var run = await CommandLineRun.AgainstAsync(api, "restart", "--rolling", "--all");
-        Assert.DoesNotContain("those that are left", run.Error, StringComparison.Ordinal);
-        Assert.Contains("begins with all", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("the remaining nodes", run.Error, StringComparison.Ordinal);
+        Assert.Contains("restarts all nodes", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -264,7 +264,7 @@ public sealed class ConfigCommandTests
         });
         var run = await CommandLineRun.AgainstAsync(api, "restart", "--rolling");
         run.Expect(5);
-        Assert.Contains("goes on", run.Error, StringComparison.Ordinal);
+        Assert.Contains("continues", run.Error, StringComparison.Ordinal);
         await gone;
     }
 
@@ -291,7 +291,7 @@ public sealed class ConfigCommandTests
         refused.Expect(4);
         Assert.Contains("a rolling restart is under way already [rolling-restart]", refused.Error, StringComparison.Ordinal);
 
-        // The one that the view has was there before.
+        // The rolling restart in the view predates this request.
         api.Answer = new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", "no answer"));
         (await CommandLineRun.AgainstAsync(api, "restart", "--rolling")).Expect(5);
         api.Answer = Done("cancelled", "it ends");
@@ -301,7 +301,7 @@ public sealed class ConfigCommandTests
 
     private static OperatorAnswer Done(string code, string text) => new(OperatorOutcome.Done, new Reason(code, text));
 
-    /// <summary>So many of its steps have begun, and so many of those are over.</summary>
+    /// <summary>A rolling restart with the given numbers of finished and started steps.</summary>
     private static RollingView Rolling(int ended, int begun)
     {
         RollingStepView Step(int number, NodeId node, string name, string? next = null)

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Cli;
 
-/// <summary>The settings for all nodes, by an editor and one by one.</summary>
+/// <summary>Editing the cluster-wide settings in an editor, and reading single settings.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class ConfigEditTests : IDisposable
 {
@@ -40,8 +40,8 @@ public sealed class ConfigEditTests : IDisposable
 
     [Theory]
     [InlineData("true", 0, "nothing was changed")]
-    [InlineData("false", 1, "the editor 'false' ended with 1: nothing was changed")]
-    [InlineData("sed -i '$a \\\tback_log: 90'", 2, "what you wrote is in ")]
+    [InlineData("false", 1, "the editor 'false' exited with 1: nothing was changed")]
+    [InlineData("sed -i '$a \\\tback_log: 90'", 2, "your edits are saved in ")]
     public async Task Where_nothing_is_changed_or_something_is_wrong_nobody_is_asked(string editor, int code, string said)
     {
         await using var api = await RunningApi.StartAsync(View);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Cli;
 
-/// <summary>What destroys asks the person at the terminal, and no script.</summary>
+/// <summary>Destructive commands ask for confirmation in a terminal, but not in scripts.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class ConfirmationTests : IDisposable
 {
@@ -12,7 +12,7 @@ public sealed class ConfirmationTests : IDisposable
 
     public ConfirmationTests()
     {
-        _ = CommandLineRun.Root; // which sets it too
+        _ = CommandLineRun.Root; // its initialiser also sets Confirmation.Person
         _before = Confirmation.Person;
     }
 
@@ -21,7 +21,7 @@ public sealed class ConfirmationTests : IDisposable
     [Theory]
     [InlineData("reinit 2", "db2", "deletes all data of that node")]
     [InlineData("remove db2", "db2", "out of the cluster for good")]
-    [InlineData("failover", "db1", "gives up db1, which leads")]
+    [InlineData("failover", "db1", "abandons the leader, db1")]
     [InlineData("user remove mon", "mon", "removes the account")]
     [InlineData("failover db3 --accept-data-loss", "db3", "commits that db3 does not have are lost for good")]
     public async Task A_person_types_the_name_and_a_script_is_not_asked(string command, string name, string told)
@@ -49,7 +49,7 @@ public sealed class ConfirmationTests : IDisposable
     public async Task Nobody_is_asked_about_what_destroys_nothing(string command)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
-        Confirmation.Person = () => throw new InvalidOperationException("somebody was asked");
+        Confirmation.Person = () => throw new InvalidOperationException("unexpected confirmation prompt");
 
         (await CommandLineRun.AgainstAsync(api, command.Split(' '))).Expect(0);
     }

@@ -96,7 +96,7 @@ public sealed class DsnCommandTests
         Assert.Contains("SSL Mode=VerifyFull;SSL CA=mysqlha-ca.pem", run.Output, StringComparison.Ordinal);
         Assert.Contains("'mysqlha dsn --write-ca mysqlha-ca.pem' writes it", run.Error, StringComparison.Ordinal);
 
-        // A script of before has no such file.
+        // Existing scripts have no CA file.
         run = await CommandLineRun.AgainstAsync(api, "dsn", "--driver", "mysqlconnector");
         Assert.Contains("SSL Mode=Required", run.Output, StringComparison.Ordinal);
     }
@@ -110,7 +110,7 @@ public sealed class DsnCommandTests
         var run = await CommandLineRun.AgainstAsync(api, "dsn");
         run.Expect(0);
         Assert.Contains("SSL Mode=Required", run.Output, StringComparison.Ordinal);
-        Assert.Contains($"{view.Members[1].Name} shows clients no certificate of the cluster's", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"{view.Members[1].Name} does not present the cluster's certificate", run.Error, StringComparison.Ordinal);
         using var directory = new TemporaryDirectory();
         run = await CommandLineRun.AgainstAsync(api, "dsn", "--write-ca", directory.File("ca.pem"));
         run.Expect(1);
@@ -141,6 +141,6 @@ public sealed class DsnCommandTests
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader with { Proxy = null });
         var run = await CommandLineRun.AgainstAsync(api, "dsn");
         run.Expect(1);
-        Assert.Contains("db1 offers clients no address: 'proxy: false', or an older agent", run.Error, StringComparison.Ordinal);
+        Assert.Contains("db1 runs no proxy: remove 'proxy: false', or upgrade its agent", run.Error, StringComparison.Ordinal);
     }
 }

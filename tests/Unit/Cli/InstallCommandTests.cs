@@ -21,7 +21,7 @@ public sealed class InstallCommandTests : IDisposable
     [InlineData("install db1 --timeout soon", "--timeout: 'soon' is not a duration")]
     [InlineData("install db1 --identity /nowhere", "--identity: '/nowhere' does not exist")]
     [InlineData("install db1 --package /nowhere", "--package: '/nowhere' does not exist; allowed: the package mysqlha")]
-    [InlineData("install db1 --package /etc/passwd", "--package: '/etc/passwd' is no Debian package")]
+    [InlineData("install db1 --package /etc/passwd", "--package: '/etc/passwd' is not a Debian package")]
     public async Task Wrong_words_are_refused_before_a_machine_is_asked(string words, string told)
     {
         var run = await CommandLineRun.OfAsync(words.Split(' '));

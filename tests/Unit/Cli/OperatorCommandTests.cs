@@ -69,10 +69,10 @@ public sealed class OperatorCommandTests
     }
 
     [Theory]
-    [InlineData("4", "no member is '4'; there are 1 (db1, 127.0.61.1, 1a000000)")]
-    [InlineData("2b", "'2b' is more than one member: 2 (db2")]
-    [InlineData("", "no member is ''")]
-    [InlineData("db", "no member is 'db'")]
+    [InlineData("4", "no member matches '4'; choose one of 1 (db1, 127.0.61.1, 1a000000)")]
+    [InlineData("2b", "'2b' matches more than one member; choose one of 2 (db2")]
+    [InlineData("", "no member matches ''")]
+    [InlineData("db", "no member matches 'db'")]
     public async Task A_member_that_is_not_there_or_not_the_only_one_is_refused_before_anybody_is_asked(string to, string says)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
@@ -131,17 +131,17 @@ public sealed class OperatorCommandTests
     }
 
     [Theory]
-    [InlineData("switchover --at soon", "--at: 'soon' is no time; allowed: +15m")]
-    [InlineData("switchover --at 2020-01-01T00:00Z", "--at: '2020-01-01T00:00Z' is past")]
-    [InlineData("switchover --cancel --at +1m", "--cancel goes with neither --at nor --to")]
-    [InlineData("switchover --cancel --to 2", "--cancel goes with neither --at nor --to")]
+    [InlineData("switchover --at soon", "--at: 'soon' is not a valid time; allowed: +15m")]
+    [InlineData("switchover --at 2020-01-01T00:00Z", "--at: '2020-01-01T00:00Z' is in the past")]
+    [InlineData("switchover --cancel --at +1m", "--cancel cannot be used with --at or --to")]
+    [InlineData("switchover --cancel --to 2", "--cancel cannot be used with --at or --to")]
     [InlineData("switchover --cancel --dry-run", "--cancel has no --dry-run")]
-    [InlineData("drill --user app", "--user and --password-file go together")]
+    [InlineData("drill --user app", "--user and --password-file must be used together")]
     [InlineData("drill --kind fire", "'fire'")]
-    [InlineData("drill --yes", "give --user NAME and --password-file FILE")]
-    [InlineData("add 127.0.61.9 --voter --follower", "--voter and --follower: one of them is allowed, not both")]
+    [InlineData("drill --yes", "pass --user NAME and --password-file FILE")]
+    [InlineData("add 127.0.61.9 --voter --follower", "--voter and --follower: pass only one of them")]
     [InlineData("add 127.0.61.9 --timeout soon", "--timeout: 'soon' is not a duration")]
-    [InlineData("add 300.1.1.1", "'300.1.1.1' is no address and no member")]
+    [InlineData("add 300.1.1.1", "'300.1.1.1' is neither an address nor a member")]
     [InlineData("failover --accept-data-loss", "--accept-data-loss needs --to N")]
     public async Task What_cannot_be_meant_is_refused_before_anybody_is_asked(string command, string says)
     {
@@ -169,7 +169,7 @@ public sealed class OperatorCommandTests
 
     private static DateTimeOffset At(string text) => DateTimeOffset.Parse(text, System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>A node that answers one GET with the view and dies while it has a request in hand.</summary>
+    /// <summary>A node that answers one GET with the view and dies while handling the POST.</summary>
     private static async Task ViewThenSilenceAsync(TcpListener listener)
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(SampleCluster.SeenByFollower, ViewJson.Default.ClusterView);

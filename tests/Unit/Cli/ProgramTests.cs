@@ -61,7 +61,7 @@ public sealed class ProgramTests : IDisposable
     {
         var missing = await CommandLineRun.OfAsync("guard", "--data", "/no/such/directory");
         missing.Expect(2);
-        Assert.Contains("--data '/no/such/directory' is no directory", missing.Error, StringComparison.Ordinal);
+        Assert.Contains("--data '/no/such/directory' is not a directory", missing.Error, StringComparison.Ordinal);
         (await CommandLineRun.OfAsync("guard")).Expect(2);
         (await CommandLineRun.OfAsync("guard", "--data", Path.GetTempPath())).Expect(18);
     }
@@ -131,8 +131,9 @@ public sealed class ProgramTests : IDisposable
 
         run.Expect(0);
         Assert.Contains($"Usage:\n{usage}", run.Output, StringComparison.Ordinal);
-        Assert.Contains("'./sandbox --help', and", (await CommandLineRun.OfAsync("sandbox", "explode")).Error, StringComparison.Ordinal);
-        Assert.Contains("'mysqlha --help', and", (await CommandLineRun.OfAsync("explode")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "'./sandbox --help' for usage", (await CommandLineRun.OfAsync("sandbox", "explode")).Error, StringComparison.Ordinal);
+        Assert.Contains("'mysqlha --help' for usage", (await CommandLineRun.OfAsync("explode")).Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -200,7 +201,7 @@ public sealed class ProgramTests : IDisposable
         printed.Expect(0);
         refused.Expect(2);
         Assert.StartsWith("mysql-", RingKey.Parse(printed.Output).NameAndRevision, StringComparison.Ordinal);
-        Assert.Contains("'a b' cannot name a ring", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("'a b' is not a valid ring name", refused.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -213,7 +214,7 @@ public sealed class ProgramTests : IDisposable
 
         Assert.Equal(["127.0.61.1:19631", "127.0.61.2:19631", "db3:19631"], KnownNodes.In(path).Select(n => n.ToString()));
         Assert.Empty(KnownNodes.In(Path.Combine(_directory, "none.yaml")));
-        // A script that restarted this machine's agent and waits for it is not told that another node is in order.
+        // A script that waits for the restarted local agent must not get its answer from another node.
         Assert.Equal("127.0.61.1:19631", Assert.Single(NodeAddresses.Here([], path)).ToString());
         Assert.Equal("db3:9631", Assert.Single(NodeAddresses.Here(["db3"], path)).ToString());
     }

@@ -50,7 +50,7 @@ public sealed class ReadingCommandTests
 
             var run = await CommandLineRun.OfAsync("role", "-a", name);
 
-            run.Expect(1); // nobody is there in this test: that it was looked for at its address is what counts
+            run.Expect(1); // nothing listens there; the test only checks which address was tried
             Assert.Contains("no node answers: 127.0.61.3:9631 ", run.Error, StringComparison.Ordinal);
         }
         finally
@@ -76,7 +76,7 @@ public sealed class ReadingCommandTests
         Assert.Contains("2.5 s", lines[4], StringComparison.Ordinal);
         Assert.Contains("  10  ", lines[4], StringComparison.Ordinal);
         Assert.Equal(
-            "clients: 10.0.0.1 port 6446 to write (3 connected), port 6447 to read (2 connected); so on every node", lines[5]);
+            "clients: 10.0.0.1 port 6446 to write (3 connected), port 6447 to read (2 connected); the same ports on every node", lines[5]);
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Cli;
 
-/// <summary>What 'mysqlha restore' refuses before it reads or writes anything, and how it finds the cluster.</summary>
+/// <summary>The checks of 'mysqlha restore' before it reads or writes anything, and how it selects the cluster.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class RestoreCommandTests : IDisposable
 {
@@ -20,13 +20,13 @@ public sealed class RestoreCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_home, recursive: true);
 
     [Theory]
-    [InlineData("--to", "14:00", "--to: '14:00' is no moment; allowed: latest")]
+    [InlineData("--to", "14:00", "--to: '14:00' is not a restore point; allowed: latest")]
     [InlineData("--to", "2026-03-01T14:00", "lacks its offset from UTC, or Z")]
     [InlineData("--endpoint", "ftp://x", "--endpoint: 'ftp://x' is not allowed; allowed: an http or https address")]
     [InlineData("--region", "eu central", "--region: 'eu central' is not allowed")]
     [InlineData("--credentials", "/nowhere/file", "--credentials: '/nowhere/file' does not exist")]
     [InlineData("--mysqld", "/nowhere/mysqld", "--mysqld: '/nowhere/mysqld' does not exist")]
-    [InlineData("--from", "ftp://x", "--from: 'ftp://x' is an address of another kind; allowed: s3://BUCKET/PREFIX")]
+    [InlineData("--from", "ftp://x", "--from: 'ftp://x' has an unsupported scheme; allowed: s3://BUCKET/PREFIX")]
     public async Task A_wrong_value_is_named_with_what_is_allowed(string option, string value, string why)
     {
         string[] from = option == "--from" ? [] : ["--from", "s3://backups/mysql"];
@@ -39,9 +39,10 @@ public sealed class RestoreCommandTests : IDisposable
     public async Task Options_that_belong_together_are_asked_for()
     {
         Assert.Contains("--data: is missing", (await RunAsync()).Error, StringComparison.Ordinal);
-        Assert.Contains("a transaction is needed", (await RunAsync("--dry-run", "--before")).Error, StringComparison.Ordinal);
+        Assert.Contains("is not a transaction", (await RunAsync("--dry-run", "--before")).Error, StringComparison.Ordinal);
         var bucketOnly = await RunAsync("--dry-run", "--region", "eu-central-1");
-        Assert.Contains("--region: 'eu-central-1' belongs to a bucket, and --from is a folder", bucketOnly.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "--region: 'eu-central-1' applies only to a bucket, but --from is a folder", bucketOnly.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,7 +67,7 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Contains("there is no base copy", (await RunAsync("--dry-run", "--cluster", "ab01")).Error, StringComparison.Ordinal);
         Assert.Contains("'zz' has no backups", (await RunAsync("--dry-run", "--cluster", "zz")).Error, StringComparison.Ordinal);
         var inside = await CommandLineRun.OfAsync("restore", "--from", Path.Combine(Store, "ab"), "--key", Key, "--dry-run");
-        Assert.Contains("is the place of one cluster", inside.Error, StringComparison.Ordinal);
+        Assert.Contains("is one cluster's folder", inside.Error, StringComparison.Ordinal);
     }
 
     private Task<CommandLineRun> RunAsync(params string[] options) =>

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Cli;
 
-/// <summary>The steps of a rotation as commands, beside an API whose node goes along.</summary>
+/// <summary>The commands of a key rotation, against an API whose node applies each step.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class RingRotateTests : IDisposable
 {
@@ -44,7 +44,7 @@ public sealed class RingRotateTests : IDisposable
 
             var again = await RotateAsync(api, step);
             again.Expect(0);
-            Assert.Contains($"was not changed: step {step} is done there", again.Output, StringComparison.Ordinal);
+            Assert.Contains($"was not changed: step {step} is already done", again.Output, StringComparison.Ordinal);
             Assert.Equal(after.Select(k => k.Fingerprint), RingKeys.Load(KeyFile).Fingerprints.AsEnumerable());
         }
     }
@@ -124,7 +124,7 @@ public sealed class RingRotateTests : IDisposable
         (await CommandLineRun.OfAsync("ring", "show", _directory.File("none"))).Expect(1);
     }
 
-    /// <summary>The token and the certificate of a node change with its key; those of one that it dropped are nothing any more.</summary>
+    /// <summary>A node's token and certificate change with its key; those of a dropped key become invalid.</summary>
     [Fact]
     public async Task The_API_takes_the_tokens_of_all_keys_and_shows_the_first_one_s_certificate()
     {
@@ -135,7 +135,7 @@ public sealed class RingRotateTests : IDisposable
         })
         {
             api.UseRing(keys);
-            // A file with one key knows only its certificate; one with both knows both, and asks with its first one's token.
+            // A client trusts the certificates of all keys in its file, and sends the token of the first key.
             (await StepDownAsync(api, RingKeys.Of(Old))).Expect(withOld);
             (await StepDownAsync(api, RingKeys.Of(New))).Expect(withNew);
             (await StepDownAsync(api, RingKeys.Of(Old, New))).Expect(keys.Accepts(Old.Fingerprint) ? 0 : 1);
@@ -155,8 +155,8 @@ public sealed class RingRotateTests : IDisposable
         "--address", api.Address.Authority, .. more,
     ]);
 
-    /// <summary>The node and all members have what the file holds.</summary>
-    /// <param name="except">The number of a member that is not that far; 0: none.</param>
+    /// <summary>Gives the node and all members the keys in the file.</summary>
+    /// <param name="except">The number of a member that keeps its current keys; 0 for none.</param>
     private void Follow(RunningApi api, int except = 0)
     {
         var keys = RingKeys.Load(KeyFile);

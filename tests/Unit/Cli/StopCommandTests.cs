@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Cli;
 
-/// <summary><c>mysqlha stop</c>, with two scripts in the place of agent and mysqld.</summary>
+/// <summary><c>mysqlha stop</c>, with two scripts standing in for the agent and mysqld.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class StopCommandTests : IDisposable
 {
@@ -38,7 +38,7 @@ public sealed class StopCommandTests : IDisposable
         Assert.True(agent.WaitForExit(10_000) && mysqld.WaitForExit(10_000) && guard.WaitForExit(10_000));
         Assert.Equal((7, 137, 137), (agent.ExitCode, mysqld.ExitCode, guard.ExitCode));
         Assert.Empty(api.Asked);
-        Assert.Equal("it does not run\n", (await StopAsync(config)).Output);
+        Assert.Equal("the node is not running\n", (await StopAsync(config)).Output);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class StopCommandTests : IDisposable
         var refused = await StopAsync(config);
 
         refused.Expect(4);
-        Assert.Contains("whether db1 may be stopped though nobody takes over; --yes says so", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("whether db1 may be stopped though nobody takes over; pass --yes", refused.Error, StringComparison.Ordinal);
         Assert.False(agent.HasExited || mysqld.HasExited);
         api.Answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("new-leader", "db2 leads"));
         (await StopAsync(config)).Expect(0);
@@ -76,7 +76,7 @@ public sealed class StopCommandTests : IDisposable
         return (config, Start("mysqlha", "agent", "--config", config), Start("mysqld", $"--defaults-file={data}/run/my.cnf"));
     }
 
-    /// <summary>One that ends with 7 when it is told to.</summary>
+    /// <summary>Starts a script that exits with 7 on SIGTERM.</summary>
     private Process Start(string name, params string[] arguments)
     {
         var script = _directory.File(name);

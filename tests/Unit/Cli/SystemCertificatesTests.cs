@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Cli;
 
-/// <summary>The program reads the certificate authorities of the system only if it may have to verify a server by them.</summary>
+/// <summary>The program loads the system's CA certificates only if it may need them to verify a server.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class SystemCertificatesTests : IDisposable
 {
@@ -33,7 +33,7 @@ public sealed class SystemCertificatesTests : IDisposable
 
         Assert.Equal((0, false), await RunAsync(["status", .. at, "--ring-key", "ring.key"]));
         Assert.Equal((0, true), await RunAsync(["status", .. at, "--ca", "other.pem"]));
-        // It asks the cluster first, and then fails for want of an account.
+        // This command queries the cluster first, then fails because it has no account.
         string[] restore = ["restore-schema", "shop", "--from", "backups", "--key", "none", "--temp", "new", "--mysqld", "other.pem"];
         Assert.True((await RunAsync([.. restore, .. at, "--ring-key", "ring.key"])).WereRead);
     }

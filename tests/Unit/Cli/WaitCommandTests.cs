@@ -28,7 +28,7 @@ public sealed class WaitCommandTests
             await using var api = await RunningApi.StartAsync(view);
             var run = await CommandLineRun.AgainstAsync(api, "wait", "--timeout", "1");
             run.Expect(0);
-            Assert.EndsWith(" is in order\n", run.Output, StringComparison.Ordinal);
+            Assert.EndsWith(" is ready\n", run.Output, StringComparison.Ordinal);
         }
     }
 
@@ -46,11 +46,11 @@ public sealed class WaitCommandTests
         var run = await CommandLineRun.AgainstAsync(api, "wait", "--timeout", "0");
 
         run.Expect(1);
-        Assert.Contains("db2 is not in order after 0 s", run.Error, StringComparison.Ordinal);
+        Assert.Contains("db2 is not ready after 0 s", run.Error, StringComparison.Ordinal);
         Assert.Contains(said, run.Error, StringComparison.Ordinal);
     }
 
-    /// <summary>A mysqld that dies at its start is started again and again: that is no progress.</summary>
+    /// <summary>Repeatedly restarting a mysqld that crashes at startup does not count as progress.</summary>
     [Fact]
     public async Task A_node_that_does_the_same_over_and_over_is_not_waited_for_without_end()
     {
@@ -68,7 +68,7 @@ public sealed class WaitCommandTests
         await over.CancelAsync();
         await turning;
         run.Expect(1);
-        Assert.Contains("db2 is not in order after 2 s", run.Error, StringComparison.Ordinal);
+        Assert.Contains("db2 is not ready after 2 s", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class WaitCommandTests
     {
         var run = await CommandLineRun.OfAsync("wait", "--timeout", "0", "--address", "127.0.0.81:1");
         run.Expect(1);
-        Assert.Contains("the node is not in order after 0 s: no node answers: 127.0.0.81:1", run.Error, StringComparison.Ordinal);
+        Assert.Contains("the node is not ready after 0 s: no node answers: 127.0.0.81:1", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

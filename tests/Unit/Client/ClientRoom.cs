@@ -3,12 +3,12 @@ using static MySqlHa.Tests.Unit.Client.FakeMysqld;
 
 namespace MySqlHa.Tests.Unit.Client;
 
-/// <summary>Servers that stand in for a cluster's nodes, on one port of several addresses, and a client of them.</summary>
+/// <summary>Fake cluster nodes on several addresses with the same port, and a client for them.</summary>
 internal sealed class ClientRoom : IAsyncDisposable
 {
     private readonly List<FakeMysqld> _nodes = [];
 
-    /// <param name="more">Options of the connection string.</param>
+    /// <param name="more">Additional connection string options.</param>
     public ClientRoom(int nodes = 1, string more = "", Action<MySqlHaOptions>? configure = null)
     {
         for (var i = 0; i < nodes; i++)
@@ -32,11 +32,11 @@ internal sealed class ClientRoom : IAsyncDisposable
 
     public FakeMysqld this[int node] => _nodes[node];
 
-    /// <summary>The only node's statements but those that the driver adds.</summary>
+    /// <summary>The statements that the first node received, without those that the driver adds.</summary>
     public IEnumerable<string> Statements =>
         _nodes[0].Statements.Where(s => !s.StartsWith("SET NAMES", StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>The first node answers a statement like this once, and OK afterwards.</summary>
+    /// <summary>Makes the first node give this answer to the statement once, and its usual answer afterwards.</summary>
     public void Once(string statement, Answer answer)
     {
         var left = 1;

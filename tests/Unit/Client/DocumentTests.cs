@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Client;
 
-/// <summary>What people copy is code that tests run.</summary>
+/// <summary>The examples in the documentation are taken from code that tests run.</summary>
 public sealed class DocumentTests
 {
     [Theory]

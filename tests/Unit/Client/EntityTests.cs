@@ -6,7 +6,7 @@ using static MySqlHa.Tests.Unit.Client.FakeMysqld;
 
 namespace MySqlHa.Tests.Unit.Client;
 
-/// <summary>What EF Core repeats with <c>EnableMySqlHaRetries</c>, and what it never does.</summary>
+/// <summary>Which operations EF Core retries with <c>EnableMySqlHaRetries</c>, and which it never retries.</summary>
 public sealed class EntityTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using System.Text;
 namespace MySqlHa.Tests.Unit.Client;
 
 /// <summary>
-/// Speaks as much of MySQL's protocol as the driver needs to log in and to send statements, and answers each statement as the test wants.
+/// Implements enough of the MySQL protocol for the driver to log in and send statements. The test chooses each answer.
 /// </summary>
 internal sealed class FakeMysqld : IAsyncDisposable
 {
@@ -16,8 +16,8 @@ internal sealed class FakeMysqld : IAsyncDisposable
     private readonly Task _accepting;
     private int _logins;
 
-    /// <param name="address">One of the loopback network, so that several stand beside each other on one port.</param>
-    /// <param name="port">0: any.</param>
+    /// <param name="address">A loopback address; different addresses let several servers use the same port.</param>
+    /// <param name="port">0 for any free port.</param>
     public FakeMysqld(string address = "127.0.0.1", int port = 0)
     {
         _listener = new TcpListener(IPAddress.Parse(address), port);
@@ -27,10 +27,10 @@ internal sealed class FakeMysqld : IAsyncDisposable
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
-    /// <summary>How it answers a statement. Null, or nothing for this one: OK.</summary>
+    /// <summary>Chooses the answer to a statement. If it is null or returns null, the answer is OK.</summary>
     public Func<string, Answer?>? Answers { get; set; }
 
-    /// <summary>Accepts connections and says nothing, like a machine that lost its power for those who have no answer from it.</summary>
+    /// <summary>Accepts connections but never responds. To a waiting client this looks like a machine that lost power.</summary>
     public bool Silent { get; set; }
 
     /// <summary>Refuses each login with this answer.</summary>
@@ -105,7 +105,7 @@ internal sealed class FakeMysqld : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            // The client went, or the test is over.
+            // The client disconnected, or the test is over.
         }
     }
 
@@ -137,18 +137,18 @@ internal sealed class FakeMysqld : IAsyncDisposable
         ];
     }
 
-    /// <summary>What a server sends for one statement.</summary>
+    /// <summary>The packets that a server sends in response to one statement.</summary>
     internal sealed record Answer(IReadOnlyList<byte[]> Packets)
     {
         public static Answer Ok { get; } = new([[0, 1, 0, 2, 0, 0, 0]]);
 
-        /// <summary>Ends the connection instead.</summary>
+        /// <summary>Closes the connection without answering.</summary>
         public static Answer HangUp { get; } = new([]);
 
         public static Answer Error(int number, string text) =>
             new([[0xff, (byte)number, (byte)(number >> 8), .. "#HY000"u8, .. Encoding.UTF8.GetBytes(text)]]);
 
-        /// <summary>To a statement that writes one row, and another one that asks how many that were.</summary>
+        /// <summary>Answers a batch that writes one row and then selects the row count.</summary>
         public static Answer OneRow { get; } = new([[0, 1, 0, 10, 0, 0, 0], .. Number(1).Packets]);
 
         /// <summary>One row with one number.</summary>

@@ -4,7 +4,7 @@ using static MySqlHa.Tests.Unit.Client.FakeMysqld;
 
 namespace MySqlHa.Tests.Unit.Client;
 
-/// <summary>Which node a connection goes through.</summary>
+/// <summary>How the client chooses the node for a connection.</summary>
 public sealed class NodeTests
 {
     [Fact]

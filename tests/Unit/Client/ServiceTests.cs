@@ -10,7 +10,7 @@ using static MySqlHa.Tests.Unit.Client.FakeMysqld;
 
 namespace MySqlHa.Tests.Unit.Client;
 
-/// <summary>What <c>AddMySqlHa</c> adds to an application.</summary>
+/// <summary>The services that <c>AddMySqlHa</c> registers.</summary>
 public sealed class ServiceTests
 {
     [Fact]
@@ -37,17 +37,17 @@ public sealed class ServiceTests
         var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
         Assert.Equal(
             [
-                "ReadOnlyPort is 0; allowed is a port from 1 to 65535.",
-                "RetryTimeout is -00:00:01; allowed is a time from 0 to 24 hours.",
-                "Connection Timeout is 1; allowed are 3 seconds or more, because a connection may have to wait for the next leader.",
-                "SSL CA is '/no/such.pem', which does not exist; 'mysqlha dsn --write-ca FILE' writes the cluster's certificate.",
+                "ReadOnlyPort is 0; use a port from 1 to 65535.",
+                "RetryTimeout is -00:00:01; use a time from 0 to 24 hours.",
+                "Connection Timeout is 1; use 3 seconds or more, because a connection may have to wait for the next leader.",
+                "SSL CA is '/no/such.pem', which does not exist; write the cluster's certificate with 'mysqlha dsn --write-ca FILE'.",
             ],
             refusal.Failures);
     }
 
     [Theory]
-    [InlineData(null, "ConnectionString is empty; it names the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13;User ID=app;…'.")]
-    [InlineData("User ID=app", "ConnectionString has no Server; it names the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13'.")]
+    [InlineData(null, "ConnectionString is empty; list the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13;User ID=app;…'.")]
+    [InlineData("User ID=app", "ConnectionString has no Server; list the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13'.")]
     [InlineData("Server=db;Prot=6446", "ConnectionString cannot be read: Option 'prot' not supported.")]
     [InlineData("Server=db;Port=many", "ConnectionString cannot be read: Invalid value 'many' for 'Port' connection string option.")]
     public void A_connection_string_that_leads_nowhere_is_refused(string? text, string expected)

@@ -5,7 +5,7 @@ using static MySqlHa.Tests.Unit.Client.FakeMysqld;
 
 namespace MySqlHa.Tests.Unit.Client;
 
-/// <summary>What the client repeats, with the real driver and a server that fails where the test says.</summary>
+/// <summary>The client's retries, with the real driver and a fake server that fails on chosen statements.</summary>
 public sealed class TransactionTests
 {
     private const string Work = "INSERT INTO orders VALUES (1)";
@@ -70,7 +70,7 @@ public sealed class TransactionTests
         room.Once("commit", Answer.HangUp);
         Assert.Equal(times, await InsertAsync(room.Source, LookAsync));
         Assert.Equal(times, Count(room, Work));
-        // A read that does not lock would overlook a commit that is still under way.
+        // A non-locking read would miss a commit that is still in progress.
         var before = room.Statements.TakeWhile(s => s != Look).Last(s => s.Contains("isolation level", StringComparison.Ordinal));
         Assert.Contains("serializable", before, StringComparison.Ordinal);
     }
@@ -125,7 +125,7 @@ public sealed class TransactionTests
         Assert.InRange(Count(room, Work), 2, 40);
     }
 
-    /// <returns>How many times it was done.</returns>
+    /// <returns>The number of attempts.</returns>
     private static async Task<int> InsertAsync(
         MySqlHaDataSource source, Func<MySqlConnection, MySqlTransaction, CancellationToken, Task<bool>>? wasCommitted = null)
     {

@@ -12,9 +12,9 @@ public sealed class ClientNamesTests
         ClientNames.Parse("# the balancer\ndb.example.com\r\n\n 198.51.100.7 # node1\nfd00::1").AsEnumerable());
 
     [Theory]
-    [InlineData("a\nb c", "line 2: 'b c' is neither; allowed: a name like db.example.com, or an IP address")]
-    [InlineData("db.example.com:6446", "line 1: 'db.example.com:6446' is neither")]
-    [InlineData("*.example.com", "line 1: '*.example.com' is neither")]
+    [InlineData("a\nb c", "line 2: 'b c' is not valid; allowed: a name like db.example.com, or an IP address")]
+    [InlineData("db.example.com:6446", "line 1: 'db.example.com:6446' is not valid")]
+    [InlineData("*.example.com", "line 1: '*.example.com' is not valid")]
     public void What_is_neither_is_refused_with_its_line(string text, string why) =>
         Assert.StartsWith(why, Assert.Throws<FormatException>(() => ClientNames.Parse(text)).Message, StringComparison.Ordinal);
 

@@ -5,7 +5,10 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Configuration;
 
-/// <summary>What the configuration takes, all other rooms take: what is too long is refused by --check, and ends no agent later.</summary>
+/// <summary>
+/// All other components accept any value that the configuration accepts: --check refuses a value that is too long, so it cannot crash an
+/// agent later.
+/// </summary>
 public sealed class LimitsTests
 {
     private static readonly string[] Keys = ["group", "name"];
@@ -38,7 +41,7 @@ public sealed class LimitsTests
         Assert.Contains("names 129 nodes", Assert.Throws<ConfigurationException>(() => Read(Peers(129))).Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Linux lets a machine be called by 64 characters, and by nearly any.</summary>
+    /// <summary>Linux allows host names of 64 characters, and almost any character.</summary>
     [Theory]
     [InlineData("db1.example", "db1.example")]
     [InlineData("-büro 7", "b-ro-7")]

@@ -11,7 +11,7 @@ public sealed partial class RefusedConfigurationTests
 
     private static readonly Dictionary<string, IReadOnlyList<string>> NoFlags = [];
 
-    // A value, the problem's key, what the message shows of the value, and what it says is allowed.
+    // Columns: input line, the problem's key, the value as shown in the message, and the allowed values.
     [Theory]
     [InlineData("group: ''", "group", "", "letters, digits, - and _")]
     [InlineData("group: a b", "group", "a b", "letters, digits, - and _")]
@@ -31,7 +31,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("ports: {http: 65536}", "ports.http", "65536", "a port from 1 to 65535")]
     [InlineData("ports: {mysql: 3306x}", "ports.mysql", "3306x", "a port from 1 to 65535")]
     [InlineData("ports: {http: 3306}", "ports", "http: 3306", "three different ports")]
-    [InlineData("proxy: 6446", "proxy", "6446", "false, or a mapping with keys of listen, read-write")]
+    [InlineData("proxy: 6446", "proxy", "6446", "false, or a mapping with optional keys listen, read-write")]
     [InlineData("proxy: {read-write: 0}", "proxy.read-write", "0", "a port from 1 to 65535")]
     [InlineData("proxy: {read-only: 6446}", "proxy", "read-only: 6446", "ports of its own")]
     [InlineData("proxy: {read-only: 3306}", "proxy", "read-only: 3306", "ports of its own")]
@@ -40,7 +40,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("proxy: {threads: 65}", "proxy.threads", "65", "a number from 1 to 64")]
     [InlineData("proxy: {max-lag: 10}", "proxy.max-lag", "10", "a duration from 100ms to 1h")]
     [InlineData("proxy: {max-lag: 2h}", "proxy.max-lag", "2h", "a duration from 100ms to 1h")]
-    [InlineData("tags: nofailover", "tags", "nofailover", "a mapping with keys of nofailover, priority")]
+    [InlineData("tags: nofailover", "tags", "nofailover", "a mapping with optional keys nofailover, priority")]
     [InlineData("tags: {nofailover: maybe}", "tags.nofailover", "maybe", "true or false")]
     [InlineData("tags: {priority: 1001}", "tags.priority", "1001", "a number from 0 to 1000")]
     [InlineData("tags: {priority: -1}", "tags.priority", "-1", "a number from 0 to 1000")]
@@ -66,8 +66,8 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("timing: {lease: 61s}", "timing.lease", "61s", "a duration from 300ms to 60s")]
     [InlineData("timing: {lease: -1s}", "timing.lease", "-1s", "a duration from 300ms to 60s")]
     [InlineData("timing: {clock-drift: 0.01}", "timing.lease", "", "a duration from 300ms to 60s")]
-    [InlineData("timing: {lease: 1s, clock-drift: 0.2}", "timing.clock-drift", "0.2", "a share from 0 to 0.1")]
-    [InlineData("timing: {lease: 1s, clock-drift: 1%}", "timing.clock-drift", "1%", "a share from 0 to 0.1")]
+    [InlineData("timing: {lease: 1s, clock-drift: 0.2}", "timing.clock-drift", "0.2", "a fraction from 0 to 0.1")]
+    [InlineData("timing: {lease: 1s, clock-drift: 1%}", "timing.clock-drift", "1%", "a fraction from 0 to 0.1")]
     [InlineData("timing: {lease: 1s, heartbeat: 1s}", "timing.heartbeat", "", "lease, clock-drift")]
     [InlineData("mysqld: []", "mysqld", "[]", "the path of a mysqld")]
     [InlineData("adopt: yes", "adopt", "yes", "true or false")]
@@ -144,7 +144,7 @@ public sealed partial class RefusedConfigurationTests
         Assert.All(refused, p => Assert.DoesNotContain("hidden", p.ToString(), StringComparison.Ordinal));
     }
 
-    // What is pasted or typed, below two good lines.
+    // The pasted or typed text follows two valid lines.
     [Theory]
     [InlineData("ports:\n\thttp: 9631", 4, "begins with a tab")]
     [InlineData("ports:\n  http: 9631\n \t mysql: 3306", 5, "begins with a tab")]
@@ -204,7 +204,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("api: {tls: off}", "api.tls", "offered or required")]
     [InlineData("api: {certificate: /c}", "api.key", "both, or neither for the ring's own certificate")]
     [InlineData("api: {key: /k}", "api.certificate", "both, or neither for the ring's own certificate")]
-    [InlineData("api: on", "api", "a mapping with keys of tokens, read, tls, certificate, key")]
+    [InlineData("api: on", "api", "a mapping with optional keys tokens, read, tls, certificate, key")]
     public void What_the_api_is_told_is_understood_or_refused(string line, string key, string allowed)
     {
         var problem = Assert.Single(Refused(WithLine(line)));
@@ -226,7 +226,7 @@ public sealed partial class RefusedConfigurationTests
         var problem = Assert.Single(Refused(WithLine(line)));
 
         Assert.Equal(key, problem.Key);
-        Assert.Contains($"is no key, '{meant}' is near", problem.ToString(), StringComparison.Ordinal);
+        Assert.Contains($"is not a known key, did you mean '{meant}'?", problem.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -234,7 +234,7 @@ public sealed partial class RefusedConfigurationTests
     {
         var problem = Assert.Single(Refused(WithLine("watermelon: 1")));
 
-        Assert.DoesNotContain("is near", problem.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("did you mean", problem.ToString(), StringComparison.Ordinal);
         Assert.Contains("group, topology, name, listen", problem.Allowed, StringComparison.Ordinal);
     }
 
@@ -265,7 +265,7 @@ public sealed partial class RefusedConfigurationTests
         Assert.Contains(says, problem.ToString(), StringComparison.Ordinal);
     }
 
-    /// <summary>A good file in which one line is added or replaced.</summary>
+    /// <summary>A valid file in which one line is added or replaced.</summary>
     private static string WithLine(string line)
     {
         string[] good = ["listen: 127.0.61.1", "data: /var/lib/mysqlha", "ring-key: /etc/mysqlha/ring.key", "peers: [127.0.61.2, db3]"];

@@ -45,7 +45,7 @@ public sealed class SettingsForAllTests
     [InlineData("")]
     public void What_the_agents_rest_on_and_what_is_one_machines_is_not_for_all(string name) => Assert.False(MysqldSettings.IsForAll(name));
 
-    /// <summary>As mysqld would take it: with its prefixes, hyphens, and any beginning of a name.</summary>
+    /// <summary>Names are matched as mysqld matches them: with option prefixes, hyphens and abbreviations.</summary>
     [Theory]
     [InlineData("server_id", true)]
     [InlineData("SERVER-ID", true)]
@@ -78,7 +78,7 @@ public sealed class SettingsForAllTests
     [InlineData("innodb_flush_method", "O_DIRECT", null)]
     [InlineData("innodb-flush-method", "fsync", null)]
     [InlineData("innodb_flush_method", "nosync", "allowed: fsync")]
-    [InlineData("innodb_buffer_pool_size", "x", null)] // that is the server's to say
+    [InlineData("innodb_buffer_pool_size", "x", null)] // left to the server to validate
     [InlineData("innodb_buffer_pool_size", "", null)]
     public void What_a_server_takes_and_the_agents_or_the_machine_would_not_survive_is_refused(string name, string value, string? why)
     {

@@ -18,11 +18,11 @@ public sealed class StartChecksTests : IDisposable
     [Fact]
     public void An_address_of_another_machine_is_refused()
     {
-        // 192.0.2.0/24 belongs to documentation and to no machine.
+        // 192.0.2.0/24 is reserved for documentation, so no machine has these addresses.
         var problems = StartChecks.Problems(Options() with { Listen = "192.0.2.7", HttpListen = "192.0.2.8" });
 
         Assert.Equal(["listen", "http-listen"], problems.Select(p => p.Key));
-        Assert.Contains("'192.0.2.7' is no address of this machine", problems[0].ToString(), StringComparison.Ordinal);
+        Assert.Contains("'192.0.2.7' is not an address of this machine", problems[0].ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class StartChecksTests : IDisposable
     public void More_memory_than_there_is_is_refused()
     {
         var options = Options();
-        // An eighth more than there is.
+        // An eighth more than the machine has.
         Assert.Single(StartChecks.Problems(options with { Memory = new MysqldMemory(MachineMemory.Read() / 8 * 9) }));
         var problem = Assert.Single(StartChecks.Problems(options with { Memory = new MysqldMemory(1L << 50) }));
         Assert.Equal("memory", problem.Key);

@@ -6,14 +6,14 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Consensus;
 
-/// <summary>Each known way to get Raft wrong is found by the simulator: a checker that nothing trips checks nothing.</summary>
+/// <summary>The simulator must detect each known Raft bug, which shows that its checkers can fail.</summary>
 public sealed class MutantTests
 {
     private const int Seeds = 1_500;
 
     /// <summary>
-    /// Too rare for chance: it takes figure 8 of the paper, or a vote lost between two candidates. Scripts find them, in
-    /// <see cref="ReplicationTests"/> and <see cref="ElectionTests"/>.
+    /// Too rare for random runs: they need figure 8 of the paper, or a vote lost between two candidates. Scripted tests in
+    /// <see cref="ReplicationTests"/> and <see cref="ElectionTests"/> detect them.
     /// </summary>
     private static readonly string[] Scripted = [nameof(RaftRules.CountOwnTermOnly), nameof(RaftRules.KeepVote)];
 

@@ -100,7 +100,7 @@ public sealed class RaftCodecTests
                 }
                 catch (InvalidOperationException)
                 {
-                    // A well-formed lie about committed entries, or a message without an answer: stopping is the contract.
+                    // A well-formed message contradicts committed entries, so the core must stop; or the message gets no answer.
                     cluster = new ScriptedCluster(3);
                 }
             }

@@ -86,18 +86,18 @@ public sealed class ReplicationTests
     [InlineData(true)]
     public void Only_entries_of_the_leaders_own_term_are_committed_by_counting(bool countsOldTerms)
     {
-        // Figure 8: (a) 1 leads and takes an entry that nobody else gets.
+        // Figure 8: (a) 1 leads and appends an entry that nobody else gets.
         var cluster = new ScriptedCluster(5, new RaftRules { CountOwnTermOnly = !countsOldTerms }, entriesPerMessage: 1);
         cluster.Elect(1);
         cluster.Drop = (_, _, message) => message is AppendRequest;
         cluster.Propose(1, 1);
         cluster.Settle();
 
-        // (b) 5 is elected by 3 and 4 and copies nothing.
+        // (b) 5 is elected by 3 and 4 and replicates nothing.
         cluster.Drop = (from, to, message) => from <= 2 || to <= 2 || message is AppendRequest;
         cluster.Elect(5);
 
-        // (c) 1 is elected again, and copies the old entry to 2 and 3, but nothing of its own term.
+        // (c) 1 is elected again, and replicates the old entry to 2 and 3, but nothing of its own term.
         cluster.Drop = (from, to, message) => from >= 4 || to >= 4
             || (message is AppendRequest { Entries: [{ Term: > 3 }, ..] } && cluster[to].LastIndex >= 3);
         cluster.Elect(1);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Consensus;
 
-/// <summary>Nodes 1 to N whose time and messages a test moves by hand. Nothing is lost but what the test drops.</summary>
+/// <summary>Nodes 1 to N. The test advances time and delivers messages; only messages that it drops are lost.</summary>
 internal sealed class ScriptedCluster
 {
     private readonly RaftRules _rules;
@@ -43,7 +43,7 @@ internal sealed class ScriptedCluster
 
     public Dictionary<int, RaftSnapshot> Restored { get; } = [];
 
-    /// <summary>Messages for which it says true are lost.</summary>
+    /// <summary>Messages for which this returns true are dropped.</summary>
     public Func<int, int, RaftMessage, bool> Drop { get; set; } = (_, _, _) => false;
 
     public List<(int From, int To, RaftMessage Message)> Sent { get; } = [];
@@ -60,7 +60,7 @@ internal sealed class ScriptedCluster
 
     public void Restart(int n) => Nodes[n] = new RaftCore(Id(n), _options, _disks[n].ToPersistent(), new Random(n), Now, _rules);
 
-    /// <summary>Does what the product's loop does with an output.</summary>
+    /// <summary>Takes the node's output and processes it as the agent's loop does.</summary>
     public RaftOutput Take(int n)
     {
         var output = this[n].TakeOutput();
@@ -81,7 +81,7 @@ internal sealed class ScriptedCluster
         return output;
     }
 
-    /// <summary>Delivers until nothing travels any more.</summary>
+    /// <summary>Delivers messages until none is in flight.</summary>
     public void Settle()
     {
         foreach (var n in Nodes.Keys)
@@ -101,7 +101,7 @@ internal sealed class ScriptedCluster
     }
 
     /// <summary>
-    /// Lets a second pass in which nobody is heard, then lets this node campaign; twice where it must first learn a newer term.
+    /// Advances one second without messages, then lets this node campaign; twice if it must first learn a newer term.
     /// </summary>
     public void Elect(int n)
     {
@@ -120,7 +120,7 @@ internal sealed class ScriptedCluster
         Assert.Equal(RaftRole.Leader, this[n].Role);
     }
 
-    /// <summary>Whoever was cut off hears a leader's next heartbeat.</summary>
+    /// <summary>Heals all partitions and delivers the leader's next heartbeat.</summary>
     public void Reunite(int leader)
     {
         Drop = (_, _, _) => false;
@@ -133,7 +133,7 @@ internal sealed class ScriptedCluster
 
     public byte[] Values(int n) => [.. Applied[n].Where(e => e.Kind == EntryKind.Command).Select(e => e.Data.Span[0])];
 
-    /// <summary>Passes a message by hand and returns what the node answers.</summary>
+    /// <summary>Delivers one message directly and returns the node's response.</summary>
     public RaftMessage Answer(int n, int from, RaftMessage message)
     {
         this[n].Step(Now, Id(from), message);

@@ -5,8 +5,8 @@ using YamlDotNet.Serialization;
 
 namespace MySqlHa.Tests.Unit.Containers;
 
-/// <summary>A service of docs/compose.yaml. What the file uses of the format is read; another key is an error.</summary>
-/// <param name="Waits">Services that are to be healthy before.</param>
+/// <summary>A service of docs/compose.yaml. Only the keys that the file uses are supported; any other key is an error.</summary>
+/// <param name="Waits">Services that must be healthy before this one starts.</param>
 internal sealed record ComposeService(
     string Name,
     string Image,
@@ -18,7 +18,7 @@ internal sealed record ComposeService(
     IReadOnlyList<string> Ports,
     IReadOnlyList<string> Waits)
 {
-    // How a container is restarted, and which services are started, is for people.
+    // The restart policy and the profiles matter only to users; tests ignore them.
     private static readonly string[] Known =
     [
         "image", "hostname", "entrypoint", "command", "environment", "volumes", "ports", "depends_on", "restart", "profiles", "healthcheck",
@@ -60,7 +60,7 @@ internal sealed record ComposeService(
     private static IReadOnlyList<string> Texts(object? value) =>
         value is null ? [] : value is List<object> list ? [.. list.Select(Text)] : [Text(value)];
 
-    /// <summary>A dollar that is none of the file's own variables is written twice.</summary>
+    /// <summary>Converts a value to text and unescapes "$$", Compose's notation for a literal dollar sign.</summary>
     private static string Text(object value) =>
         Convert.ToString(value, CultureInfo.InvariantCulture)!.Replace("$$", "$", StringComparison.Ordinal);
 }

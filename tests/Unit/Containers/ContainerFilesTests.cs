@@ -9,14 +9,14 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Containers;
 
-/// <summary>The image's entry point, its description, docs/compose.yaml and the reference say the same.</summary>
+/// <summary>The image's entry point, its config.json, docs/compose.yaml and the reference are consistent.</summary>
 public sealed partial class ContainerFilesTests : IDisposable
 {
     private const string Entrypoint = "infra/Packaging/Image/entrypoint";
 
     private static readonly Dictionary<string, IReadOnlyList<string>> NoFlags = [];
 
-    /// <summary>But the one that the image sets itself.</summary>
+    /// <summary>The variables that the entry point reads, except the one that the image sets itself.</summary>
     private static readonly HashSet<string> Variables =
     [
         .. Repository.Lines(Entrypoint).SelectMany(l => Variable().Matches(l)).Select(m => m.Value).Where(v => v != "MYSQLHA_SANDBOX_HOME"),
@@ -115,7 +115,7 @@ public sealed partial class ContainerFilesTests : IDisposable
         Assert.DoesNotContain("secret", errors, StringComparison.Ordinal);
     }
 
-    /// <summary>The entry point with a folder of this test for its volume, and with programs that only keep what they are given.</summary>
+    /// <summary>Runs the entry point with a test folder as its volume, and with stub programs that only record their input.</summary>
     private (int Exit, string Errors) Run(string mode, Dictionary<string, string> variables)
     {
         var (data, programs) = (_folder.CreateSubdirectory("data").FullName, _folder.CreateSubdirectory("bin").FullName);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Core;
 
-/// <summary>What a leader tells of a commit that all others wait for.</summary>
+/// <summary>How a leader reports a commit that blocks all other commits.</summary>
 public sealed class ClientWatchTests
 {
     private readonly ClientWatch _watch = new(Timing.Balanced);
@@ -18,7 +18,7 @@ public sealed class ClientWatchTests
         Assert.Equal([null, null, null, 7], new long?[] { null, 8, 7, 7 }.Select(Told));
     }
 
-    /// <summary>Its session no longer runs a statement, so it is not among the sessions at work.</summary>
+    /// <summary>The committing session no longer runs a statement, so it is not among the active sessions.</summary>
     [Fact]
     public void A_switchover_waits_for_a_large_commit()
     {
@@ -28,7 +28,7 @@ public sealed class ClientWatchTests
         Assert.Equal(5, ClearFor(null));
     }
 
-    /// <summary>It would wait for ever. The commit is still told.</summary>
+    /// <summary>The switchover would wait forever. The commit is still reported.</summary>
     [Fact]
     public void A_switchover_does_not_wait_for_a_commit_that_nobody_can_acknowledge()
     {

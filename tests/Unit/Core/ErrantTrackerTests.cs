@@ -21,7 +21,7 @@ public sealed class ErrantTrackerTests
         var report = tracker.ToReport(cloned, cloned);
         Assert.Equal((cloned, true), (report.Unread, report.Unreadable));
 
-        // This one may have ended an XA transaction.
+        // The node's own transaction may have ended an XA transaction.
         var more = cloned.Union(GtidSet.Of(Own, 1));
         Assert.False(tracker.ToReport(more, more).Unreadable);
     }

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Core;
 
-/// <summary>A node that went back to an earlier version says what its log holds beyond it.</summary>
+/// <summary>A downgraded node reports log entries that its version cannot read.</summary>
 public sealed class KeptLogTests
 {
     [Theory]

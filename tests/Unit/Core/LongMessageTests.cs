@@ -14,10 +14,10 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Unit.Core;
 
-/// <summary>Whatever a cluster has been through, its agents can tell each other. What cannot be told to one of them ends nobody.</summary>
+/// <summary>Messages fit into a frame whatever the cluster's history, and an oversized message crashes no agent.</summary>
 public sealed class LongMessageTests(ITestOutputHelper output)
 {
-    /// <summary>120,000 gaps, in numbers as long as a busy server's are after years.</summary>
+    /// <summary>120,000 gaps, with numbers as large as a busy server reaches after years.</summary>
     private static readonly GtidSet Long = WithGaps(120_000);
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class LongMessageTests(ITestOutputHelper output)
         {
             var leader = nodes[number % 3];
             var own = GtidSet.Of("00000002-0000-0000-0000-000000000001", 1, number);
-            // Of those before nothing is left at the end, so they may be quick.
+            // Earlier epochs are pruned by the end, so they use small sets to keep the test fast.
             var first = number > 5000 - (2 * ClusterState.HistoryLimit) ? Long.Union(own) : own;
             state = state.Apply(new OpenEpoch(ThreeNodes.Epoch(number, leader) with { FirstSet = first }));
             Assert.Equal(number, state.Current!.Number);
@@ -80,7 +80,7 @@ public sealed class LongMessageTests(ITestOutputHelper output)
         var log = new RecordedLog();
         var sender = new FrameSender(log);
         var address = new NodeAddress(two.Host, two.Port);
-        // What chance made cannot be said in fewer bytes.
+        // Random bytes cannot be compressed.
         var tooLong = new JoinAccepted(Convert.ToBase64String(RandomNumberGenerator.GetBytes(PeerCodec.MostBytes * 2)), "");
 
         sender.Send(one.Transport, [(two.Id, address, tooLong, false), (two.Id, address, new FoundingPledged("c"), false)]);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Core;
 
-/// <summary>Who speaks under an id: an agent, its next life, one whose disk went back, or two at once.</summary>
+/// <summary>Distinguishes senders with the same id: an agent, its restart, one with a rolled-back disk, or two at once.</summary>
 public sealed class MemberIdentitiesTests
 {
     private readonly MemberIdentities _memories = new(Timing.Lan);

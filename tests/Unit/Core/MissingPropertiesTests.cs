@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Core;
 
-/// <summary>The agent reads from the serialiser's metadata what may be null. Reflection on the types has to give the same answer.</summary>
+/// <summary>The agent reads nullability from the serialiser's metadata. Reflection must give the same result.</summary>
 public sealed class MissingPropertiesTests
 {
     [Fact]

@@ -12,7 +12,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Core;
 
 /// <summary>
-/// What is worth nothing when it is late goes by two ways; the rest, and whatever is too long for a packet, by the stream alone.
+/// Time-critical messages are sent both as a datagram and on the stream. Other messages, and those too long for a packet, use only the
+/// stream.
 /// </summary>
 public sealed class UrgencyTests
 {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>Every key of the configuration is changed on a living cluster, taken back, and changed while something goes wrong.</summary>
+/// <summary>Every configuration key is changed on a running cluster, reverted, and changed again with an injected fault.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class ChangedKeyTests
 {
@@ -24,7 +24,7 @@ public sealed class ChangedKeyTests
         var operations = stack.Cloud.Operations;
         await stack.BackAsync(row);
 
-        // And once more, with something that goes wrong in its midst: another thing for each row.
+        // Repeat the change with a fault in the middle; each row gets a different fault.
         if (operations > 0)
         {
             var number = Rows.All.TakeWhile(r => r != row).Count();
@@ -32,7 +32,7 @@ public sealed class ChangedKeyTests
         }
     }
 
-    /// <summary>Each operation of each change fails, or is where the run is killed, done or not.</summary>
+    /// <summary>At each operation of each change, the operation fails or the run is killed, before or after it takes effect.</summary>
     [Theory]
     [Trait("Length", "long")]
     [MemberData(nameof(Titles))]
@@ -50,7 +50,7 @@ public sealed class ChangedKeyTests
         }
     }
 
-    /// <param name="kind">Its lowest bits: whether the operation is done all the same, and whether the whole run is killed there.</param>
+    /// <param name="kind">Bit 0: the operation takes effect despite the fault. Bit 1: the whole run is killed there.</param>
     private static async Task FaultyAsync(Row row, int operation, int kind)
     {
         var stack = await LivingStack.OfAsync(row.Before);
@@ -58,7 +58,7 @@ public sealed class ChangedKeyTests
         _ = await stack.JudgedAsync(row.Changes, Fault.Nth(operation, done: (kind & 1) == 1, kills: (kind & 2) == 2));
         if (operation % 3 == 0)
         {
-            _ = await stack.JudgedAsync(row.Changes); // the same once more, before the second thoughts
+            _ = await stack.JudgedAsync(row.Changes); // retry before reverting
         }
 
         await stack.BackAsync(row);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>What the judge is there for: each of these happens where the stack lacks what keeps it from happening.</summary>
+/// <summary>Tests the judge: each test removes a safeguard from the stack and checks that the damage is detected.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class FoundTests
 {
@@ -28,7 +28,7 @@ public sealed class FoundTests
         Assert.True(await stack.UpAsync(), stack.Told);
         Assert.False(await stack.UpAsync(Changes("mysqlSettings", $$"""{"{{Rules.UnknownSetting}}": "500"}""")));
         Assert.True(await stack.UpAsync(), stack.Told);
-        Assert.Contains(Judge.Of(stack, good: true), wrong => wrong.EndsWith("and up said that all is well", StringComparison.Ordinal));
+        Assert.Contains(Judge.Of(stack, good: true), wrong => wrong.EndsWith("but up reported success", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class FoundTests
         stack.Without = Mends.WithoutWaiting;
         Assert.True(await stack.UpAsync(), stack.Told);
         stack.Without = Mends.WithOtherVolumesAndNoWait;
-        stack.Cloud.CreatesLate = "-prepare"; // it fails on the first machine, and the others are begun by then, however quick this one is
+        stack.Cloud.CreatesLate = "-prepare"; // delayed, so that the other machines have begun before it fails on the first one
         _ = await stack.UpAsync();
         Assert.Contains(stack.Cloud.Harm, harm => harm.EndsWith("are down at once", StringComparison.Ordinal));
     }

@@ -4,10 +4,10 @@ using Paths = MySqlHa.Infra.Plan.Paths;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>What must hold after every run, whatever was asked for and whatever went wrong.</summary>
+/// <summary>Invariants that must hold after every run, for any change and any fault.</summary>
 internal static class Judge
 {
-    /// <summary>One sentence for each thing that is not as it must be.</summary>
+    /// <summary>Returns one message for each violation.</summary>
     public static IReadOnlyList<string> Of(LivingStack stack, bool good)
     {
         var now = stack.Cloud.State;
@@ -17,17 +17,17 @@ internal static class Judge
             .. stack.State.Resources.Where(r => r.Replaced || r.PendingReplacement)
                 .Where(r => r.Type == Types.Volume && now.Data.ContainsKey(r.Id))
                 .Select(r => $"{r.Name} ({r.Id}) holds data and waits for its deletion"),
-            // A run that was refused did nothing to a machine that others have stopped.
+            // A refused run is not responsible for a machine that was stopped externally.
             .. now.Hosts.Where(h => !h.Value.Runs && (good || !stack.Cloud.StoppedByOthers.Contains(h.Key)))
                 .Where(h => !stack.WasKilled && !stack.Told.Contains(h.Value.Node, StringComparison.Ordinal))
-                .Select(h => $"{h.Value.Node} is stopped, and nothing said so"),
+                .Select(h => $"{h.Value.Node} is stopped, but the run did not report it"),
             .. good ? OfSuccess(stack)
                 : stack.WasKilled || stack.Told.Contains("error: ", StringComparison.Ordinal) ? []
-                : ["a run failed without a word"],
+                : ["a run failed without an error message"],
         ];
     }
 
-    /// <summary>A run that says that all is well: every node runs what the program wants, and the outputs lead to them.</summary>
+    /// <summary>After a successful run, every node runs the planned release and the outputs point to the nodes.</summary>
     private static IEnumerable<string> OfSuccess(LivingStack stack)
     {
         var now = stack.Cloud.State;
@@ -38,15 +38,15 @@ internal static class Judge
             var host = now.Hosts.Values.FirstOrDefault(h => h.Node == node);
             if (host?.Release != release)
             {
-                yield return $"{node} runs {host?.Release ?? "nothing"}, the program wants {release}, and up said that all is well";
+                yield return $"{node} runs {host?.Release ?? "nothing"}, the program wants {release}, but up reported success";
             }
             else if (!Rules.Serves(now, node))
             {
-                yield return $"{node} does not serve, and up said that all is well";
+                yield return $"{node} does not serve, but up reported success";
             }
             else if (host.Configuration.Contains(Paths.Scratch, StringComparison.Ordinal) && !now.Parts.ContainsKey(host.Scratch ?? ""))
             {
-                yield return $"{node} lacks its scratch volume, and up said that all is well";
+                yield return $"{node} lacks its scratch volume, but up reported success";
             }
         }
 
@@ -57,7 +57,7 @@ internal static class Judge
         }
 
         var ips = stack.State.Outputs["nodeIps"]!.AsArray().Select(ip => (string?)ip).ToList();
-        // What a killed run made last stands in no state: Pulumi itself tells of it, and the manual says what to do.
+        // The last resource that a killed run created is not in the state. Pulumi reports that, and the manual says what to do.
         var known = stack.State.Resources.Select(r => r.Id).ToHashSet();
         foreach (var (id, host) in now.Hosts.Where(h => known.Contains(h.Key) && !ips.Contains(Effects.PublicIp(now, h.Key))))
         {
@@ -66,7 +66,7 @@ internal static class Judge
 
         if (Text(stack, "adminPassword") != $"password-of-{now.Cluster.Id}" || Text(stack, "clientUser") != now.Cluster.ClientUser)
         {
-            yield return $"{Text(stack, "clientUser")} with {Text(stack, "adminPassword")} is nobody whom {now.Cluster.Id} knows";
+            yield return $"{Text(stack, "clientUser")} with {Text(stack, "adminPassword")} is not an account of {now.Cluster.Id}";
         }
     }
 

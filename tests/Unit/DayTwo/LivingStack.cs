@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>The program of infra/, its state, and the cloud that it runs in, from one <c>up</c> to the next.</summary>
+/// <summary>The Pulumi program in infra/, its state and its simulated cloud, kept across runs of <c>up</c>.</summary>
 internal sealed class LivingStack
 {
     private static readonly Dictionary<string, LivingStack> Founded = [];
@@ -26,20 +26,20 @@ internal sealed class LivingStack
 
     public StateFile State => _state;
 
-    /// <summary>What the last run told.</summary>
+    /// <summary>The output of the last run.</summary>
     public string Told { get; private set; } = "";
 
-    /// <summary>Whether the last run was killed, and nobody heard how it ended.</summary>
+    /// <summary>Whether the last run was killed before it could report a result.</summary>
     public bool WasKilled { get; private set; }
 
-    /// <summary>Changes what the program registers, to see what would come of it.</summary>
+    /// <summary>Transforms the resources that the program registers, to test the consequences.</summary>
     public ResourceTransformation? Without { get; set; }
 
-    /// <summary>An agent of another version than the one that the clusters are made with.</summary>
+    /// <summary>An agent archive of a different version than the one the clusters are created with.</summary>
     public static string AnotherArchive => Path.Combine(Folder.Value, "another.tar.gz");
 
-    /// <summary>A cluster that serves. It is made once for each configuration, and this is a copy.</summary>
-    /// <param name="before">What differs from the ordinary configuration.</param>
+    /// <summary>Returns a copy of a running cluster. The original is created once for each configuration.</summary>
+    /// <param name="before">Overrides of the default configuration.</param>
     public static async Task<LivingStack> OfAsync(IReadOnlyDictionary<string, string?>? before = null)
     {
         var configuration = new Dictionary<string, string>
@@ -64,7 +64,7 @@ internal sealed class LivingStack
         return new LivingStack(new Cloud(founded.Cloud.State), founded._state.Copy(), configuration);
     }
 
-    /// <param name="changes">Keys that differ from the configuration that it was made with; null: the key is not set.</param>
+    /// <param name="changes">Overrides of the initial configuration; a null value unsets the key.</param>
     public async Task<bool> UpAsync(
         IReadOnlyDictionary<string, string?>? changes = null, Fault? fault = null, bool preview = false, string stack = "dev")
     {
@@ -95,7 +95,7 @@ internal sealed class LivingStack
         }
     }
 
-    /// <summary>An <c>up</c> after which all must hold that always must.</summary>
+    /// <summary>Runs <c>up</c> and asserts all invariants.</summary>
     public async Task<bool> JudgedAsync(IReadOnlyDictionary<string, string?>? changes = null, Fault? fault = null)
     {
         var good = await UpAsync(changes, fault);
@@ -105,8 +105,8 @@ internal sealed class LivingStack
     }
 
     /// <summary>
-    /// The configuration is what it was at first: an <c>up</c> has to bring all nodes there. Where it says what somebody has to do before,
-    /// that is done.
+    /// Reverts to the initial configuration, to which <c>up</c> must bring all nodes. If a run asks for a manual step first, performs that
+    /// step.
     /// </summary>
     public async Task BackAsync(Row row)
     {
@@ -122,7 +122,7 @@ internal sealed class LivingStack
         }
     }
 
-    /// <summary>Starts a machine that the last run called stopped; deletes what a killed run left, as the manual says.</summary>
+    /// <summary>Follows the manual: starts machines that were reported as stopped, and deletes leftovers of a killed run.</summary>
     private bool IsHelped()
     {
         var now = Cloud.State;
@@ -132,18 +132,18 @@ internal sealed class LivingStack
         if (Told.Contains("may join anew with an empty data folder", StringComparison.Ordinal))
         {
             var removed = now.Hosts.Values.Where(h => !now.Cluster!.Members.Contains(h.Node)).Select(h => h.Mounted!).ToList();
-            Cloud.Outside("somebody empties what was removed", state => state with { Data = state.Data.RemoveRange(removed) });
+            Cloud.Outside("an operator wipes the removed nodes", state => state with { Data = state.Data.RemoveRange(removed) });
             return true;
         }
 
         if (stopped.Count > 0)
         {
-            Cloud.Outside("somebody starts what is stopped", state => stopped.Aggregate(state, Effects.Started));
+            Cloud.Outside("an operator starts the stopped machines", state => stopped.Aggregate(state, Effects.Started));
         }
 
         if (left.Count > 0)
         {
-            Cloud.Outside("somebody deletes what a killed run left", state => left.Aggregate(state, Effects.Deleted));
+            Cloud.Outside("an operator deletes the leftovers of a killed run", state => left.Aggregate(state, Effects.Deleted));
         }
 
         return stopped.Count + left.Count > 0;

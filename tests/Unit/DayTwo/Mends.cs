@@ -5,10 +5,10 @@ using Remote = Pulumi.Command.Remote;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>Takes out of the stack what keeps a living cluster from harm, so that a test sees that the judge would find it.</summary>
+/// <summary>Removes safeguards from the stack, so that tests can show that the judge detects the damage.</summary>
 internal static class Mends
 {
-    /// <summary>A step that failed is not run again when the configuration is back where it was.</summary>
+    /// <summary>A failed step is not run again after the configuration is reverted.</summary>
     public static ResourceTransformationResult? WithoutNotedChanges(ResourceTransformationArgs args)
     {
         if (args.Args is Local.CommandArgs command && Named(args, "-change"))
@@ -31,7 +31,7 @@ internal static class Mends
         return null;
     }
 
-    /// <summary>Nobody waits for a machine that something was done to.</summary>
+    /// <summary>The stack does not wait for a machine after modifying it.</summary>
     public static ResourceTransformationResult? WithoutWaiting(ResourceTransformationArgs args)
     {
         if (args.Args is Remote.CommandArgs command && Named(args, "-reach"))
@@ -42,7 +42,7 @@ internal static class Mends
         return null;
     }
 
-    /// <summary>A later release makes other volumes, and nobody waits for a machine that lost its own.</summary>
+    /// <summary>A later release replaces the volumes, and the stack does not wait for a machine that lost its volume.</summary>
     public static ResourceTransformationResult? WithOtherVolumesAndNoWait(ResourceTransformationArgs args)
     {
         if (args.Args is Aws.Ebs.VolumeArgs volume)

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>Data and keys of a production stack refuse to be deleted. What people may change by the manual can still be changed.</summary>
+/// <summary>A production stack protects its data and keys from deletion, but still allows the documented changes.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class ProtectedStackTests
 {
@@ -22,7 +22,7 @@ public sealed class ProtectedStackTests
     {
         var changes = Rows.All.First(row => row.Key == "sshPublicKey").Changes.ToDictionary();
         var stack = await LivingStack.OfAsync(Protected);
-        stack.Cloud.Outside("somebody adds the key on each machine", now => now with
+        stack.Cloud.Outside("an operator adds the key on each machine", now => now with
         {
             Hosts = now.Hosts.ToImmutableDictionary(host => host.Key, host => host.Value with { LoginKey = changes["sshPublicKey"]! }),
         });

@@ -1,10 +1,10 @@
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>One change of a living cluster's configuration.</summary>
-/// <param name="Key">What is changed; other keys that have to go along are among the changes.</param>
-/// <param name="Changes">Null: the key is not set any more.</param>
-/// <param name="OneWay">Once it is done there is no way back, and the program says so.</param>
-/// <param name="Before">What differs from the ordinary cluster before it is changed.</param>
+/// <summary>One change of a running cluster's configuration.</summary>
+/// <param name="Key">The key under test; the changes also include other keys that must change with it.</param>
+/// <param name="Changes">The new values; null unsets a key.</param>
+/// <param name="OneWay">The change cannot be reverted, and the program reports that.</param>
+/// <param name="Before">Overrides of the default configuration before the change.</param>
 public sealed record Row(
     string Key, string Title, IReadOnlyDictionary<string, string?> Changes, IReadOnlyDictionary<string, string?> Before,
     bool OneWay = false)

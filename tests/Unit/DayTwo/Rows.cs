@@ -4,7 +4,7 @@ using MySqlHa.Tests.Unit.Infra;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>Each key of the configuration, changed once on a living cluster. A key that is in no row fails a test.</summary>
+/// <summary>A change of each configuration key on a running cluster. A test fails if a key has no row.</summary>
 internal static class Rows
 {
     private const string Clients = """["10.9.0.0/16"]""";

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>Volumes for copies and proofs of backups come, grow and go on a living cluster.</summary>
+/// <summary>Scratch volumes for base copies and backup proofs are added, enlarged and removed on a running cluster.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class ScratchVolumeTests
 {
@@ -13,7 +13,7 @@ public sealed class ScratchVolumeTests
     public async Task They_come_grow_and_go_and_no_machine_is_stopped()
     {
         var stack = await LivingStack.OfAsync(new Dictionary<string, string?> { ["protectData"] = "true" });
-        var (parts, boots) = (stack.Cloud.State.Parts.Keys.ToHashSet(), Of(host => host.PublicIp)); // each start gives another one
+        var (parts, boots) = (stack.Cloud.State.Parts.Keys.ToHashSet(), Of(host => host.PublicIp)); // a restart changes the IP
 
         Assert.True(await stack.JudgedAsync(Sized(50)), stack.Told);
         Assert.All(stack.Cloud.State.Hosts.Values, host => Assert.Contains(Paths.Scratch, host.Configuration, StringComparison.Ordinal));

@@ -6,13 +6,13 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.DayTwo;
 
 /// <summary>
-/// Changes, faults and second thoughts in an order that nobody thought of. <c>DAYTWO_SEEDS=1000 ./test DayTwo.Sequence</c> tries more,
-/// <c>DAYTWO_SEED=17</c> one of them again.
+/// Random sequences of changes, faults and reverts. <c>DAYTWO_SEEDS=1000 ./test DayTwo.Sequence</c> runs more seeds; <c>DAYTWO_SEED=17</c>
+/// replays one.
 /// </summary>
 [Collection(PulumiCollection.Name)]
 public sealed class SequenceTests
 {
-    // What can be had together with any other on the ordinary cluster.
+    // Changes that can be combined with any other on the default cluster.
     private static readonly Row[] Able = [.. Rows.All.Where(row => row.Before.Count == 0 && !row.OneWay)];
 
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.DayTwo;
 
-/// <summary>AWS stops a machine, or somebody who saves money does.</summary>
+/// <summary>A machine is stopped by AWS, or by an operator to save money.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class StoppedMachineTests
 {
@@ -21,7 +21,7 @@ public sealed class StoppedMachineTests
         Assert.Equal(before, stack.State.Outputs["nodeIps"]!.ToJsonString());
     }
 
-    /// <summary>Each change of type stops a machine: with one that is off, two of three would be.</summary>
+    /// <summary>Changing the instance type stops a machine. With one already stopped, two of three would be down.</summary>
     [Fact]
     public async Task Another_type_waits_for_the_run_behind_the_one_that_starts_it()
     {

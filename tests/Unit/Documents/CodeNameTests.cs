@@ -27,7 +27,7 @@ public sealed partial class CodeNameTests
             NamesIn("`NodeCore.Step` is not `CLONE`, nor `Clone`.\n\nCode: `LeaseHolder`,\n`Founding`.\n\n`Lease`")
                 .Order(StringComparer.Ordinal));
 
-    /// <summary>Names in backquotes: those of several words anywhere, and all in a paragraph that begins with "Code:".</summary>
+    /// <summary>Finds names in backticks: multi-word names anywhere, and all names in a paragraph that begins with "Code:".</summary>
     private static IEnumerable<string> NamesIn(string text) =>
         from paragraph in text.Split("\n\n")
         from quoted in Quoted().Matches(paragraph)

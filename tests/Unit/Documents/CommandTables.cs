@@ -2,10 +2,10 @@ using System.CommandLine;
 
 namespace MySqlHa.Tests.Unit.Documents;
 
-/// <summary>The commands and options that there are, as rows of docs/reference.md.</summary>
+/// <summary>Renders all commands and options as rows of docs/reference.md.</summary>
 internal static class CommandTables
 {
-    // Nearly every command has these; they are told once.
+    // Nearly every command has these; they are documented once.
     private static readonly string[] Common = ["--address", "--token-file", "--ring-key", "--ca", "--plain", "--base-ip"];
 
     public static IEnumerable<string> Commands(RootCommand root, bool sandbox) =>

@@ -3,14 +3,14 @@ using MySqlHa.Configuration;
 
 namespace MySqlHa.Tests.Unit.Documents;
 
-/// <summary>The keys of agent.yaml, asked of the reader itself: what it says of a key that is none, and of a value that is none.</summary>
+/// <summary>Discovers the keys of agent.yaml from the reader's errors for an unknown key and for an invalid value.</summary>
 internal static class ConfigurationTable
 {
     public const string Required = "required";
     private const string None = "no-such-key";
     private const int LongestAllowed = 160;
 
-    // A key beside which others can be left out, where a mapping cannot be without it.
+    // The keys that a mapping requires; with these present, its other keys can be omitted.
     private static readonly Dictionary<string, string> Beside = new()
     {
         ["hooks"] = "directory: /h", ["telemetry"] = "otlp: 'http://127.0.0.1:4318'", ["timing"] = "lease: 1s",
@@ -18,12 +18,14 @@ internal static class ConfigurationTable
         ["webhooks[]"] = "url: 'http://127.0.0.1', events: '*'",
     };
 
-    /// <summary><c>group</c>, <c>ports.ring</c>, <c>webhooks[].url</c>, … with what is allowed; empty: too long for a table.</summary>
+    /// <summary>
+    /// <c>group</c>, <c>ports.ring</c>, <c>webhooks[].url</c>, … with the allowed values, which are empty if too long for a table.
+    /// </summary>
     public static IReadOnlyList<(string Key, string Allowed)> Keys { get; } = [.. Find()];
 
     public static IEnumerable<string> Rows => Keys.Select(k => Reference.Row($"`{k.Key}`", "DEFAULT", k.Allowed, "WHAT IT IS FOR"));
 
-    /// <summary>Of a row only the key, and what is allowed where that is said by the reader.</summary>
+    /// <summary>The generated part of a row: the key, and the allowed values if they come from the reader.</summary>
     public static string Fixed(string row)
     {
         var cells = Reference.Cells(row);
@@ -31,7 +33,7 @@ internal static class ConfigurationTable
         return Keys.Any(k => k.Key == key && k.Allowed.Length == 0) || cells.Length < 3 ? key : $"{key}: {cells[2]}";
     }
 
-    /// <summary>What is wrong with what a row says of the value without the key; null: nothing.</summary>
+    /// <summary>Checks the default that a row documents. Returns the problem, or null.</summary>
     public static string? WrongDefault(string row)
     {
         var cells = Reference.Cells(row);
@@ -62,7 +64,7 @@ internal static class ConfigurationTable
         return with == plain ? null : $"docs/reference.md: without {key} it is not as with {said}: {with} instead of {plain}";
     }
 
-    /// <summary>Whether an operator may not give mysqld this setting.</summary>
+    /// <summary>Whether the configuration refuses this mysqld setting.</summary>
     public static bool IsRefused(string setting) => Problems($"settings: {{{setting}: 1}}").Count > 0;
 
     private static IEnumerable<(string, string)> Find()
@@ -83,7 +85,7 @@ internal static class ConfigurationTable
     }
 
     private static string[] KnownIn(string yaml, string key) =>
-        Problems(yaml).FirstOrDefault(p => Plain(p.Key) == key && p.Wrong.StartsWith("is no key", StringComparison.Ordinal))
+        Problems(yaml).FirstOrDefault(p => Plain(p.Key) == key && p.Wrong.StartsWith("is not a known key", StringComparison.Ordinal))
             ?.Allowed.Split(", ") ?? [];
 
     private static string Allowed(string yaml, string key)
@@ -123,7 +125,7 @@ internal static class ConfigurationTable
         }
     }
 
-    /// <summary>The least configuration there is, and this.</summary>
+    /// <summary>The minimal configuration plus the given text.</summary>
     private static string Least(string more, string leaveOut)
     {
         string[] least = ["listen: 127.0.61.1", "data: /d", "ring-key: /k", "peers: [127.0.61.2]"];

@@ -6,19 +6,19 @@ namespace MySqlHa.Tests.Unit.Documents;
 
 /// <summary>A command line that a document shows.</summary>
 /// <param name="Place">File and line, for messages.</param>
-/// <param name="Words">Behind the program's name; brackets and alternatives of a synopsis are resolved to one way to write it.</param>
-/// <param name="Whole">It stands in a block of code, so that it is typed as it is; else it may lack words.</param>
+/// <param name="Words">The arguments; brackets and alternatives of a synopsis are resolved to one concrete form.</param>
+/// <param name="Whole">The command is in a code block, so it must be complete. Otherwise arguments may be missing.</param>
 internal sealed partial record DocumentedCommand(string Place, string Program, IReadOnlyList<string> Words, bool Whole)
 {
     public const string Mysqlha = "mysqlha";
     public const string Sandbox = "./sandbox";
 
-    /// <summary>Of the stack on machines of this host, which has a tree of commands of its own.</summary>
+    /// <summary>Whether the command targets the stack on local machines, which has its own command tree.</summary>
     public bool OnMachines => Words.TakeWhile(w => w != "--").Contains("--machines");
 
     public override string ToString() => $"{Place}: {Program} {string.Join(' ', Words)}";
 
-    /// <summary>What people read, and what the alert rules tell them to run.</summary>
+    /// <summary>The documentation, and the alert rules, which also suggest commands.</summary>
     public static IEnumerable<string> Files => Repository.Tracked.Where(f =>
         f is "README.md" or "CHANGELOG.md" or "CONTRIBUTING.md" or "docs/prometheus/mysqlha-alerts.yml"
         || (f.StartsWith("docs/", StringComparison.Ordinal) && f.EndsWith(".md", StringComparison.Ordinal)));
@@ -47,7 +47,7 @@ internal sealed partial record DocumentedCommand(string Place, string Program, I
                 end++;
             }
 
-            // Where a prompt is shown, only what stands behind one is typed; the rest is output.
+            // If the block shows prompts, only the text after a prompt is a command; the rest is output.
             var prompts = lines.Skip(i + 1).Take(end - i - 1).Any(IsPrompt);
             for (var at = i + 1; at < end; at++)
             {
@@ -66,7 +66,7 @@ internal sealed partial record DocumentedCommand(string Place, string Program, I
 
     private static bool IsPrompt(string line) => line.TrimStart().StartsWith("$ ", StringComparison.Ordinal);
 
-    /// <summary>What is wrong with it by the programs' own trees of commands; null: nothing.</summary>
+    /// <summary>Checks the command against the programs' command trees. Returns the problem, or null.</summary>
     public string? Wrong(RootCommand agents, RootCommand machines)
     {
         var root = OnMachines ? machines : agents;
@@ -107,7 +107,7 @@ internal sealed partial record DocumentedCommand(string Place, string Program, I
             : null;
     }
 
-    // That of a root is of the process it is in.
+    // A root command is named after the current process.
     private string NameOf(Command command) => command is RootCommand ? Program : command.Name;
 
     private static IEnumerable<DocumentedCommand> Of(string place, string line, bool whole)
@@ -130,7 +130,7 @@ internal sealed partial record DocumentedCommand(string Place, string Program, I
         }
     }
 
-    /// <summary>Of <c>[--to N]</c> and <c>3|5|7</c>, what one would type; nothing of an ellipsis.</summary>
+    /// <summary>Resolves <c>[--to N]</c> and <c>3|5|7</c> to a concrete argument, and drops an ellipsis.</summary>
     private static string OneOf(string word) => word[0] is '"' or '\'' ? word[1..^1] : word.Trim('[', ']', '…', '"').Split('|')[0];
 
     [GeneratedRegex("`([^`]+)`")]
@@ -139,11 +139,11 @@ internal sealed partial record DocumentedCommand(string Place, string Program, I
     [GeneratedRegex(@"\s#\s.*$")]
     private static partial Regex Comment();
 
-    // A pipe has room around it; the bars of a synopsis have not.
+    // A shell pipe has spaces around it; the bars in a synopsis do not.
     [GeneratedRegex(@"&&|;|\s\|\s|\$\(|\)""?|\s&$")]
     private static partial Regex Between();
 
-    // Variables before a command, and what else may lead to it.
+    // Variable assignments and other prefixes of a command.
     [GeneratedRegex(@"^\s*((sudo|time|while|do|if|!)\s+|[A-Z_]+=\S+\s+)*")]
     private static partial Regex Before();
 

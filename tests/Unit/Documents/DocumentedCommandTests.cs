@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Documents;
 
-/// <summary>What documents tell people to type can be typed.</summary>
+/// <summary>The commands, settings and links in the documents are valid.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed partial class DocumentedCommandTests
 {
@@ -97,7 +97,7 @@ public sealed partial class DocumentedCommandTests
     {
         try
         {
-            // Some keys want one of these beside them.
+            // Some keys require one of these to be set too.
             var values = new Dictionary<string, string>
             {
                 ["clientsFrom"] = "[\"10.0.0.0/8\"]",
@@ -128,7 +128,7 @@ public sealed partial class DocumentedCommandTests
         var target = path.Length == 0 ? file : Path.GetRelativePath(Repository.Root, full);
         if (!Repository.Tracked.Any(f => f == target || f.StartsWith(target.TrimEnd('/') + "/", StringComparison.Ordinal)))
         {
-            return $"{place}: the link leads to {target}, which there is not";
+            return $"{place}: the link points to {target}, which does not exist";
         }
 
         return heading.Length == 0 || Repository.Lines(target).Any(l => l.StartsWith('#') && Anchor(l) == heading)
@@ -136,11 +136,11 @@ public sealed partial class DocumentedCommandTests
             : $"{place}: {target} has no heading #{heading}";
     }
 
-    /// <summary>As it is made of a heading where these documents are shown.</summary>
+    /// <summary>The anchor that the Markdown renderer generates for a heading.</summary>
     private static string Anchor(string heading) =>
         NoAnchor().Replace(heading.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-');
 
-    // A secret comes from a file.
+    // Secrets are skipped because their values come from files.
     [GeneratedRegex(@"pulumi config set (?!--secret)(?:--path )?([^\s`]+) ([^\s`]+)")]
     private static partial Regex Setting();
 

@@ -4,10 +4,10 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Documents;
 
-/// <summary><c>docs/dump.sed</c> on what dumps have, also where it is not text.</summary>
+/// <summary>Runs <c>docs/dump.sed</c> on typical dump content, including binary data.</summary>
 public sealed class DumpFilterTests
 {
-    /// <summary>The schema mysql has hashes of passwords in it: bytes that are no characters in most locales.</summary>
+    /// <summary>The mysql schema holds password hashes, whose bytes are invalid characters in most locales.</summary>
     [LinuxTheory]
     [InlineData("C")]
     [InlineData("C.UTF-8")]
@@ -48,7 +48,7 @@ public sealed class DumpFilterTests
             await LocalShell.RunAsync("-s", $"printf -- '{Dump}' | sed -E -f '{filter}'"));
     }
 
-    /// <summary>As MySQL 5.7 and MariaDB write them. What only looks like it, in rows and comments, stays.</summary>
+    /// <summary>The input is as MySQL 5.7 and MariaDB write it. Similar text in rows and comments is unchanged.</summary>
     [LinuxTheory]
     [InlineData(
         "/*!50003 SET sql_mode              = 'STRICT_TRANS_TABLES,NO_AUTO_CREATE_USER,NO_ENGINE_SUBSTITUTION' */ ;",

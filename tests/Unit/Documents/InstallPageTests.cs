@@ -6,7 +6,7 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Documents;
 
 /// <summary>
-/// Each command of docs/install.md is typed by a test on booted machines: by <see cref="ByHandTests"/>, and <c>mysqlha install</c> by
+/// Each command of docs/install.md is run by a test on booted machines: by <see cref="ByHandTests"/>, and <c>mysqlha install</c> by
 /// <see cref="InstallCommandOnMachinesTests"/>.
 /// </summary>
 public sealed partial class InstallPageTests
@@ -15,13 +15,13 @@ public sealed partial class InstallPageTests
 
     private const string PutKey = "sudo install -m 0600 -o mysqlha -g mysqlha /dev/stdin /etc/mysqlha/ring.key";
 
-    /// <summary>Where a line is typed.</summary>
+    /// <summary>Where a command runs.</summary>
     internal enum On
     {
-        /// <summary>A Debian whose archive has no MySQL.</summary>
+        /// <summary>A Debian machine whose package archive has no MySQL.</summary>
         WithoutMysql,
 
-        /// <summary>The workstation, for three machines of their own.</summary>
+        /// <summary>The workstation, installing a separate set of three machines.</summary>
         OneCommand,
 
         /// <summary>All three machines.</summary>
@@ -39,7 +39,7 @@ public sealed partial class InstallPageTests
         Other,
     }
 
-    /// <summary>The blocks of code, in the order of the page, and what is said there.</summary>
+    /// <summary>The lines of the code blocks in page order, with their expected output.</summary>
     internal static readonly (On On, string Line, string Said)[] Lines =
     [
         (On.WithoutMysql, "apt-get install curl ca-certificates", ""),
@@ -65,7 +65,7 @@ public sealed partial class InstallPageTests
         (On.Workstation, $"ssh db1 sudo cat /etc/mysqlha/ring.key | ssh db3 {PutKey}", ""),
         (On.Each, "mysqlha agent --config /etc/mysqlha/agent.yaml --check", ""),
         (On.Each, "systemctl start mysqlha", ""),
-        (On.Each, "mysqlha wait", "is in order"),
+        (On.Each, "mysqlha wait", "is ready"),
         (On.Each, "mysqlha status", "leads"),
         (
             On.First,
@@ -93,7 +93,7 @@ public sealed partial class InstallPageTests
         (On.Other, "systemctl enable mysqlha-fence mysqlha-guard mysqlha", ""),
     ];
 
-    /// <summary>The block below "Moving to the package" in docs/operations.md, typed on a machine that was installed without it.</summary>
+    /// <summary>The block below "Moving to the package" in docs/operations.md, run on a machine that was installed without it.</summary>
     internal static readonly string[] Moving =
     [
         $"apt-get install ./mysqlha_{Repository.Version}_amd64.deb",
@@ -107,8 +107,8 @@ public sealed partial class InstallPageTests
     ];
 
     /// <summary>
-    /// Commands within sentences. They are typed in the same tests, on machines that the page has installed; what another test types is
-    /// named with it.
+    /// Inline commands, each with the name of the test that runs it. Most run in the same tests, on machines installed by following the
+    /// page.
     /// </summary>
     private static readonly Dictionary<string, string> InSentences = new()
     {

@@ -47,12 +47,12 @@ public sealed partial class MeasuredNumberTests
     public void A_copied_figure_is_seen(string line, string? number) =>
         Assert.Equal(number, Copied(line, Figures(["| ours | 7.76 (7.08–7.81) | 704 |"])).SingleOrDefault());
 
-    /// <summary>Medians in the tables, with a point and three digits at least: no other number looks like these by chance.</summary>
+    /// <summary>The tables' medians with a decimal point and at least three digits, which other numbers do not match by chance.</summary>
     private static HashSet<string> Figures(IEnumerable<string> report) =>
         report.Where(l => l.StartsWith("| ", StringComparison.Ordinal)).SelectMany(l => Number().Matches(Span().Replace(l, "")))
             .Select(m => m.Value).Where(n => n.Contains('.', StringComparison.Ordinal) && IsExact(n)).ToHashSet();
 
-    /// <summary>Also any exact number beside a link to the benchmarks.</summary>
+    /// <summary>Finds copied figures, and any exact number on a line that links to the benchmarks.</summary>
     private static IEnumerable<string> Copied(string line, HashSet<string> figures) =>
         Number().Matches(Link().Replace(line, "")).Select(m => m.Value)
             .Where(n => figures.Contains(n) || (line.Contains("(benchmarks.md", StringComparison.Ordinal) && IsExact(n)));
@@ -62,7 +62,7 @@ public sealed partial class MeasuredNumberTests
             ? Number().Matches(Link().Replace(paragraph, "")).Select(m => m.Value).Where(n => IsExact(n) && !known.Contains(n))
             : [];
 
-    /// <summary>Lines up to an empty one, to a row of a table, or to the next item of a list.</summary>
+    /// <summary>Splits the text at blank lines, table rows and list items.</summary>
     private static IEnumerable<string> Paragraphs(IEnumerable<string> lines) =>
         Begin().Split(string.Join('\n', lines));
 

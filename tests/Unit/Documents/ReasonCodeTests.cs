@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Documents;
 
-/// <summary>docs/reference.md says of each reason what it means and what to do, docs/operations.md of each alert.</summary>
+/// <summary>The meaning and the remedy are documented for each reason (docs/reference.md) and alert (docs/operations.md).</summary>
 public sealed partial class ReasonCodeTests
 {
     private const string Heading = "Reason codes";
@@ -13,7 +13,7 @@ public sealed partial class ReasonCodeTests
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
     private static readonly string[] Rooms = ["agent/Failover/", "agent/Core/", "agent/Runtime/"];
 
-    // What a node does when nothing is in its way; no member reports these (StatusReporter), they are in its log alone.
+    // Reasons for routine actions. Members do not report them (StatusReporter); they appear only in the node's log.
     private static readonly string[] OrderOfTheDay =
     [
         "access", "busy", "checked", "events", "follow", "following", "forget-source", "leading", "marker", "open", "promise", "promised",
@@ -31,7 +31,7 @@ public sealed partial class ReasonCodeTests
         [
             .. given.Where(c => !told.Contains(c))
                 .Select(c => $"docs/reference.md, '{Heading}': add this row: {Reference.Row($"`{c}`", "WHAT IT MEANS", "WHAT TO DO")}"),
-            .. told.Where(c => !given.Contains(c)).Select(c => $"docs/reference.md, '{Heading}': take out `{c}`, which nothing gives"),
+            .. told.Where(c => !given.Contains(c)).Select(c => $"docs/reference.md, '{Heading}': remove `{c}`, which is not used"),
             .. rows.Where(r => Reference.Cells(r) is not { Length: 3 } cells || cells.Any(c => c.Length == 0))
                 .Select(r => $"not three cells: {r}"),
         ]);
@@ -46,7 +46,7 @@ public sealed partial class ReasonCodeTests
             from alert in AlertRules.All
             from part in Parts
             where !sections.GetValueOrDefault(alert.Name, "").Contains($"**{part}.**", StringComparison.Ordinal)
-            select $"docs/operations.md, '{alert.Name}': says nothing under **{part}.**");
+            select $"docs/operations.md, '{alert.Name}': add a paragraph **{part}.**");
         string[] sample = ["## A", "**What it means.** x", "```", "# NAME", "```", "**What to do.** y", "## B", "**What to check.** z"];
         Assert.Equal("## A\n**What it means.** x\n\n\n\n**What to do.** y\n", SectionsOf(sample)["A"]);
     }
@@ -76,7 +76,7 @@ public sealed partial class ReasonCodeTests
         return sections;
     }
 
-    /// <summary>By the pure rooms, by steps on mysqld that fail, and by what answers load balancers and operators.</summary>
+    /// <summary>The codes used by the pure components, by failed mysqld steps, and in answers to load balancers and operators.</summary>
     private static IEnumerable<string> Given() =>
         from file in Repository.Sources
         where Rooms.Any(r => file.StartsWith(r, StringComparison.Ordinal))

@@ -9,7 +9,7 @@ internal sealed class Reference(string file, IReadOnlyList<string> all)
 
     public static Reference Of(string file) => new(file, Repository.Lines(file));
 
-    /// <summary>As many lines, those of blocks of code empty: in an output '#' begins no heading.</summary>
+    /// <summary>Blanks the lines of code blocks, so that a '#' in them is not read as a heading. Keeps the line count.</summary>
     public static IReadOnlyList<string> WithoutCode(IEnumerable<string> lines)
     {
         var within = false;
@@ -24,8 +24,8 @@ internal sealed class Reference(string file, IReadOnlyList<string> all)
         ];
     }
 
-    /// <summary>Rows below the heading, up to the next one; heads of tables left out.</summary>
-    /// <param name="deep">Those below its subheadings too.</param>
+    /// <summary>Rows below the heading, up to the next one; table headers are omitted.</summary>
+    /// <param name="deep">Whether to include the rows below its subheadings.</param>
     public IReadOnlyList<string> Rows(string heading, bool deep = false)
     {
         var rows = new List<string>();
@@ -56,10 +56,10 @@ internal sealed class Reference(string file, IReadOnlyList<string> all)
     public static string Row(params string[] cells) =>
         $"| {string.Join(" | ", cells.Select(c => c.Replace("|", @"\|", StringComparison.Ordinal)))} |";
 
-    /// <summary>What to do so that the table has exactly these rows.</summary>
+    /// <summary>Returns the edits needed for the table to have exactly these rows.</summary>
     public IEnumerable<string> Against(string heading, IEnumerable<string> expected) => Against(heading, expected, row => row);
 
-    /// <summary>The same of rows of which only a part is fixed, which <paramref name="part"/> gives; the rest is for people.</summary>
+    /// <summary>Compares only the part of each row that <paramref name="part"/> selects; the rest is free text.</summary>
     public IEnumerable<string> Against(string heading, IEnumerable<string> expected, Func<string, string> part)
     {
         var (there, wanted) = (Rows(heading), expected.ToList());
@@ -71,12 +71,12 @@ internal sealed class Reference(string file, IReadOnlyList<string> all)
 
         foreach (var row in there.Where(t => !wantedParts.Contains(part(t))))
         {
-            yield return $"{file}, '{heading}': take this row out: {row}";
+            yield return $"{file}, '{heading}': remove this row: {row}";
         }
 
         foreach (var twice in parts.GroupBy(p => p).Where(g => g.Count() > 1))
         {
-            yield return $"{file}, '{heading}': there twice: {twice.Key}";
+            yield return $"{file}, '{heading}': duplicate row: {twice.Key}";
         }
     }
 

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Documents;
 
-/// <summary>docs/reference.md says what the code says: nothing is missing, nothing is there that is not. A failure gives the row.</summary>
+/// <summary>docs/reference.md matches the code, with no missing or extra rows. A failure prints the row.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed partial class ReferenceTests
 {
@@ -44,7 +44,7 @@ public sealed partial class ReferenceTests
         Repository.None(Document.Rows("Keys").Select(ConfigurationTable.WrongDefault).OfType<string>());
     }
 
-    /// <summary>By the defaults of their keys, which are tried above.</summary>
+    /// <summary>Compares the ports with the documented defaults of their keys, which the test above verifies.</summary>
     [Fact]
     public void Ports()
     {
@@ -52,7 +52,7 @@ public sealed partial class ReferenceTests
         string[] keys = ["`ports.ring`", "`ports.http`", "`ports.mysql`", "`proxy.read-write`", "`proxy.read-only`"];
         Repository.None(Document.Against(
             "Ports",
-            keys.Select(k => Reference.Row(defaults[k], k, "tcp", "WHO COMES THERE")),
+            keys.Select(k => Reference.Row(defaults[k], k, "tcp", "WHO CONNECTS")),
             row => string.Join(' ', Reference.Cells(row).Take(2))));
     }
 
@@ -121,7 +121,7 @@ public sealed partial class ReferenceTests
             .Where(p => !p.StartsWith("/v1", StringComparison.Ordinal)).Select(p => Reference.Row($"`{p}`", "WHAT IT ANSWERS")),
         First));
 
-    /// <summary>Of the agent, of its package, of ./sandbox and of the tools; what a hook is given is in docs/hooks.md.</summary>
+    /// <summary>Covers the agent, its package, ./sandbox and the tools. Variables passed to hooks are in docs/hooks.md.</summary>
     [Fact]
     public void Variables_of_the_environment()
     {
@@ -156,15 +156,15 @@ public sealed partial class ReferenceTests
         Assert.Equal(
             [
                 @"x.md, 'Keys': add this row: | `d` | one\|two |",
-                "x.md, 'Keys': take this row out: | `b` | two |",
-                "x.md, 'Keys': take this row out: | `b` | three |",
-                "x.md, 'Keys': there twice: `b`",
+                "x.md, 'Keys': remove this row: | `b` | two |",
+                "x.md, 'Keys': remove this row: | `b` | three |",
+                "x.md, 'Keys': duplicate row: `b`",
             ],
             table.Against("Keys", expected, First));
-        Assert.Contains("x.md, 'Keys': take this row out: | `a` | one |", table.Against("Keys", [Reference.Row("`a`", "ONE")]));
+        Assert.Contains("x.md, 'Keys': remove this row: | `a` | one |", table.Against("Keys", [Reference.Row("`a`", "ONE")]));
     }
 
-    /// <summary>So much is known here that every family has a sample.</summary>
+    /// <summary>A view with enough data for every metric family to have a sample.</summary>
     private static ClusterView Everything
     {
         get

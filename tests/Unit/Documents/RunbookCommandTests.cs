@@ -6,9 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Documents;
 
 /// <summary>
-/// Each command of the cluster that docs/operations.md and the reason codes of docs/reference.md tell somebody to type is typed by
-/// <see cref="RunbookTests"/>, on a real cluster.
-/// What needs another situation has a test of its own, which is named here.
+/// <see cref="RunbookTests"/> runs, on a real cluster, each cluster command that docs/operations.md or the reason codes of
+/// docs/reference.md recommend. A command that needs a different setup has its own test, which is named here.
 /// </summary>
 public sealed class RunbookCommandTests
 {
@@ -16,8 +15,8 @@ public sealed class RunbookCommandTests
     private const string Tables = "docs/reference.md";
 
     /// <summary>
-    /// In this order. What is documented, what is typed here where that differs (F: a follower, L: the leader, A: an address), and what the
-    /// answer has in it. An exit code other than 0 stands before the answer.
+    /// The steps in order: the documented command, the command to run if it differs (F: a follower, L: the leader, A: an address), and text
+    /// that the output must contain. A non-zero exit code precedes that text.
     /// </summary>
     internal static readonly (string Documented, string Typed, string Said)[] Steps =
     [
@@ -57,7 +56,7 @@ public sealed class RunbookCommandTests
         ("./sandbox start 2", "", "node2"),
     ];
 
-    /// <summary>By the name of the test that types them: of these situations it makes its own.</summary>
+    /// <summary>Commands that need their own setup, with the name of the test that runs them.</summary>
     private static readonly Dictionary<string, string> Elsewhere = new()
     {
         ["./sandbox replace 2"] = nameof(ChangingClusterTests),
@@ -72,7 +71,7 @@ public sealed class RunbookCommandTests
         ["mysqlha ring new"] = "ProgramTests",
     };
 
-    /// <summary>A command's name in a sentence, without what it needs to be typed: DocumentedCommandTests sees that it is there.</summary>
+    /// <summary>Commands mentioned by name only, without arguments. DocumentedCommandTests checks that they exist.</summary>
     private static readonly HashSet<string> Names =
     [
         "mysqlha add", "mysqlha config", "mysqlha config set", "mysqlha drill", "mysqlha election", "mysqlha failover", "mysqlha stop",
@@ -89,14 +88,14 @@ public sealed class RunbookCommandTests
             .Select(c => $"{c.Program} {string.Join(' ', c.Words)}").ToHashSet();
         var known = Steps.Select(s => s.Documented).Concat(Elsewhere.Keys).Concat(Names).ToHashSet();
         Repository.None(documented.Except(known).Select(
-            c => $"{Runbooks} or {Tables}: '{c}' is typed by no test: add it to {nameof(RunbookCommandTests)}"));
+            c => $"{Runbooks} or {Tables}: '{c}' is not run by any test: add it to {nameof(RunbookCommandTests)}"));
         Repository.None(known.Except(documented).Select(
-            c => $"{Runbooks} and {Tables} do not show '{c}' any more: take it out of {nameof(RunbookCommandTests)}"));
+            c => $"{Runbooks} and {Tables} do not show '{c}' any more: remove it from {nameof(RunbookCommandTests)}"));
         var tests = Assembly.GetExecutingAssembly().GetTypes().Select(t => t.Name).ToHashSet();
         Assert.Empty(Elsewhere.Values.Except(tests));
     }
 
-    /// <summary>Without it mysqld wants a folder that the cloud's machines lack. The wrapper of the tests' mysqld hides that.</summary>
+    /// <summary>Without this option mysqld requires a folder that cloud machines lack. The tests' mysqld wrapper hides that.</summary>
     [Fact]
     public void Each_mysqld_that_a_runbook_starts_needs_no_folder_for_files()
     {

@@ -9,8 +9,8 @@ using MySqlHa.Tests.Unit.Infra;
 namespace MySqlHa.Tests.Unit.Engine;
 
 /// <summary>
-/// The program, run again and again by an engine that keeps its state as Pulumi does, in an account that remembers what was done to it.
-/// Steps on machines succeed unless one is to fail.
+/// Runs the program repeatedly on an engine that keeps state as Pulumi does, against a fake account that records all operations. Steps on
+/// machines succeed unless the test makes one fail.
 /// </summary>
 internal sealed class CloudStory : IProvider
 {
@@ -19,7 +19,7 @@ internal sealed class CloudStory : IProvider
     private const string Instance = "aws:ec2/instance:Instance";
     private const string Running = "aws:ec2transitgateway/instanceState:InstanceState";
 
-    // Inputs that a resource keeps for life, by its type.
+    // Inputs that force a replacement, by resource type.
     private static readonly Dictionary<string, string[]> Fixed = new()
     {
         [Volume] = ["availabilityZone", "encrypted", "kmsKeyId"],
@@ -38,12 +38,12 @@ internal sealed class CloudStory : IProvider
     /// <summary>Name of the step that fails.</summary>
     public string? Fails { get; set; }
 
-    /// <summary>What the last run told.</summary>
+    /// <summary>The output of the last run.</summary>
     public string Told { get; private set; } = "";
 
     public IReadOnlyList<ResourceState> Resources => _state.Resources;
 
-    /// <summary>Steps that ran on machines, machines that stopped and started, and volumes that were deleted, in their order.</summary>
+    /// <summary>Returns and clears the recorded events, in order: remote steps, machine stops and starts, and volume deletions.</summary>
     public IReadOnlyList<string> Done()
     {
         var done = _done.ToArray();
@@ -73,10 +73,10 @@ internal sealed class CloudStory : IProvider
         }
     }
 
-    /// <summary>By hand, in AWS.</summary>
+    /// <summary>Stops a machine in AWS, outside the stack.</summary>
     public void Stop(string machine) => _off[IdOf(machine)] = true;
 
-    /// <summary>Pulumi knows of it no longer, and makes another.</summary>
+    /// <summary>Removes a resource from the state, so that Pulumi creates a new one.</summary>
     public void Forget(string name) => _state.Remove(_state.Resources.Last(resource => resource.Name == name));
 
     public bool IsOff(string machine) => _off.ContainsKey(IdOf(machine));
@@ -169,7 +169,7 @@ internal sealed class CloudStory : IProvider
 
     private string IdOf(string name) => _state.Resources.Last(resource => resource.Name == name && !resource.Replaced).Id;
 
-    /// <summary>This one for every type.</summary>
+    /// <summary>Returns the same provider for every type.</summary>
     private sealed class All(IProvider one) : Dictionary<string, IProvider>, IReadOnlyDictionary<string, IProvider>
     {
         IProvider IReadOnlyDictionary<string, IProvider>.this[string key] => one;

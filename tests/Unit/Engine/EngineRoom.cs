@@ -5,19 +5,19 @@ using Local = Pulumi.Command.Local;
 
 namespace MySqlHa.Tests.Unit.Engine;
 
-/// <summary>A folder with a state and a diary, in which the commands of the programs write a line each.</summary>
+/// <summary>A folder with a state file and a trace file, to which each command of a test program appends a line.</summary>
 public sealed class EngineRoom : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mha-engine-");
 
     public string StatePath => Path.Combine(_folder.FullName, "state.json");
 
-    /// <summary>What the last run told.</summary>
+    /// <summary>The output of the last run.</summary>
     public string Told { get; private set; } = "";
 
     private string DiaryPath => Path.Combine(_folder.FullName, "diary");
 
-    /// <summary>What was written since the last look.</summary>
+    /// <summary>Returns the lines written since the last call.</summary>
     public IReadOnlyList<string> Diary()
     {
         if (!File.Exists(DiaryPath))
@@ -30,17 +30,17 @@ public sealed class EngineRoom : IDisposable
         return lines;
     }
 
-    /// <summary>Text of a command that writes a line into the diary.</summary>
+    /// <summary>A shell command that appends a line to the trace.</summary>
     public string Write(string line) => $"echo '{line}' >>'{DiaryPath}'";
 
-    /// <summary>Text of a command for another one to wait for.</summary>
+    /// <summary>A shell command that sets a signal for another command to wait for.</summary>
     public string Tell(string word) => $"touch '{Path.Combine(_folder.FullName, word)}'";
 
-    /// <summary>Text of a command that waits for another one's word, half a minute at most.</summary>
+    /// <summary>A shell command that waits up to 30 s for another command's signal.</summary>
     public string WaitFor(string word) =>
         $"for i in $(seq 600); do [ ! -e '{Path.Combine(_folder.FullName, word)}' ] || break; sleep 0.05; done";
 
-    /// <summary>A command that notes its making and its end.</summary>
+    /// <summary>A command resource that traces its creation, update and deletion.</summary>
     public Local.Command Noted(string name, string trigger = "", CustomResourceOptions? options = null, string? create = null) => new(
         name,
         new Local.CommandArgs

@@ -6,7 +6,7 @@ using Local = Pulumi.Command.Local;
 
 namespace MySqlHa.Tests.Unit.Engine;
 
-/// <summary>As Pulumi's, the engine knows a resource by its parents' types, its own type and its name, and by its aliases.</summary>
+/// <summary>Like Pulumi, the engine identifies a resource by its parents' types, its own type and name, and its aliases.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class IdentityTests : IDisposable
 {
@@ -21,7 +21,7 @@ public sealed class IdentityTests : IDisposable
         Assert.True(await _room.UpAsync(_ => In(new Group("t:a:Two", "g"), "x")));
         Assert.Equal(["+x", "+x", "-x"], _room.Diary());
 
-        // The parent's own name is no part of it.
+        // The parent's name is not part of the identity.
         Assert.True(await _room.UpAsync(_ => In(new Group("t:a:Two", "h"), "x")));
         Assert.Empty(_room.Diary());
     }
@@ -35,7 +35,7 @@ public sealed class IdentityTests : IDisposable
         Assert.DoesNotContain("-old", _room.Diary());
         Assert.Equal("new", Assert.Single(new StateFile(_room.StatePath).Resources).Name);
 
-        // Once it is known by its new name, the alias may go; without one, another name is another resource.
+        // Once the state has the new name, the alias can be removed. Without an alias, a new name is a new resource.
         Assert.True(await _room.UpAsync(_ => _room.Noted("new")));
         Assert.DoesNotContain("-new", _room.Diary());
         Assert.True(await _room.UpAsync(_ => _room.Noted("last")));

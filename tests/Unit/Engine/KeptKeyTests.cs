@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Engine;
 
-/// <summary>Another ssh key would shut the stack out of its machines.</summary>
+/// <summary>Replacing the ssh key would lock the stack out of its machines.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class KeptKeyTests : IDisposable
 {
@@ -21,7 +21,7 @@ public sealed class KeptKeyTests : IDisposable
         var made = await PairAsync();
         Assert.StartsWith("ssh-ed25519 ", made.Public, StringComparison.Ordinal);
 
-        // As the first release noted it: by a script, and with no interpreter.
+        // The state as the first release wrote it: a script and no interpreter.
         var state = new StateFile(_room.StatePath);
         var old = Assert.Single(state.Resources);
         state.Change(old, old with
@@ -31,7 +31,7 @@ public sealed class KeptKeyTests : IDisposable
         Assert.Equal(made, await PairAsync());
         Assert.Contains("Resources: 1 unchanged", _room.Told, StringComparison.Ordinal);
 
-        // As another desk did.
+        // The state as another workstation wrote it.
         state = new StateFile(_room.StatePath);
         old = Assert.Single(state.Resources);
         var there = old.Inputs.DeepClone().AsObject();

@@ -2,7 +2,7 @@ using Pulumi;
 
 namespace MySqlHa.Tests.Unit.Engine;
 
-/// <summary>A program given as code.</summary>
+/// <summary>A stack whose program is a delegate.</summary>
 internal sealed class ProgramStack : Stack
 {
     public ProgramStack(StackOptions options, Action<ProgramStack> program)

@@ -7,7 +7,7 @@ using StackRun = MySqlHa.Tests.Unit.Infra.StackRun;
 
 namespace MySqlHa.Tests.Unit.Engine;
 
-/// <summary>What the stack on machines makes, and what it only writes down.</summary>
+/// <summary>Which resources the stack on local machines creates, and which it only records.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class ProvidersTests
 {
@@ -27,7 +27,7 @@ public sealed class ProvidersTests
     {
         var state = new StateFile(path: null);
         var refused = await Assert.ThrowsAsync<MachinesException>(() => new AbsentProvider().CreateAsync("b", [], state, default));
-        Assert.StartsWith("backup.to 'new': there is no S3 without AWS: none, ", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith("backup.to 'new': there is no S3 without AWS: set backup.to to none ", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ using Local = Pulumi.Command.Local;
 
 namespace MySqlHa.Tests.Unit.Engine;
 
-/// <summary>What a failure, a replacement and a killed run leave in the state, and what the next run makes of it.</summary>
+/// <summary>The state after a failure, a replacement or a killed run, and how the next run handles it.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class ReplacementTests : IDisposable
 {
@@ -48,7 +48,7 @@ public sealed class ReplacementTests : IDisposable
     [Fact]
     public async Task What_goes_first_takes_along_what_could_not_keep_its_inputs()
     {
-        // b has another trigger with each a, c only another text, d waits for a and takes nothing of it.
+        // The trigger of b and the command text of c depend on a's output; d only depends on it for ordering.
         void Program(string trigger)
         {
             var first = new CustomResourceOptions { DeleteBeforeReplace = true };
@@ -79,7 +79,7 @@ public sealed class ReplacementTests : IDisposable
         Assert.Equal(["+a1", "-a1"], _room.Diary());
         Assert.True(Assert.Single(new StateFile(_room.StatePath).Resources).PendingReplacement);
 
-        // Nothing of it has changed, and it is gone all the same.
+        // The inputs are unchanged, but the resource was deleted.
         Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1", options)));
         Assert.Equal(["+a1"], _room.Diary());
         Assert.False(Assert.Single(new StateFile(_room.StatePath).Resources).PendingReplacement);

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Engine;
 
-/// <summary>Changes, failures and second thoughts, one after the other on one cluster.</summary>
+/// <summary>Sequences of changes, failures and reverts on one cluster.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class SecondThoughtsStoryTests
 {
@@ -23,7 +23,7 @@ public sealed class SecondThoughtsStoryTests
         var done = _cloud.Done();
         Assert.Superset(
             new HashSet<string> { "node1-stage", "node1-first-round", "node1-second-round", "node3-second-round" }, done.ToHashSet());
-        // What keeps a node out must not be waited for before it is taken back.
+        // The stack must not wait for the node before reverting the setting that keeps it down.
         Assert.DoesNotContain(done, step => step.EndsWith("-reach", StringComparison.Ordinal));
         await UpAsync();
         Assert.Empty(_cloud.Done());

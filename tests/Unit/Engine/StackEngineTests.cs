@@ -6,7 +6,7 @@ using Local = Pulumi.Command.Local;
 
 namespace MySqlHa.Tests.Unit.Engine;
 
-/// <summary>The engine that runs the stack on machines does what Pulumi's does, tried with commands on this host.</summary>
+/// <summary>The engine that runs the stack on machines behaves like Pulumi's. Tested with local commands.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class StackEngineTests : IDisposable
 {
@@ -55,7 +55,7 @@ public sealed class StackEngineTests : IDisposable
         void Plain(string text) => _ = new Local.Command("b", new Local.CommandArgs { Create = _room.Write(text) });
         Assert.True(await _room.UpAsync(_ => Plain("third")));
         Assert.True(await _room.UpAsync(_ => Plain("fourth")));
-        Assert.Equal(["third", "-a", "fourth"], _room.Diary()); // without a text for updates it is made once more
+        Assert.Equal(["third", "-a", "fourth"], _room.Diary()); // without an update command, create runs again
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class StackEngineTests : IDisposable
         Assert.Contains("command:local:Command a: protected", _room.Told, StringComparison.Ordinal);
         Assert.Equal(["+a1"], _room.Diary());
 
-        // Unprotected by an up, it goes.
+        // After an up removes the protection, the resource can be destroyed.
         Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1")));
         Assert.True(await _room.DestroyAsync());
         Assert.Equal(["-a1"], _room.Diary());

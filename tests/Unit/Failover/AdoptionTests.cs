@@ -7,8 +7,8 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 namespace MySqlHa.Tests.Unit.Failover;
 
 /// <summary>
-/// The controller's part in beginning a cluster with data that one node brings. The moment in which that data is on one node only is
-/// too short for random faults to hit, so it is set up here.
+/// How the controller founds a cluster with one node's existing data. The window in which only that node has the data is too short for
+/// random faults to hit, so these tests construct it.
 /// </summary>
 public sealed class AdoptionTests
 {
@@ -54,7 +54,7 @@ public sealed class AdoptionTests
     {
         var closed = Founded with { Epochs = [First(Brought)] };
 
-        // Nobody acknowledged a commit of the epoch, so by the epoch alone two empty nodes would be enough.
+        // No commit of the epoch was acknowledged, so without the adoption rule two empty nodes would be enough.
         var empty = Seen(closed, Promised(A, GtidSet.Empty), Promised(B, GtidSet.Empty));
         Assert.Null(ControllerPolicy.Decide(empty).Proposal);
         var mutant = empty with { Rules = new ControllerRules { CoverAdoptedData = false } };

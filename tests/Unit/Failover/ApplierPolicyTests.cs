@@ -5,7 +5,7 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>What happens to a follower whose applier ended again and again with the same error.</summary>
+/// <summary>Handling a follower whose applier repeatedly stops with the same error.</summary>
 public sealed class ApplierPolicyTests
 {
     [Theory]
@@ -40,11 +40,13 @@ public sealed class ApplierPolicyTests
         Assert.IsType<MysqldAction.StartApplier>(ApplierPolicy.RepairFirst(seen, open));
 
         var applying = seen.Mysqld with { Status = seen.Mysqld.Status! with { ApplierRunning = true, ApplierErrorNumber = 0 } };
-        Assert.IsType<MysqldAction.Hold>(ApplierPolicy.RepairFirst(seen with { Mysqld = applying with { ApplierOnTrial = true } }, open));
+        Assert.IsType<MysqldAction.Hold>(
+            ApplierPolicy.RepairFirst(seen with { Mysqld = applying with { ApplierOnTrial = true } }, open));
         Assert.Null(ApplierPolicy.RepairFirst(seen with { Mysqld = applying }, open));
     }
 
-    private static MysqldAction? Decide(int error) => Seen(error) is var seen ? ApplierPolicy.MendApplier(seen, seen.State.Current!) : null;
+    private static MysqldAction? Decide(int error) =>
+        Seen(error) is var seen ? ApplierPolicy.MendApplier(seen, seen.State.Current!) : null;
 
     private static MysqldInput Seen(int error)
     {

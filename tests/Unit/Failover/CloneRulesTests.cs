@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>What MySQL's CLONE refuses is known before anything is given up for it.</summary>
+/// <summary>Conditions under which MySQL's CLONE would fail are detected before any data is discarded.</summary>
 public sealed class CloneRulesTests
 {
     private static readonly CloneFacts Usual = new("utf8mb4", "utf8mb4_0900_ai_ci", "16384", "ibdata1:12M:autoextend", "0", 64 << 20);

@@ -58,7 +58,7 @@ public sealed class ClusterSettingsTests
         Assert.Equal((2, 0), (local.Begun.Version, local.Refused));
         local = local.Fell("no").Starting(bad);
         Assert.Equal((1, 2, "no"), (local.Begun.Version, local.Refused, local.RefusedBecause));
-        Assert.Same(local, local.Fell("something else")); // these are not the settings' fault
+        Assert.Same(local, local.Fell("something else")); // not caused by the settings
         Assert.Equal(2, local.TriedAgain().Starting(bad).Begun.Version);
         Assert.Equal(3, local.Starting(bad with { Version = 3 }).Begun.Version);
 

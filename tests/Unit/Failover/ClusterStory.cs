@@ -6,8 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Failover;
 
 /// <summary>
-/// Three nodes without a network, a clock or a disk. A step asks the real policies what one of them, or the controller, does next, and does
-/// that to the state that the next step finds.
+/// Three nodes without a network, clock or disk. Each step asks the real policies for the next action of a node or the controller, and
+/// applies it to the state.
 /// </summary>
 internal sealed class ClusterStory
 {
@@ -39,10 +39,10 @@ internal sealed class ClusterStory
         }
     }
 
-    /// <param name="given">What is so, for the reader.</param>
-    /// <param name="who">Decides: <c>A</c>, <c>B</c>, <c>C</c> or <c>controller</c>.</param>
-    /// <param name="then">How what it decides begins.</param>
-    /// <param name="change">What happens before.</param>
+    /// <param name="given">Describes the situation for the reader.</param>
+    /// <param name="who">The deciding party: <c>A</c>, <c>B</c>, <c>C</c> or <c>controller</c>.</param>
+    /// <param name="then">The expected prefix of the decision's description.</param>
+    /// <param name="change">An event to apply before the decision.</param>
     public ClusterStory Step(string given, string who, string then, Action<ClusterStory>? change = null)
     {
         change?.Invoke(this);
@@ -160,7 +160,7 @@ internal sealed class ClusterStory
         }
     }
 
-    /// <summary>What it did; null: a detail that is none of the story.</summary>
+    /// <summary>Applies an action and returns its description, or null for a detail that the steps omit.</summary>
     private string? Do(NodeId node, MysqldAction act)
     {
         switch (act)

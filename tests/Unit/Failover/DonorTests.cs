@@ -6,7 +6,7 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>Whom an empty node A clones from, where B follows and C leads.</summary>
+/// <summary>Choosing the clone donor for an empty node A, while B follows and C leads.</summary>
 public sealed class DonorTests
 {
     private static readonly GtidSet Data = GtidSet.Of("11111111-1111-1111-1111-111111111111", 1);

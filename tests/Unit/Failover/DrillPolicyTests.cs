@@ -6,7 +6,7 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>When a failover may be made to happen for practice.</summary>
+/// <summary>When a failover drill is allowed.</summary>
 public sealed class DrillPolicyTests
 {
     private static readonly GtidSet All = GtidSet.Parse("11111111-aaaa-11ef-8000-000000000001:1-9");
@@ -26,7 +26,8 @@ public sealed class DrillPolicyTests
     {
         Assert.Equal(["paused"], Codes(Whole() with { State = State() with { Paused = true } }));
         Assert.Equal(["planned"], Codes(Whole() with { State = State() with { Plan = new PlannedSwitchover(A, null, 5, 1) } }));
-        Assert.Equal(["switchover-under-way"], Codes(Whole() with { State = State() with { Switchover = new Switchover(1, null, "x") } }));
+        Assert.Equal(
+            ["switchover-under-way"], Codes(Whole() with { State = State() with { Switchover = new Switchover(1, null, "x") } }));
         Assert.Equal(["not-established"], Codes(Whole() with { State = Founded.Apply(new OpenEpoch(Epoch(1, A))) }));
         Assert.Equal(["no-leader"], Codes(Whole() with { State = Founded }));
         Assert.Equal(["leader-not-ready"], Codes(With(Reports()[A] with { Understands = 0 })));

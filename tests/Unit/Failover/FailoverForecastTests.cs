@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>What is said beforehand of a failover, and that it is what LeaderSelection does then.</summary>
+/// <summary>The failover forecast, and that it matches the later decision of LeaderSelection.</summary>
 public sealed class FailoverForecastTests
 {
     internal static readonly NodeId A = NodeId.Parse(new string('a', 32));
@@ -84,7 +84,7 @@ public sealed class FailoverForecastTests
             var seen = Seen(voters, [Leader(10), .. reports]);
             var told = FailoverForecast.Of(seen);
 
-            // Then it happens: the epoch is closed, and all who can have promised what they hold.
+            // Now the leader is lost: the epoch is closed, and every reporting node has promised its GTID set.
             var closed = seen.State.Current! with { Closed = true, CloseReason = "lost" };
             var then = seen with
             {
@@ -97,7 +97,8 @@ public sealed class FailoverForecastTests
             };
             var decision = ControllerPolicy.Decide(then);
             Assert.Equal((decision.Proposal as OpenEpoch)?.Epoch.Leader, told.Next);
-            Assert.Equal(decision.Reasons.Select(r => r.Code), told.Obstacles.Where(o => o.Code != "no-quorum-left").Select(r => r.Code));
+            Assert.Equal(
+                decision.Reasons.Select(r => r.Code), told.Obstacles.Where(o => o.Code != "no-quorum-left").Select(r => r.Code));
             Assert.All(told.Members, m => Assert.NotEqual(m.Rank > 0, m.Reasons.Length > 0));
         }
     }

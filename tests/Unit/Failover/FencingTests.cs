@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>A node that must not serve as it is: without a guard, or with a mysqld that waits for room on the disk.</summary>
+/// <summary>Nodes that must not keep serving: those without a guard, or whose mysqld waits for disk space.</summary>
 public sealed class FencingTests
 {
     private static readonly NodeId A = NodeId.Parse(new string('a', 32));
@@ -37,7 +37,8 @@ public sealed class FencingTests
             Reports(Follower with { RoleEpoch = 1 }),
         })
         {
-            Assert.IsNotType<MysqldAction.Kill>(MysqldPolicy.Decide(Seen(MysqldRole.Leading) with { Unguarded = true, Reports = reports }));
+            Assert.IsNotType<MysqldAction.Kill>(
+                MysqldPolicy.Decide(Seen(MysqldRole.Leading) with { Unguarded = true, Reports = reports }));
         }
     }
 

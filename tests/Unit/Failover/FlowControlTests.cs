@@ -22,7 +22,7 @@ public sealed class FlowControlTests
         }
 
         Assert.Equal(500_000, delay);
-        Assert.Equal(delay, FlowControl.Next(delay, 11, fallsBack: false, Ten)); // They catch up.
+        Assert.Equal(delay, FlowControl.Next(delay, 11, fallsBack: false, Ten)); // The followers are catching up.
         Assert.Equal(delay, FlowControl.Next(delay, 8, fallsBack: true, Ten));
         for (var second = 0; second < 60 && delay > 0; second++)
         {

@@ -5,7 +5,7 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>When A, whose mysqld was started anew, follows C, which leads.</summary>
+/// <summary>When A, after a restart of its mysqld, starts to follow the leader C.</summary>
 public sealed class FollowingTests
 {
     private static readonly MysqldInput Seen = DonorTests.Seen(clonesFailed: 0) with { Local = LocalRecord.Initial };

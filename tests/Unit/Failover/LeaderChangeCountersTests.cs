@@ -7,7 +7,7 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>What a node counts of changes of leader: each once, as what it was, and only what is news.</summary>
+/// <summary>A node counts each leader change once and by its kind, and does not count replayed entries.</summary>
 public sealed class LeaderChangeCountersTests
 {
     private static readonly EpochPhases Crash = new() { Zero = PhaseZero.MysqldEnd, Detect = 4, Close = 12, Writable = 130, Clients = 140 };
@@ -73,7 +73,8 @@ public sealed class LeaderChangeCountersTests
 
         var dropped = new Log(First).Does(new StartSwitchover(1, B, "x"), new DropSwitchover(1, "B is gone")).Book.Counts;
         Assert.Equal([(ChangeKind.Switchover, ChangeOutcome.Dropped)], dropped.Outcomes.Keys);
-        var cancelled = new Log(First).Does(new StartSwitchover(1, B, "x"), new DropSwitchover(1, "no") { Cancelled = true }).Book.Counts;
+        var cancelled = new Log(First).Does(
+            new StartSwitchover(1, B, "x"), new DropSwitchover(1, "no") { Cancelled = true }).Book.Counts;
         Assert.Equal([(ChangeKind.Switchover, ChangeOutcome.Cancelled)], cancelled.Outcomes.Keys);
     }
 
@@ -85,7 +86,8 @@ public sealed class LeaderChangeCountersTests
         Assert.Empty(log.Book.Counts.Outcomes);
 
         log.News = true;
-        Assert.Equal([(ChangeKind.Switchover, ChangeOutcome.Established)], log.Does(new EstablishEpoch(2, null)).Book.Counts.Outcomes.Keys);
+        Assert.Equal(
+            [(ChangeKind.Switchover, ChangeOutcome.Established)], log.Does(new EstablishEpoch(2, null)).Book.Counts.Outcomes.Keys);
     }
 
     [Fact]
@@ -116,7 +118,7 @@ public sealed class LeaderChangeCountersTests
 
     private static ClusterState First => Founded.Apply(new OpenEpoch(Epoch(1, A))).Apply(new EstablishEpoch(1, null));
 
-    /// <summary>A log that a book is told of as a node tells it: what changes nothing is not told.</summary>
+    /// <summary>Passes applied commands to the counters, as a node does. Only commands that change the state are allowed.</summary>
     private sealed class Log(ClusterState state)
     {
         private ClusterState _state = state;

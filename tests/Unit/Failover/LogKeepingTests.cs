@@ -6,7 +6,7 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>Which binary logs a node short of room may give up.</summary>
+/// <summary>Which binary logs a node may purge when it is short of disk space.</summary>
 public sealed class LogKeepingTests
 {
     private const string Uuid = "11111111-aaaa-11ef-8000-000000000001";

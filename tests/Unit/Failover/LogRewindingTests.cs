@@ -6,7 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Failover;
 
 /// <summary>
-/// When a crashed leader's mysqld is started, waited with, or rewound first. A led epoch 1; B and C acknowledged, one of them is enough.
+/// Whether a crashed leader's mysqld starts at once, waits, or is rewound first. A led epoch 1; B and C were its ackers, and one
+/// acknowledgement was required.
 /// </summary>
 public sealed class LogRewindingTests
 {

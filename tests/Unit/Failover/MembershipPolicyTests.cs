@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>Who belongs and who votes, step by step, and why not.</summary>
+/// <summary>The steps of membership and voter changes, and the reasons for refusing them.</summary>
 public sealed class MembershipPolicyTests
 {
     private static NodeId Id(int number) => NodeId.Parse($"{number:x32}");
@@ -80,7 +80,10 @@ public sealed class MembershipPolicyTests
         Assert.Null(withData.Proposal);
         Assert.Equal("foreign-data", Assert.Single(withData.Reasons).Code);
 
-        var removed = seen.State with { Removed = seen.State.Removed.Add(Id(4), new RemovedMember(Id(4), "n4", "10.0.0.4", "because", 0)) };
+        var removed = seen.State with
+        {
+            Removed = seen.State.Removed.Add(Id(4), new RemovedMember(Id(4), "n4", "10.0.0.4", "because", 0)),
+        };
         var again = ControllerPolicy.Decide(seen with { State = removed, Newcomers = [new Newcomer(Member(4), false)] });
         Assert.Equal("removed", Assert.Single(again.Reasons).Code);
     }
@@ -131,7 +134,7 @@ public sealed class MembershipPolicyTests
         var leaving = Assert.IsType<StartLeaving>(ControllerPolicy.Decide(seen).Proposal).Departure;
         Assert.Equal((Id(3), false), (leaving.Node, leaving.Stays));
 
-        // Then the epoch without it, then the vote goes.
+        // Next, an epoch opens without the node; then its vote is removed.
         seen = seen with { State = seen.State.Apply(new StartLeaving(leaving)) };
         Assert.IsType<StartSwitchover>(ControllerPolicy.Decide(seen).Proposal);
         var without = seen.State.Current! with { Ackers = [Id(2)] };
@@ -142,7 +145,7 @@ public sealed class MembershipPolicyTests
     [Fact]
     public void A_dead_member_leaves_when_the_machine_in_its_place_votes_already()
     {
-        // 5 came while there was room among the voters, before anybody knew that 4 was dead.
+        // Node 5 joined while a voter slot was free, before node 4 was known to be dead.
         var seen = Seen([1, 2, 5], [4], silent: [4]);
         Assert.Null(ControllerPolicy.Decide(seen).Proposal);
         seen = seen with { State = seen.State with { Members = seen.State.Members.SetItem(Id(5), Member(5, address: 4)) } };

@@ -6,7 +6,7 @@ using static MySqlHa.Tests.Unit.Failover.FailoverForecastTests;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>What is told to somebody who was woken by it: what is wrong, where, and what to do.</summary>
+/// <summary>Messages for the on-call operator name the problem, the node and the remedy.</summary>
 public sealed class MissingTests
 {
     [Theory]
@@ -21,7 +21,7 @@ public sealed class MissingTests
 
     [Fact]
     public void A_node_that_nobody_hears_is_named_with_its_address() => Assert.Equal(
-        "No failover is possible now: nc is not heard. Start the machine or the agent at 10.0.0.c, or look at its network.",
+        "No failover is possible now: nc is not heard. Start the machine or the agent at 10.0.0.c, or check its network.",
         ReasonOf(Seen([A, B, C], Leader(10), Follower(B, 10)), "no-failover-possible"));
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class MissingTests
 
         Assert.Equal(
             "No node can lead until nc, or na, which led epoch 2, is back: the last commits may exist only there."
-                + " nc is not heard; na is not heard. Start the machine or the agent at 10.0.0.c and 10.0.0.a, or look at the network.",
+                + " nc is not heard; na is not heard. Start the machine or the agent at 10.0.0.c and 10.0.0.a, or check the network.",
             ReasonOf(seen, "waiting-for-promises"));
     }
 

@@ -6,7 +6,7 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>R13: what operators ask of nodes.</summary>
+/// <summary>R13: operators' preferences for nodes (pause, maintenance and tags).</summary>
 public sealed class OperatorPreferencesTests
 {
     private const long Now = 1_000_000;
@@ -19,7 +19,8 @@ public sealed class OperatorPreferencesTests
 
         Assert.Equal("paused", Assert.IsType<MysqldAction.Hold>(MysqldPolicy.Decide(seen)).Why.Code);
         _ = Assert.IsType<MysqldAction.Reseed>(MysqldPolicy.Decide(seen with { ReinitAsked = true }));
-        _ = Assert.IsType<MysqldAction.Reseed>(MysqldPolicy.Decide(seen with { Rules = new MysqldRules { KeepDataWhilePaused = false } }));
+        _ = Assert.IsType<MysqldAction.Reseed>(
+            MysqldPolicy.Decide(seen with { Rules = new MysqldRules { KeepDataWhilePaused = false } }));
     }
 
     [Fact]
@@ -45,7 +46,7 @@ public sealed class OperatorPreferencesTests
         var one = Seen() with { State = Seen().State with { Maintenance = maintained } };
 
         Assert.Equal(["too-many-away"], OperatorPreferences.Refusals(one, B, 60_000).Select(r => r.Code));
-        Assert.Empty(OperatorPreferences.Refusals(one, C, 60_000)); // for a longer time
+        Assert.Empty(OperatorPreferences.Refusals(one, C, 60_000)); // extending it is allowed
     }
 
     [Fact]
@@ -76,7 +77,7 @@ public sealed class OperatorPreferencesTests
         var state = Seen().State with { Maintenance = Seen().State.Maintenance.Add(C, new Maintenance(1, Now, "")) };
         var closed = Seen() with { State = state with { Epochs = [state.Epochs[0] with { Closed = true }] } };
 
-        Assert.Equal(new EndMaintenance(C, Now, "its time is over"), ControllerPolicy.Decide(closed).Proposal);
+        Assert.Equal(new EndMaintenance(C, Now, "its time expired"), ControllerPolicy.Decide(closed).Proposal);
         Assert.IsNotType<EndMaintenance>(ControllerPolicy.Decide(closed with { WallClock = Now - 1 }).Proposal);
     }
 

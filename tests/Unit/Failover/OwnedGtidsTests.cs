@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>What @@gtid_owned looks like: uuids follow the number of a thread without anything between.</summary>
+/// <summary>Parsing @@gtid_owned, in which a UUID follows a thread id without a separator.</summary>
 public sealed class OwnedGtidsTests
 {
     private const string One = "66941ecb-fdd8-11f1-b040-02fc00000001";

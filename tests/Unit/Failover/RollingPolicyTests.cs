@@ -6,12 +6,12 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>What is said of a step that cannot go on.</summary>
+/// <summary>How a rolling restart reports a step that cannot continue.</summary>
 public sealed class RollingPolicyTests
 {
     private static readonly RollingSight Sight = new(TimeSpan.FromSeconds(1), DriverHeard: true, DriverTimedOut: true, Token: 9);
 
-    /// <summary>Its agent may have been told already, and the word may be on its way still.</summary>
+    /// <summary>The node's agent may already have the request, or the request may still be in flight.</summary>
     [Theory]
     [InlineData(0, OperatorOutcome.Refused, "is not restarted")]
     [InlineData(5, OperatorOutcome.Unknown, "is not asked again to restart, but may still do so")]
@@ -33,7 +33,7 @@ public sealed class RollingPolicyTests
         Assert.Equal(Why, end.Reason.Text);
     }
 
-    /// <summary>B follows A and has 77 for the number of its mysqld; C controls.</summary>
+    /// <summary>B follows A, and its mysqld has process id 77. C is the controller.</summary>
     private static OperatorAnswer EndOf(RollingStep step, double lag, bool paused, RollingSight sight)
     {
         var report = Report(B, GtidSet.Empty);

@@ -7,7 +7,8 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 namespace MySqlHa.Tests.Unit.Failover;
 
 /// <summary>
-/// C led, its mysqld crashed, and it promised with that down. A and B received all that C held, and have not applied all of it.
+/// C was the leader, its mysqld crashed, and it promised while mysqld was down. A and B received all of C's transactions but have not
+/// applied them all.
 /// </summary>
 public sealed class StoppedLeaderTests
 {

@@ -6,7 +6,7 @@ using static MySqlHa.Tests.Unit.Failover.ThreeNodes;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>A hands over to B, which C follows already; but B has not applied everything.</summary>
+/// <summary>A hands over to B. C already follows B, but B has not applied everything.</summary>
 public sealed class SwitchoverPreparationTests
 {
     private static readonly GtidSet Data = GtidSet.Of("11111111-1111-1111-1111-111111111111", 1);

@@ -4,7 +4,7 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Tests.Unit.Failover;
 
-/// <summary>A cluster of A, B and C, all voters, for decisions that are set up by hand.</summary>
+/// <summary>A cluster of A, B and C, all voters, for tests that construct a policy's input directly.</summary>
 internal static class ThreeNodes
 {
     public static readonly NodeId A = NodeId.Parse(new string('a', 32));
@@ -18,7 +18,7 @@ internal static class ThreeNodes
             n => n, n => new MemberInfo(n, $"n{n.Hex[0]}", new NodeAddress($"10.0.0.{n.Hex[0] - 'a' + 1}"))),
     };
 
-    /// <summary>Open; the other two are its ackers.</summary>
+    /// <summary>An open epoch; the other two nodes are its ackers.</summary>
     public static EpochRecord Epoch(long number, NodeId leader) => new()
     {
         Number = number,

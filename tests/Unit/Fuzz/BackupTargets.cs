@@ -4,14 +4,14 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>Readers of what a backup's storage, or a person, gives back.</summary>
+/// <summary>Fuzz targets for backup data that is read from storage or supplied by users.</summary>
 internal static class BackupTargets
 {
     private const string Name = "cluster/log/0000000001/0000000001";
 
     public static readonly IReadOnlyList<FuzzTarget> All = [Keys(), Objects(), Manifests(), Logs(), Proofs()];
 
-    /// <summary>What is taken is the same when it is written and read again.</summary>
+    /// <summary>Accepted keys must survive a round trip.</summary>
     private static FuzzTarget Keys() => new(
         "backup keys",
         [Encoding.UTF8.GetBytes("# ours\n" + BackupKeyText.Of(new BackupKeys([BackupKey.Make(), BackupKey.Make()])))],
@@ -20,7 +20,7 @@ internal static class BackupTargets
             var taken = BackupKeyText.Parse(Encoding.UTF8.GetString(bytes));
             if (!BackupKeyText.Parse(BackupKeyText.Of(taken)).All.Select(k => k.Id).SequenceEqual(taken.All.Select(k => k.Id)))
             {
-                throw new InvalidOperationException("keys were taken that are not written again");
+                throw new InvalidOperationException("accepted keys did not survive a round trip");
             }
         },
         e => e is FormatException);
@@ -71,7 +71,7 @@ internal static class BackupTargets
             var read = ProofRecords.Parse(bytes, "p");
             if (read.NotCompared.Any(t => t is null) || read.Differences.Any(d => d is null))
             {
-                throw new InvalidOperationException("a result was taken that cannot be shown");
+                throw new InvalidOperationException("an accepted result cannot be displayed");
             }
         },
         e => e is BackupDamagedException);
@@ -89,7 +89,7 @@ internal static class BackupTargets
         {
             if (CopyManifests.Parse(bytes, "m").Files.Any(f => f.Path.StartsWith('/') || f.Path.Split('/').Contains("..")))
             {
-                throw new InvalidOperationException("a file outside the folder was taken");
+                throw new InvalidOperationException("a file outside the folder was accepted");
             }
         },
         e => e is BackupDamagedException);

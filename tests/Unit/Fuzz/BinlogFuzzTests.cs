@@ -8,9 +8,9 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Unit.Fuzz;
 
 /// <summary>
-/// Damaged binary logs of a leader that crashed. What holds of each: it is refused, or it is cut where a second, plain reader puts the
-/// cut, and takes exactly the transactions with it which that one finds behind. And where anything is cut, the log still begins with every
-/// byte of what is to be kept: damage never leads to cutting an acknowledged transaction.
+/// Fuzzes the binary log of a crashed leader. Each log must either be refused, or be cut at the same offset and lose the same transactions
+/// as a simple reference reader predicts. If a log is cut, every byte of the kept transactions must be intact: damage never causes an
+/// acknowledged transaction to be cut.
 /// </summary>
 public sealed class BinlogFuzzTests(ITestOutputHelper output)
 {
@@ -66,7 +66,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         {
             var tail = Require(directory, whole[..length], damaged: true);
             cut += tail is { Refusal: null, Transactions.IsEmpty: false } ? 1 : 0;
-            Assert.True(length >= end || tail.Transactions.IsEmpty, $"of a log of {length} bytes something is cut that is not in it");
+            Assert.True(length >= end || tail.Transactions.IsEmpty, $"the cut names transactions that a log of {length} bytes lacks");
         }
 
         output.WriteLine($"{refused} changed bytes refused; {cut} torn logs cut");
@@ -93,7 +93,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         Assert.True(cut > 0);
     }
 
-    /// <summary>Nonsense under a checksum that fits: what no disk makes, but gets to every line of the reader.</summary>
+    /// <summary>Garbage with valid checksums. No disk produces it, but it reaches every line of the reader.</summary>
     [Fact]
     public void Nonsense_that_is_well_formed_is_cut_as_the_plain_reader_does_or_refused()
     {
@@ -113,7 +113,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         Assert.True(cut > 0);
     }
 
-    /// <summary>Each clause of the judge is seen to fail.</summary>
+    /// <summary>Shows that each clause of the checker can fail.</summary>
     [Fact]
     public void A_reader_that_cuts_elsewhere_is_found()
     {
@@ -139,7 +139,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         using (var file = File.Create(directory.File("log")))
         {
             file.Write(bytes);
-            file.SetLength(300_000_000); // with a hole in it: it costs no disk
+            file.SetLength(300_000_000); // a sparse file uses no disk space
         }
 
         foreach (var start in log.Starts[..4])
@@ -160,7 +160,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>The whole of it, with its files: what is not cut is left as it was, and what is cut is in the archive first.</summary>
+    /// <summary>A complete rewind on real files: a log is either unchanged, or its tail is archived before the cut.</summary>
     [Fact]
     public async Task A_rewind_of_damaged_files_leaves_all_as_it_was_or_archives_what_it_cuts()
     {
@@ -247,7 +247,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>What a reseed does first: every log that may hold something of it is copied, whatever it is.</summary>
+    /// <summary>The first step of a reseed: every log that may hold the transactions is copied, even if it is damaged.</summary>
     private static async Task RequireCopiesAsync(string data, string destination)
     {
         try
@@ -263,7 +263,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         }
         catch (SupervisionException)
         {
-            // Then nothing is thrown away either.
+            // If archiving fails, no data is discarded.
         }
     }
 
@@ -295,7 +295,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         return tail;
     }
 
-    /// <summary>Null, or what the cut does that it must not.</summary>
+    /// <summary>Describes why the cut is wrong, or returns null.</summary>
     /// <param name="damaged">The log is one that a mysqld wrote, and that was damaged since.</param>
     private static string? Against(byte[] bytes, BinlogTail tail, bool damaged)
     {
@@ -327,7 +327,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
             : null;
     }
 
-    /// <summary>Whole events in another order, twice, or not there: each of them intact.</summary>
+    /// <summary>Swaps, duplicates or removes whole events. Each event stays intact.</summary>
     private static byte[] MoveEvents(LogWriter log, Random random)
     {
         var bytes = log.ToBytes();
@@ -352,7 +352,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         return [.. bytes[..4], .. events.SelectMany(e => e)];
     }
 
-    /// <summary>Some events' insides changed, and all lengths, places and checksums made to fit again.</summary>
+    /// <summary>Mutates the bodies of some events, then recomputes all lengths, offsets and checksums.</summary>
     private static byte[] Resealed(LogWriter log, Random random)
     {
         var bytes = log.ToBytes();

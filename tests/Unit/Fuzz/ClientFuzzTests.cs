@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Unit.Fuzz;
 
 /// <summary>
-/// What listens where an agent should may be anything. A command says so in one sentence, ends with its own exit code, in time and with
-/// little memory, and never says that something was done which nobody said was done.
+/// Any program may be listening at an agent's address. A command must report that in one sentence and return a defined exit code, in
+/// bounded time and memory. It must never report a success that no agent confirmed.
 /// </summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class ClientFuzzTests(ITestOutputHelper output)
@@ -108,7 +108,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>As an older agent may: what it does not know is empty.</summary>
+    /// <summary>An older agent omits the fields that it does not know. They are read as empty.</summary>
     [Fact]
     public async Task A_view_may_leave_out_what_need_not_be()
     {
@@ -131,7 +131,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>The next node is asked where the first is no agent.</summary>
+    /// <summary>If the first address is not an agent, the next one is tried.</summary>
     [Fact]
     public async Task What_is_no_agent_is_passed_over()
     {
@@ -172,7 +172,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
         Assert.Equal(1, posts);
     }
 
-    /// <summary>Agents are replaced one after another: those of before answered without what RFC 9457 adds.</summary>
+    /// <summary>During a rolling upgrade, older agents answer without the fields of RFC 9457.</summary>
     [Theory]
     [InlineData(409, "application/json", """{"outcome":"refused","reason":{"code":"a","text":"b"}}""", 4, "refused: b [a]")]
     [InlineData(504, "application/json", """{"outcome":"unknown","reason":{"code":"a","text":"b"}}""", 5, "outcome unknown: b;")]
@@ -210,7 +210,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
         Assert.InRange(GC.GetTotalAllocatedBytes() - before, 0, 300_000_000);
     }
 
-    /// <summary>Asked by every agent of every other one's mysqld.</summary>
+    /// <summary>Every agent probes the greeting of every other node's mysqld.</summary>
     [Fact]
     public async Task A_greeting_is_one_or_none()
     {

@@ -4,17 +4,17 @@ using System.Text;
 
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>Something that listens where an agent should, and answers what the test wants.</summary>
+/// <summary>Listens in place of an agent and sends the response that the test chooses.</summary>
 internal sealed class FakeAgent : IAsyncDisposable
 {
     private readonly FakeListener _listener;
 
     public FakeAgent() => _listener = new FakeListener("127.0.61.12", AnswerAsync);
 
-    /// <summary>From the request's first line to all bytes of the answer.</summary>
+    /// <summary>Maps the request line to the complete response.</summary>
     public Func<string, byte[]> Answer { get; set; } = _ => [];
 
-    /// <summary>The answer's last bytes come again and again.</summary>
+    /// <summary>If true, an endless stream of zeros follows the response.</summary>
     public bool Endless { get; set; }
 
     public string Address => _listener.Address.ToString();
@@ -41,7 +41,7 @@ internal sealed class FakeAgent : IAsyncDisposable
             }
 
             client.Client.Shutdown(SocketShutdown.Send);
-            // Until the other end closes too: a reset could overtake the answer.
+            // Wait until the client closes too, because a reset could overtake the response.
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(end);
             timeout.CancelAfter(TimeSpan.FromSeconds(5));
             while (await stream.ReadAsync(new byte[1024], timeout.Token) > 0)
@@ -50,7 +50,7 @@ internal sealed class FakeAgent : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or SocketException || (e is OperationCanceledException && !end.IsCancellationRequested))
         {
-            // Hung up on, or not at all.
+            // The client disconnected early, or did not close in time.
         }
     }
 

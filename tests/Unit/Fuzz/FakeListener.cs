@@ -3,14 +3,14 @@ using System.Net.Sockets;
 
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>Listens where a program of ours expects another, and has one caller after the other served until it is disposed of.</summary>
+/// <summary>A TCP listener for fake servers. Serves one connection at a time until it is disposed of.</summary>
 internal sealed class FakeListener : IAsyncDisposable
 {
     private readonly TcpListener _listener;
     private readonly CancellationTokenSource _end = new();
     private readonly Task _serving;
 
-    /// <param name="serve">One caller; cancelled when the test is over.</param>
+    /// <param name="serve">Serves one connection; cancelled when the test is over.</param>
     public FakeListener(string host, Func<TcpClient, CancellationToken, Task> serve)
     {
         _listener = new TcpListener(IPAddress.Parse(host), 0);

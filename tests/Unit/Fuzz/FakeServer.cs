@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>Listens where a mysqld should, and says its bytes to whoever comes.</summary>
+/// <summary>Listens in place of a mysqld and sends the given bytes to every client.</summary>
 internal sealed class FakeServer : IAsyncDisposable
 {
     private readonly FakeListener _listener;

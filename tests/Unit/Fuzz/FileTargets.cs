@@ -16,7 +16,7 @@ using MySqlHa.Tests.Unit.Storage;
 
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>Readers of what mysqld, the guard, a person or a sandbox left on the disk, and of what comes over HTTP.</summary>
+/// <summary>Fuzz targets for HTTP bodies and for files written by mysqld, the guard, a user or a sandbox.</summary>
 internal static class FileTargets
 {
     private const string Boot = "0d2c9c37-6a4e-4f2a-9a7c-0c5a3d1e2f40";
@@ -151,7 +151,7 @@ internal static class FileTargets
         """{"verb":"vote","seenEpoch":0,"node":"2b000000000000000000000000000002","votes":true}""",
         """{"verb":"rolling-restart","seenEpoch":7,"all":true,"dryRun":false}""");
 
-    /// <summary>One for each way to ask for something under <c>/v1</c>.</summary>
+    /// <summary>One sample for each kind of request under <c>/v1</c>.</summary>
     public static readonly (string Method, string Path, string Body)[] V1Bodies =
     [
         ("POST", "/v1/switchover", """{"to":"db2","seenEpoch":7}"""),
@@ -225,7 +225,7 @@ internal static class FileTargets
         }
     }
 
-    /// <summary>A clean shutdown: the system tablespace and the one log agree, and the block behind the checkpoint ends there.</summary>
+    /// <summary>A clean shutdown: the system tablespace and the one log agree, and the block after the checkpoint ends there.</summary>
     private static FuzzTarget Redo()
     {
         const int TablespaceLength = 64;
@@ -242,7 +242,7 @@ internal static class FileTargets
             var clean = RedoLog.EndedCleanly(Folder(Folder(path)));
             if (clean ? bytes.Length < TablespaceLength + (4 * 512) : bytes.AsSpan().SequenceEqual([.. tablespace, .. log]))
             {
-                throw new InvalidOperationException(clean ? "half a log ended in order" : "what ended in order is not seen to");
+                throw new InvalidOperationException(clean ? "a truncated log counts as clean" : "a clean shutdown was not recognised");
             }
         });
     }
@@ -258,7 +258,7 @@ internal static class FileTargets
             DateTimeOffset.UnixEpoch, $"{Server}", GtidSet.Of($"{Server}", 1, 9), GtidSet.Empty, [new ArchivedFile("f", 3, "aa")]),
         SupervisionJson.Default.ArchiveManifest);
 
-    /// <summary>What is taken was meant: written again it reads the same. What is refused says what would not be.</summary>
+    /// <summary>An accepted body must survive a round trip. A refusal must state the allowed values.</summary>
     private static void ReadBody(byte[] bytes)
     {
         try
@@ -272,14 +272,14 @@ internal static class FileTargets
         }
         catch (FormatException e) when (!IsClear(e.Message))
         {
-            throw new InvalidOperationException($"no person understands: {e.Message}", e);
+            throw new InvalidOperationException($"unclear error message: {e.Message}", e);
         }
     }
 
     internal static bool IsClear(string refusal) =>
         !refusal.Any(char.IsControl) && !refusal.Contains("System.", StringComparison.Ordinal) && refusal.Length < 600
-        && (refusal.Contains("allowed: ", StringComparison.Ordinal) || refusal.Contains(" is there twice", StringComparison.Ordinal)
-            || refusal.Contains("is not Unicode", StringComparison.Ordinal)
+        && (refusal.Contains("allowed: ", StringComparison.Ordinal) || refusal.Contains(" appears twice", StringComparison.Ordinal)
+            || refusal.Contains("is not valid Unicode", StringComparison.Ordinal)
             || refusal.Contains("needs one of the properties", StringComparison.Ordinal));
 
     private static FuzzTarget Views() => new(

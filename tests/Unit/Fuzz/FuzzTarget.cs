@@ -1,21 +1,21 @@
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>Something that reads bytes from outside.</summary>
-/// <param name="Samples">What it reads gladly; all else is made from these.</param>
-/// <param name="Read">May throw what <paramref name="Refuses"/> takes for a refusal.</param>
+/// <summary>A parser of external input.</summary>
+/// <param name="Samples">Valid inputs, from which the mutations are derived.</param>
+/// <param name="Read">May throw only exceptions that <paramref name="Refuses"/> accepts as a refusal.</param>
 internal sealed record FuzzTarget(string Name, IReadOnlyList<byte[]> Samples, Action<byte[]> Read, Func<Exception, bool> Refuses)
 {
-    /// <summary>Only every so many-th input is tried: one costs a synced file.</summary>
+    /// <summary>Divides the number of runs, for targets with expensive runs such as syncing a file.</summary>
     public int Slowness { get; init; } = 1;
 
-    /// <summary>Refused, and yet worth to be made nonsense of.</summary>
+    /// <summary>Invalid inputs that are also worth mutating.</summary>
     public IReadOnlyList<byte[]> BadSamples { get; init; } = [];
 
-    /// <summary>Memory that reading may ask for: so much, and so many times the size of what is read.</summary>
+    /// <summary>The allocation limit is a fixed amount plus a multiple of the input size.</summary>
     private const long FreeBytes = 2_000_000;
     private const long BytesPerByte = 2_000;
 
-    /// <summary>Null, or what went wrong with one of so many inputs, and the input.</summary>
+    /// <summary>Describes the first failure and its input, or returns null.</summary>
     public string? Break(int seed, int runs)
     {
         var mutator = new Mutator(seed, [.. Samples, .. BadSamples]);

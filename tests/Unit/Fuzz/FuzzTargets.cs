@@ -14,7 +14,7 @@ using MySqlHa.Tests.Unit.Storage;
 
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>Every reader of bytes that come from outside the process: from the network, from people, or from a disk that may lie.</summary>
+/// <summary>Every parser of external input: from the network, from users, or from a disk that may be corrupt.</summary>
 internal static class FuzzTargets
 {
     private const string Server = "11111111-1111-1111-1111-111111111111";
@@ -56,7 +56,7 @@ internal static class FuzzTargets
             Encoding.Latin1.GetString(encode(decode(bytes))),
             text => Encoding.Latin1.GetString(encode(decode(Encoding.Latin1.GetBytes(text)))));
 
-    /// <summary>What was read and written is read and written the same: nothing half understood is taken.</summary>
+    /// <summary>A second round trip must give the same text, so that no partly understood input is accepted.</summary>
     private static void Same(string once, Func<string, string> again)
     {
         var twice = again(once);
@@ -68,7 +68,7 @@ internal static class FuzzTargets
 
     private delegate T Decoder<out T>(ReadOnlySpan<byte> bytes);
 
-    /// <summary>What three nodes say to each other while they found a cluster, lose their leader and take a new one.</summary>
+    /// <summary>Records the messages of three nodes while they create a cluster, lose their leader and elect a new one.</summary>
     private static (List<byte[]> Frames, List<byte[]> Datagrams) Overhear()
     {
         var frames = new Dictionary<string, byte[]>();
@@ -93,7 +93,7 @@ internal static class FuzzTargets
         return ([.. frames.Values], [.. datagrams.Values]);
     }
 
-    /// <summary>The longest of each kind: it has most in it.</summary>
+    /// <summary>Keeps the longest message of each kind, because it has the most content.</summary>
     private static void Note(Dictionary<string, byte[]> heard, string kind, byte[] bytes)
     {
         if (!heard.TryGetValue(kind, out var known) || known.Length < bytes.Length)
@@ -121,7 +121,7 @@ internal static class FuzzTargets
     private static FuzzTarget RingKeyTexts() => new(
         "ring keys", Texts(RingKey.Create("fuzz").ToFileText()), bytes => RingKey.Parse(Encoding.UTF8.GetString(bytes)), IsFormat);
 
-    /// <summary>What is taken is within the limits, and the same when it is written and read again.</summary>
+    /// <summary>Accepted keys must be within the limits and survive a round trip.</summary>
     private static FuzzTarget RingKeyFiles()
     {
         RingKey[] keys = [.. Enumerable.Range(0, RingKeys.Most).Select(_ => RingKey.Create("fuzz"))];
@@ -132,7 +132,7 @@ internal static class FuzzTargets
             if (taken.All.Length > RingKeys.Most || !RingKeys.Parse(taken.ToFileText()).Fingerprints.SequenceEqual(taken.Fingerprints)
                 || taken.Fingerprints.Distinct().Count() < taken.All.Length)
             {
-                throw new InvalidOperationException("keys were taken that cannot be a ring's");
+                throw new InvalidOperationException("invalid ring keys were accepted");
             }
         }, IsFormat);
     }

@@ -9,8 +9,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Unit.Fuzz;
 
 /// <summary>
-/// Readers are given nonsense, made from sense: each takes it or refuses it in its own words, with little memory, and throws nothing
-/// else. For longer: <c>FUZZ_RUNS=1000000 FUZZ_SEED=7 ./test Fuzz</c>.
+/// Feeds mutated samples to the parsers. Each must accept the input or throw its own refusal, and allocate little memory.
+/// For a longer run: <c>FUZZ_RUNS=1000000 FUZZ_SEED=7 ./test Fuzz</c>.
 /// </summary>
 public sealed class FuzzTests(ITestOutputHelper output)
 {
@@ -48,8 +48,8 @@ public sealed class FuzzTests(ITestOutputHelper output)
     }
 
     /// <summary>
-    /// A peer holds the ring's key, so what it says is heard. Of another version, or broken, it may say anything that can be decoded:
-    /// no agent ends because of it. What it does to the cluster's promises is another matter: nobody is safe from a member that lies.
+    /// A peer has the ring key, so its messages are accepted. A faulty peer, or one of another version, may send any decodable message, and
+    /// that must not crash an agent. The cluster's guarantees are not checked, because they do not cover members that lie.
     /// </summary>
     [Fact]
     public void No_agent_ends_by_what_a_member_says()
@@ -68,11 +68,11 @@ public sealed class FuzzTests(ITestOutputHelper output)
             }
             catch (ScriptOver)
             {
-                // A checker saw what a liar can do.
+                // A checker found a violation, which false messages can cause.
             }
             catch (InvalidOperationException e) when (e.Message.Contains("is committed here", StringComparison.Ordinal))
             {
-                // Two histories: an agent that goes on with either could lose what was promised. It stops, and says so.
+                // With two conflicting histories, continuing could lose committed data. The agent stops and reports the reason.
             }
             catch (Exception e) when (e is not ScriptStuck)
             {
@@ -102,7 +102,7 @@ public sealed class FuzzTests(ITestOutputHelper output)
             }
             catch (FormatException)
             {
-                // It would be dropped; another one.
+                // The agent would drop this message. Try another mutation.
             }
         }
 

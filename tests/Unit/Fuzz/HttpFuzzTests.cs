@@ -13,8 +13,8 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Unit.Fuzz;
 
 /// <summary>
-/// What comes to port 9631 may be anything. Each request is answered or hung up on, never by an error of the server's own; what asks
-/// for something is asked for in full; and whoever asks for what makes sense is answered as before, whatever others hold open.
+/// Fuzzes the API on port 9631. Each request gets a response or a disconnect, never an internal server error. Only complete operator
+/// requests are executed. Valid requests are still served while other clients hold connections open.
 /// </summary>
 [Collection(MeasuredAlone.Name)]
 public sealed partial class HttpFuzzTests(ITestOutputHelper output)
@@ -23,7 +23,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     private const int AtOnce = 8;
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>Of the server, which then waits for the rest of a request.</summary>
+    /// <summary>If the server is silent for this long, it is assumed to be waiting for the rest of the request.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(40);
 
     private static readonly byte[][] Samples =
@@ -65,7 +65,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
         Assert.True(broken is null, broken);
         await RequireServiceAsync(api);
         var grown = GC.GetTotalMemory(forceFullCollection: true) - before;
-        output.WriteLine($"{runs} requests, {api.Asked.Count} of them asked for something; {grown / 1024} KiB more memory");
+        output.WriteLine($"{runs} requests, {api.Asked.Count} of them were operator requests; {grown / 1024} KiB more memory");
         Assert.InRange(grown, long.MinValue, 32_000_000);
         Assert.NotEmpty(api.Asked);
     }
@@ -88,10 +88,10 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         api.View = null!;
         Assert.Contains("HTTP/1.1 500", await BreakAsync(api, 1_000), StringComparison.Ordinal);
-        Assert.NotNull(Against("HTTP/1.1 400 Bad Request\r\n\r\n{\"detail\":\"The body is no operator request: System.Boom\"}"));
+        Assert.NotNull(Against("HTTP/1.1 400 Bad Request\r\n\r\n{\"detail\":\"The body is not a valid operator request: System.Boom\"}"));
     }
 
-    /// <summary>Left out, an old value, another type, twice, or nobody's: none of it may mean something.</summary>
+    /// <summary>Missing, outdated, wrongly typed, duplicate and unknown properties must all be refused.</summary>
     [Theory]
     [InlineData("""{"verb":"pause","seenEpoch":7}""", "pause needs the property 'paused'; allowed: true or false")]
     [InlineData("""{"verb":"step-down"}""", "step-down needs the property 'seenEpoch'")]
@@ -100,13 +100,13 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     [InlineData("""{"verb":"failover","seenEpoch":7,"acceptDataLoss":"yes"}""", "acceptDataLoss: \"yes\" is not allowed; allowed: true or")]
     [InlineData("""{"verb":"switchover","seenEpoch":7,"to":17}""", "to: 17 is not allowed; allowed: the 32 hex digits of a node, or null")]
     [InlineData("""{"verb":"switchover","seenEpoch":1e3}""", "seenEpoch: 1e3 is not allowed; allowed: an epoch's number")]
-    [InlineData("""{"verb":"switchover","seenEpoch":7,"seenEpoch":0}""", "the property 'seenEpoch' is there twice")]
-    [InlineData("""{"verb":"switchover","verb":"step-down","seenEpoch":7}""", "the property 'verb' is there twice")]
-    [InlineData("""{"verb":"drill","seenEpoch":7,"dryrun":true}""", "drill knows no property 'dryrun'; allowed: seenEpoch, dryRun")]
-    [InlineData("""{"verb":"explode","seenEpoch":7}""", "verb: \"explode\" is none; allowed: switchover, ")]
-    [InlineData("""{"verb":7,"seenEpoch":7}""", "verb: 7 is none; allowed: switchover, ")]
-    [InlineData("""[[[[[[[[1]]]]]]]]""", "it is no JSON, or too deep, at byte 4 of line 1; allowed: an object")]
-    [InlineData("""{"verb":"switchover","seenEpoch":7,"to":"\ud800"}""", "a text in it is not Unicode")]
+    [InlineData("""{"verb":"switchover","seenEpoch":7,"seenEpoch":0}""", "the property 'seenEpoch' appears twice")]
+    [InlineData("""{"verb":"switchover","verb":"step-down","seenEpoch":7}""", "the property 'verb' appears twice")]
+    [InlineData("""{"verb":"drill","seenEpoch":7,"dryrun":true}""", "drill has no property 'dryrun'; allowed: seenEpoch, dryRun")]
+    [InlineData("""{"verb":"explode","seenEpoch":7}""", "verb: \"explode\" is unknown; allowed: switchover, ")]
+    [InlineData("""{"verb":7,"seenEpoch":7}""", "verb: 7 is unknown; allowed: switchover, ")]
+    [InlineData("""[[[[[[[[1]]]]]]]]""", "the JSON is invalid or nested too deeply at byte 4 of line 1; allowed: an object")]
+    [InlineData("""{"verb":"switchover","seenEpoch":7,"to":"\ud800"}""", "a string is not valid Unicode")]
     [InlineData("17", "it is 17; allowed: an object with the properties 'verb' and 'seenEpoch'")]
     public void What_is_not_meant_is_refused_by_its_name_with_what_is_allowed(string body, string why)
     {
@@ -115,7 +115,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
         Assert.True(FileTargets.IsClear(refusal.Message), refusal.Message);
     }
 
-    /// <summary>Nothing sent, half a line, half a head, half a body, and answers that nobody takes: more than there is room for.</summary>
+    /// <summary>Exceeds the connection limit with idle connections, partial lines, headers and bodies, and unread responses.</summary>
     [Fact]
     public async Task Connections_that_are_held_open_keep_nobody_out()
     {
@@ -162,12 +162,12 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
                 }
                 catch (Exception e) when (e is OperationCanceledException or IOException)
                 {
-                    // It takes no more: that is how it bounds what it keeps.
+                    // The server stops reading, which limits its memory use.
                 }
             }));
             await RequireServiceAsync(api);
             var grown = GC.GetTotalMemory(forceFullCollection: true) - before;
-            output.WriteLine($"{held.Length} connections that take no answers: {grown / 1024} KiB");
+            output.WriteLine($"{held.Length} connections that read no responses: {grown / 1024} KiB");
             Assert.InRange(grown, long.MinValue, 40_000_000);
         }
         finally
@@ -186,7 +186,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            // Hung up on already.
+            // The server has already disconnected.
         }
 
         return client;
@@ -201,7 +201,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Null, or what was sent and how it was answered.</summary>
+    /// <summary>Returns a failing request and its response, or null.</summary>
     private static async Task<string?> BreakAsync(RunningApi api, int runs)
     {
         var broken = await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(async one =>
@@ -226,18 +226,18 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     {
         if (!Answer().IsMatch(answer))
         {
-            return "an error of the server's own";
+            return "an internal server error";
         }
 
-        const string Refused = "The body is no operator request: ";
+        const string Refused = "The body is not a valid operator request: ";
         return Detail().Match(answer) is { Success: true } found
             && JsonDocument.Parse($"[{found.Groups[1].Value}]").RootElement[0].GetString() is { } detail
             && detail.StartsWith(Refused, StringComparison.Ordinal) && !FileTargets.IsClear(detail[Refused.Length..])
-            ? "a refusal that no person understands"
+            ? "an unclear refusal"
             : null;
     }
 
-    /// <summary>What comes until the connection ends, or nothing more comes for so long.</summary>
+    /// <summary>Reads the response until the connection closes or is silent for the given time.</summary>
     private static async Task<string> SendAsync(RunningApi api, byte[] bytes, TimeSpan? silence = null)
     {
         using var limit = new CancellationTokenSource(Deadline);
@@ -257,11 +257,11 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
         }
         catch (OperationCanceledException) when (silence is not null)
         {
-            // It waits for more.
+            // The server is waiting for more input.
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            // Hung up on, with or without an answer before.
+            // The server disconnected, with or without a response.
         }
 
         return answer.ToString();
@@ -278,7 +278,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
         .. body,
     ];
 
-    /// <summary>Done, refused, not implemented, no duty here, another version of HTTP; but no error of the server's own.</summary>
+    /// <summary>Matches success, refusal, not implemented, unavailable and unsupported HTTP version, but no internal error.</summary>
     [GeneratedRegex("^HTTP/1\\.1 ([1234][0-9][0-9]|501|503|505) ")]
     private static partial Regex Answer();
 

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>Writes a binary log as a mysqld does that crashes while it leads: small, and with every kind of transaction in it.</summary>
+/// <summary>Writes a small binary log like that of a crashed leader, with every kind of transaction.</summary>
 internal sealed class LogWriter
 {
     public const int HeaderLength = 19;
@@ -19,7 +19,7 @@ internal sealed class LogWriter
 
     public int Length => _bytes.Count;
 
-    /// <summary>The log, not closed in order.</summary>
+    /// <summary>Returns the log with its in-use flag set, as after a crash.</summary>
     public byte[] ToBytes()
     {
         var bytes = _bytes.ToArray();
@@ -27,7 +27,7 @@ internal sealed class LogWriter
         return bytes;
     }
 
-    /// <summary>The description of the log, and what came before it: numbers 1 to <paramref name="last"/> of one source.</summary>
+    /// <summary>Writes the format description and the previous GTIDs: 1 to <paramref name="last"/> of one source.</summary>
     public LogWriter Head(Guid source, long last)
     {
         Event(15, [4, 0, .. Encoding.ASCII.GetBytes("9.7.4".PadRight(50, '\0')), 0, 0, 0, 0, HeaderLength, .. new byte[42], 1]);
@@ -78,7 +78,7 @@ internal sealed class LogWriter
         return this;
     }
 
-    /// <summary>The textbook's CRC-32: a table of what a byte does, a bit at a time.</summary>
+    /// <summary>Standard table-driven CRC-32.</summary>
     public static uint Sum(ReadOnlySpan<byte> bytes)
     {
         var crc = uint.MaxValue;
@@ -104,7 +104,7 @@ internal sealed class LogWriter
         return bytes;
     }
 
-    /// <summary>In as few bytes as hold it: below 128 one, below 16384 two.</summary>
+    /// <summary>Encodes a variable-length integer: one byte below 128, two bytes below 16384.</summary>
     private static byte[] Short(ulong number) =>
         number < 128 ? [(byte)(number << 1)] : [(byte)((number << 2) | 1), (byte)(number >> 6)];
 }

@@ -2,9 +2,7 @@ using System.Text;
 
 namespace MySqlHa.Tests.Unit.Fuzz;
 
-/// <summary>
-/// Makes nonsense out of sense: small changes to samples, so that most of a reader's code is reached. Equal seeds, equal bytes.
-/// </summary>
+/// <summary>Applies small mutations to samples, so that most of a parser's code is reached. The same seed gives the same bytes.</summary>
 internal sealed class Mutator(int seed, IReadOnlyList<byte[]> samples)
 {
     private static readonly byte[] Telling = [0, 1, 0x7f, 0x80, 0xfe, 0xff, .. "\"{[:-\n"u8];
@@ -66,7 +64,7 @@ internal sealed class Mutator(int seed, IReadOnlyList<byte[]> samples)
         }
     }
 
-    /// <summary>In text that looks like JSON: another value behind one of the colons or commas.</summary>
+    /// <summary>Replaces the value after a colon, comma or bracket in JSON-like text.</summary>
     private void ReplaceValue(List<byte> bytes)
     {
         var starts = Enumerable.Range(0, bytes.Count).Where(i => bytes[i] is (byte)':' or (byte)',' or (byte)'[').ToList();

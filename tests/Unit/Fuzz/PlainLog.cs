@@ -5,8 +5,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Tests.Unit.Fuzz;
 
 /// <summary>
-/// A second reader of binary logs, as plain as can be: all in memory, every event held against its checksum and its place. Shares no code
-/// with the agent's.
+/// A minimal in-memory reference reader for binary logs. Verifies each event's checksum and offset, and shares no code with the agent.
 /// </summary>
 internal sealed class PlainLog
 {
@@ -14,7 +13,7 @@ internal sealed class PlainLog
     private int _events;
     private string? _unknown;
 
-    /// <summary>What begins at a byte, ends before another, and has its end.</summary>
+    /// <summary>A transaction's GTID and start offset, and whether its last event is present.</summary>
     internal sealed record Transaction(string Source, long Number, int Start, bool Whole)
     {
         public GtidSet Gtid => GtidSet.Of(Source, Number);
@@ -22,10 +21,10 @@ internal sealed class PlainLog
 
     public List<Transaction> Transactions { get; } = [];
 
-    /// <summary>Behind the last event that is whole.</summary>
+    /// <summary>The offset after the last complete event.</summary>
     public int End { get; private set; }
 
-    /// <summary>Null: every byte is as it was written, but for an end within an event.</summary>
+    /// <summary>Null if the log is intact, apart from a truncated last event.</summary>
     public string? Damage { get; private set; }
 
     public static PlainLog Read(byte[] bytes)
@@ -49,7 +48,7 @@ internal sealed class PlainLog
 
             if (length > head.Length || length < LogWriter.HeaderLength + LogWriter.ChecksumLength || next != End + length)
             {
-                return head.ContainsAnyExcept((byte)0) ? $"at {End}" : null; // torn, and filled up
+                return head.ContainsAnyExcept((byte)0) ? $"at {End}" : null; // torn and padded with zeros
             }
 
             var one = head[..(int)length].ToArray();

@@ -5,15 +5,15 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Fuzz;
 
 /// <summary>
-/// Every source file of the agent that reads bytes, and what tries it with nonsense. A new reader fails here until it has a row: by the
-/// words that reading is written with, so what reads in another way has to be thought of by whoever writes it.
+/// Maps every source file of the agent that reads bytes to its fuzz target. A new reader fails this test until it has a row. Readers are
+/// detected by a pattern of API names, so a reader that uses other APIs is not detected and its author must add it.
 /// </summary>
 public sealed partial class ReaderTableTests
 {
-    /// <summary>Reads what the kernel or this very program wrote, and nobody else can.</summary>
+    /// <summary>The file reads data that only the kernel or this program can write.</summary>
     private const string Trusted = "trusted: ";
 
-    /// <summary>Opens or fills, and leaves what is in it to another.</summary>
+    /// <summary>The file only opens or passes on data, and other code parses it.</summary>
     private const string Carries = "carries: ";
 
     private static readonly Dictionary<string, string[]> Readers = new()

@@ -4,8 +4,8 @@ using MySqlHa.Gossip;
 namespace MySqlHa.Tests.Unit.Gossip;
 
 /// <summary>
-/// What must hold, looked at from outside: the checker knows who really lives and what each member really said of itself.
-/// Every breach is one sentence that begins with the checker's name.
+/// Checks the invariants from outside: the checker knows which members are running and what each announced about itself. Each violation is
+/// one sentence that begins with the name of the check.
 /// </summary>
 internal sealed class GossipChecks(GossipWorld world, SwimOptions options)
 {
@@ -15,16 +15,16 @@ internal sealed class GossipChecks(GossipWorld world, SwimOptions options)
 
     public List<string> Breaches { get; } = [];
 
-    /// <summary>Set in runs in which nobody gives reason to be confirmed dead.</summary>
+    /// <summary>Set in runs in which no running member may be confirmed dead.</summary>
     public bool NobodyDies { get; set; }
 
-    /// <summary>The exception to it.</summary>
+    /// <summary>The member that is exempt from <see cref="NobodyDies"/>.</summary>
     public NodeId? MayDie { get; set; }
 
-    /// <summary>Hears nobody, and so may hold everybody dead.</summary>
+    /// <summary>A member that receives nothing, and may therefore consider all others dead.</summary>
     public NodeId? Deaf { get; set; }
 
-    /// <summary>Every change as a line, for a look at one seed.</summary>
+    /// <summary>Receives one line per change, for debugging a seed.</summary>
     public Action<string>? Trace { get; set; }
 
     public long FalseSuspicions { get; private set; }
@@ -41,7 +41,7 @@ internal sealed class GossipChecks(GossipWorld world, SwimOptions options)
         }
     }
 
-    /// <summary>Everything a node says and holds passes here.</summary>
+    /// <summary>Checks every message and every table change of a node.</summary>
     public void Output(GossipNode node, SwimOutput output)
     {
         _ownIncarnation[node.Id] = Math.Max(_ownIncarnation.GetValueOrDefault(node.Id), node.Swim!.Self.Incarnation);
@@ -53,7 +53,8 @@ internal sealed class GossipChecks(GossipWorld world, SwimOptions options)
         foreach (var change in Trace is null ? [] : output.Changes)
         {
             var who = world.Nodes.First(n => n.Id == change.After.Id).Index;
-            Trace!($"{world.Now.Micros / 1e6:0.000} db{node.Index}: db{who} {change.After.Status} {change.After.Incarnation}: {change.Reason}");
+            Trace!($"{world.Now.Micros / 1e6:0.000} db{node.Index}: db{who} "
+                + $"{change.After.Status} {change.After.Incarnation}: {change.Reason}");
         }
 
         foreach (var change in output.Changes.Where(c => c.After.Id != node.Id))
@@ -64,7 +65,7 @@ internal sealed class GossipChecks(GossipWorld world, SwimOptions options)
         }
     }
 
-    /// <summary>Whether every running member holds every running one alive, and each of them as it is.</summary>
+    /// <summary>Returns a violation unless all running members consider each other alive.</summary>
     public string? AllSeeAll()
     {
         foreach (var node in world.Running)
@@ -87,21 +88,22 @@ internal sealed class GossipChecks(GossipWorld world, SwimOptions options)
          from other in world.Running
          let held = node.Sees(other)
          where held?.Facts != other.Swim!.Self.Facts || held.Address != other.Swim!.Self.Address
-         select $"facts: {node.Index} holds {other.Index} as {held?.Facts} at {held?.Address}, not {other.Swim!.Self.Facts}").FirstOrDefault();
+         select $"facts: {node.Index} holds {other.Index} as {held?.Facts} at {held?.Address}, not {other.Swim!.Self.Facts}")
+         .FirstOrDefault();
 
-    /// <summary>Whether every running member holds this one dead.</summary>
+    /// <summary>Returns a violation unless every running member considers this one dead.</summary>
     public string? ConfirmedByAll(GossipNode dead) =>
         world.Running.Where(n => n.Sees(dead)?.Status is MemberStatus.Alive or MemberStatus.Suspect)
             .Select(n => $"completeness: {n.Index} holds {dead.Index}, which is dead, {n.Sees(dead)?.Status}").FirstOrDefault();
 
-    /// <summary>The same of one that runs, but hears nobody.</summary>
+    /// <summary>Like <see cref="ConfirmedByAll"/>, for a member that is running but receives nothing.</summary>
     public string? ConfirmedByAllBut(GossipNode deaf) =>
         world.Running.Where(n => n != deaf && n.Sees(deaf)?.Status is MemberStatus.Alive or MemberStatus.Suspect)
             .Select(n => $"completeness: {n.Index} holds {deaf.Index}, which is deaf, {n.Sees(deaf)?.Status}").FirstOrDefault();
 
     private void DatagramSize(GossipMessage message)
     {
-        // All of the first, then one of sixteen: encoding everything would take most of the time of large rings.
+        // Check the first 2,000 messages, then one in 16. Encoding all of them would dominate the run time of large rings.
         if (++_seen < 2000 || _seen % 16 == 0)
         {
             var size = GossipCodec.Encode(message).Length;

@@ -56,7 +56,8 @@ public sealed class GossipCodecTests
     [InlineData("""{"t":"r","sender":"ID","sequence":1,"target":"ID","host":"","port":1,"updates":[]}""")]
     [InlineData("""{"t":"r","sender":"ID","sequence":1,"target":"ID","host":"h","port":0,"updates":[]}""")]
     public void Nonsense_is_refused(string text) =>
-        Assert.Throws<FormatException>(() => GossipCodec.Decode(Encoding.UTF8.GetBytes(text.Replace("ID", A.Hex, StringComparison.Ordinal))));
+        Assert.Throws<FormatException>(
+            () => GossipCodec.Decode(Encoding.UTF8.GetBytes(text.Replace("ID", A.Hex, StringComparison.Ordinal))));
 
     [Theory]
     [InlineData("\"n\":7", "\"n\":-7")]
@@ -75,7 +76,8 @@ public sealed class GossipCodecTests
         var text = Encoding.UTF8.GetString(GossipCodec.Encode(new News(B, 0, [new MemberUpdate(Record, B)])));
         Assert.Contains(good, text, StringComparison.Ordinal);
         _ = GossipCodec.Decode(Encoding.UTF8.GetBytes(text));
-        _ = Assert.Throws<FormatException>(() => GossipCodec.Decode(Encoding.UTF8.GetBytes(text.Replace(good, bad, StringComparison.Ordinal))));
+        _ = Assert.Throws<FormatException>(
+            () => GossipCodec.Decode(Encoding.UTF8.GetBytes(text.Replace(good, bad, StringComparison.Ordinal))));
     }
 
     [Fact]
@@ -93,7 +95,8 @@ public sealed class GossipCodecTests
             Address = new NodeAddress(new string('h', 63), 65535, 65535, 65535),
             Incarnation = 1L << 50,
             Facts = new MemberFacts(
-                new string('+', 63), new string('<', 63), new string('\'', 36), new string('&', 32), Adopts: true, MemberLimits.Incarnation),
+                new string('+', 63), new string('<', 63), new string('\'', 36), new string('&', 32),
+                Adopts: true, MemberLimits.Incarnation),
         };
         var message = new Ping(A, long.MaxValue, B, [new MemberUpdate(largest, B), new MemberUpdate(largest with { Id = B }, A)]);
         _ = GossipCodec.Decode(GossipCodec.Encode(message));

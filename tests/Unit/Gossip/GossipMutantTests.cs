@@ -3,9 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Gossip;
 
-/// <summary>
-/// Each deliberate mistake is found, by the checker that is there for it. A checker that finds nothing here would check nothing.
-/// </summary>
+/// <summary>Each injected bug must be detected by the check that is meant for it. This shows that the checks can fail.</summary>
 public sealed class GossipMutantTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using MySqlHa.Gossip;
 
 namespace MySqlHa.Tests.Unit.Gossip;
 
-/// <summary>A node of the simulated ring: one machine's id, address and clock, with or without a running life.</summary>
+/// <summary>A node of the simulated ring: one machine's id, address and clock, whether running or stopped.</summary>
 internal sealed class GossipNode(int index, NodeId id, TimeSpan clockOffset)
 {
     public int Index { get; } = index;
@@ -22,7 +22,7 @@ internal sealed class GossipNode(int index, NodeId id, TimeSpan clockOffset)
 
     public Instant Wake { get; set; }
 
-    /// <summary>Counts starts and crashes: what was scheduled for an earlier life is void.</summary>
+    /// <summary>Counts starts and crashes. Events scheduled under an earlier count are ignored.</summary>
     public int Life { get; set; }
 
     public Queue<Action<Swim, Instant>> Inbox { get; } = new();

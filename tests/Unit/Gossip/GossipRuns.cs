@@ -3,9 +3,7 @@ using MySqlHa.Gossip;
 
 namespace MySqlHa.Tests.Unit.Gossip;
 
-/// <summary>
-/// The runs that the simulation tests and the mutants share: each makes a world from a seed and returns its breaches, none where all held.
-/// </summary>
+/// <summary>Scenarios shared by the simulation and mutant tests. Each builds a world from a seed and returns its violations.</summary>
 internal static class GossipRuns
 {
     public static readonly SwimOptions Lan = SwimOptions.From(Timing.Lan);
@@ -13,8 +11,8 @@ internal static class GossipRuns
     private static readonly TimeSpan L = Timing.Lan.Lease;
 
     /// <summary>
-    /// Runs seeds 1 to <paramref name="seeds"/>, or only GOSSIP_SEED, or GOSSIP_TIMES as many; throws at the first that breaks, with the
-    /// command that repeats it.
+    /// Runs seeds 1 to <paramref name="seeds"/>. GOSSIP_SEED selects one seed, and GOSSIP_TIMES multiplies the count. Throws at the first
+    /// failure, with the command that reproduces it.
     /// </summary>
     public static void Seeds(string test, int seeds, Func<int, IReadOnlyList<string>> run)
     {
@@ -31,7 +29,7 @@ internal static class GossipRuns
         }
     }
 
-    /// <summary>A minute in which five of a hundred datagrams are lost and nothing else happens. Nobody may be confirmed.</summary>
+    /// <summary>One minute with 5% packet loss and no other fault. No member may be confirmed dead.</summary>
     public static IReadOnlyList<string> OnlyLoss(int seed, SwimOptions options)
     {
         var world = new GossipWorld(seed, 3 + (seed % 6), options, Weather.Fair with { Loss = 0.05 }, throughCodec: seed % 10 == 0);
@@ -42,7 +40,7 @@ internal static class GossipRuns
         return world.Checks.Breaches;
     }
 
-    /// <summary>One of 3 to 12 dies in rough weather: all survivors confirm it, and it comes back with nothing but its id.</summary>
+    /// <summary>One of 3 to 12 members crashes on a bad network. All survivors confirm it, and it restarts with only its id.</summary>
     public static IReadOnlyList<string> CrashAndRestart(int seed, SwimOptions options)
     {
         var world = new GossipWorld(seed, 3 + (seed % 10), options, Weather.Rough, throughCodec: seed % 10 == 0);
@@ -59,12 +57,13 @@ internal static class GossipRuns
     }
 
     /// <summary>
-    /// Half a minute of everything: pauses, splits, one-way cuts, crashes, restarts, moves and new facts. Then calm, and all must agree,
-    /// and stay so.
+    /// Half a minute of pauses, splits, one-way cuts, crashes, restarts, address changes and new facts. After the faults stop, all members
+    /// must converge and stay converged.
     /// </summary>
     public static IReadOnlyList<string> Chaos(int seed, SwimOptions options)
     {
-        var world = new GossipWorld(seed, 3 + (seed % 5), options, Weather.Rough with { Loss = 0.02 * (seed % 10) }, throughCodec: seed % 10 == 0);
+        var world = new GossipWorld(
+            seed, 3 + (seed % 5), options, Weather.Rough with { Loss = 0.02 * (seed % 10) }, throughCodec: seed % 10 == 0);
         world.StartAll();
         var weights = Enumerable.Range(0, 7).Select(_ => world.Random.NextDouble()).ToArray();
         for (var round = 0; round < 12; round++)
@@ -85,8 +84,8 @@ internal static class GossipRuns
     }
 
     /// <summary>
-    /// Two halves for long enough that each holds the other dead (even one alone, which is less and less sure of itself); then they must
-    /// find each other with no human.
+    /// Partitions the ring until each side considers the other dead, even a lone member whose health score keeps worsening. The sides must
+    /// then merge without an operator.
     /// </summary>
     public static IReadOnlyList<string> TotalPartition(int seed, SwimOptions options)
     {
@@ -98,13 +97,13 @@ internal static class GossipRuns
         world.Heal();
         world.Weather = Weather.Fair;
 
-        // Each half brings the other's death sentences; everybody is there to object, so none may be carried out.
+        // Each side reports the other's members as dead. All can refute that, so none may be confirmed.
         world.Checks.NobodyDies = true;
         Settles(world);
         return world.Checks.Breaches;
     }
 
-    /// <summary>Lifeguard's case: one member stops for up to 3 L again and again. Nobody else may be confirmed for it.</summary>
+    /// <summary>Lifeguard's case: one member repeatedly pauses for up to 3 L. No other member may be confirmed dead.</summary>
     public static IReadOnlyList<string> SlowMember(int seed, SwimOptions options)
     {
         var world = new GossipWorld(seed, 3 + (seed % 5), options, new Weather(Loss: 0.01, MaxDelay: L * 0.08));
@@ -115,7 +114,7 @@ internal static class GossipRuns
         Joins(world);
         for (var pause = 0; pause < 10; pause++)
         {
-            // It wakes up, and perhaps has just time to suspect somebody whose answer it has not read, before it stops again.
+            // The member may wake just long enough to suspect a peer whose answer it has not read, and then pauses again.
             var first = world.Random.NextDouble() * 3 * L;
             world.Pause(slow, first);
             world.Run(first + (world.Random.NextDouble() * L / 100));
@@ -127,7 +126,7 @@ internal static class GossipRuns
         return world.Checks.Breaches;
     }
 
-    /// <summary>One member is heard by all and hears nobody: it holds all others dead and says so. Nobody may believe it.</summary>
+    /// <summary>One member can send but not receive, so it reports all others as dead. No member may accept those reports.</summary>
     public static IReadOnlyList<string> DeafMember(int seed, SwimOptions options)
     {
         var world = new GossipWorld(seed, 3 + (seed % 6), options, Weather.Fair with { Loss = 0.02 });
@@ -152,9 +151,7 @@ internal static class GossipRuns
         return world.Checks.Breaches;
     }
 
-    /// <summary>
-    /// Everybody hears a path that is cut between two members by way of the others: nobody is even suspected in vain for long.
-    /// </summary>
+    /// <summary>The path between two members is cut. Indirect probes through the others must prevent false suspicions.</summary>
     public static IReadOnlyList<string> OnePathCut(int seed, SwimOptions options)
     {
         var world = new GossipWorld(seed, 3 + (seed % 3), options, Weather.Fair);
@@ -178,9 +175,9 @@ internal static class GossipRuns
     }
 
     /// <summary>
-    /// How long a death may take to be known by all in rough weather: twice the fair-weather bound (2n − 1 periods to be probed, one to
-    /// fail,
-    /// the longest time to object would follow where nobody else found the same, and in rings above three somebody always does).
+    /// The time limit for all members to detect a death on a bad network: twice the bound for a good one (2n − 1 periods until the probe,
+    /// and one for it to fail). The longest suspicion timeout applies only if no other member confirms the suspicion, and in rings of more
+    /// than three one always does.
     /// </summary>
     public static TimeSpan DeathBound(GossipWorld world, SwimOptions options)
     {
@@ -188,7 +185,7 @@ internal static class GossipRuns
         return (options.Period * ((2 * n) - 1 + 1 + 3)) + (options.SuspicionMin(n) * 2);
     }
 
-    /// <summary>After healing all hold all alive: a few rejoin periods, an exchange, and the slowest prober's way back to health.</summary>
+    /// <summary>The time limit for merging after a heal: a few rejoin periods, an exchange, and the slowest prober's recovery.</summary>
     public static TimeSpan MergeBound => 15 * L;
 
     private static void Trouble(GossipWorld world, double[] weights)
@@ -255,7 +252,7 @@ internal static class GossipRuns
             Within(world, DeathBound(world, Lan) * 2, () => world.Checks.ConfirmedByAll(dead));
         }
 
-        // Probes begun before the calm end first, those of a member that is not well late.
+        // Let probes that began during the faults finish. Those of an unhealthy member take longest.
         world.Run(Lan.Period * (Lan.MaxHealthScore + 1));
         for (var after = 0; after < 40; after++)
         {

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Unit.Gossip;
 
 /// <summary>
-/// Far more members than vote: how fast news spreads, and what one agent pays for the size of its ring. Timing is <c>lan</c>.
+/// Rings with far more members than voters: how fast updates spread, and how an agent's cost grows. Timing is <c>lan</c>.
 /// </summary>
 [Collection(ScaleRoom.Name)]
 public sealed class GossipScaleTests(ITestOutputHelper log)
@@ -33,7 +33,8 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
         var fact = Change(world);
         var join = Join(world);
         var (confirmed, death, perSecond) = Death(world);
-        log.WriteLine($"known to all of {Many}: a fact after {fact.TotalSeconds:0.00} s, a newcomer after {join.TotalSeconds:0.00} s, a death "
+        log.WriteLine($"known to all of {Many}: a fact after {fact.TotalSeconds:0.00} s, "
+            + $"a newcomer after {join.TotalSeconds:0.00} s, a death "
             + $"{death.TotalSeconds:0.00} s after its first confirmation ({confirmed.TotalSeconds:0.0} s after it happened); "
             + $"{perSecond:0} datagrams a second went to the suspect");
         log.WriteLine($"{world.Now.Micros / 1e6:0} s of {Many} agents took {clock.Elapsed.TotalSeconds:0.0} s");
@@ -42,7 +43,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
         Assert.Empty(world.Checks.Breaches);
     }
 
-    /// <summary>Each knows ten addresses, and they are the same ten.</summary>
+    /// <summary>All members use the same ten seed addresses.</summary>
     [Fact]
     public void A_thousand_that_start_at_once_find_each_other()
     {
@@ -74,7 +75,8 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
         var costs = new[] { 10, 100, Many }.Select(n => CostIn(n, Lan, 60)).ToList();
         log.WriteLine("agents | at rest, datagrams/s | bytes/s | comparing tables, bytes/s | one change, datagrams | bytes");
         costs.ForEach(c => log.WriteLine(
-            $"{c.Agents,6} | {c.Datagrams,20:0.0} | {c.Bytes,7:0} | {c.Exchanged,25:0.0} | {c.ChangeDatagrams,21:0.0} | {c.ChangeBytes,5:0}"));
+            $"{c.Agents,6} | {c.Datagrams,20:0.0} | {c.Bytes,7:0} | {c.Exchanged,25:0.0} | "
+            + $"{c.ChangeDatagrams,21:0.0} | {c.ChangeBytes,5:0}"));
         var (few, many) = (costs[0], costs[^1]);
         Assert.True(IsFlat(few, many), $"{few} against {many}");
 
@@ -88,7 +90,8 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     [Fact]
     public void A_member_more_takes_little_memory()
     {
-        var self = new MemberRecord(NodeId.Parse(new string('f', 32)), new NodeAddress("10.9.9.9"), 0, MemberStatus.Alive, new("a", "b", "", "1"));
+        var self = new MemberRecord(
+            NodeId.Parse(new string('f', 32)), new NodeAddress("10.9.9.9"), 0, MemberStatus.Alive, new("a", "b", "", "1"));
         var swim = new Swim(self, Lan, new Random(1), Instant.Zero);
         var bytes = GossipCodec.Encode(new StateExchange(ExchangeKind.Answer, [.. Enumerable.Range(1, Many).Select(i => new MemberRecord(
             NodeId.Parse(i.ToString("x32", null)), new NodeAddress($"10.1.{i / 250}.{i % 250}"), 3, MemberStatus.Alive,
@@ -104,9 +107,9 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     }
 
     private static void Missed(SwimFault fault) =>
-        Assert.True(Change(Settled(1, Many, Lan with { Fault = fault })) > Bound, "all know it in time");
+        Assert.True(Change(Settled(1, Many, Lan with { Fault = fault })) > Bound, "the change reached all members in time");
 
-    /// <summary>At rest: what all said of themselves at the start is told.</summary>
+    /// <summary>Creates an idle ring in which the initial updates have finished spreading.</summary>
     private static GossipWorld Settled(int seed, int nodes, SwimOptions options)
     {
         var world = new GossipWorld(seed, nodes, options, Lossy);
@@ -146,7 +149,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
         return (confirmed, Until(world, n => n.Sees(node)!.Status == MemberStatus.Confirmed, Bound * 2), perSecond);
     }
 
-    /// <summary>How long until it holds at all that run; or the longest that is waited.</summary>
+    /// <summary>Returns the time until the condition holds on all running nodes, or the time limit.</summary>
     private static TimeSpan Until(GossipWorld world, Func<GossipNode, bool> holds, TimeSpan within)
     {
         var since = world.Now;
@@ -158,7 +161,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
         return world.Now - since;
     }
 
-    /// <summary>Bytes of each that compares its table once, with members that hold the same.</summary>
+    /// <summary>Bytes per member for one comparison of identical tables.</summary>
     private static double ExchangedAtOnce(SwimOptions options)
     {
         var world = new GossipWorld(1, Many, options, Lossy) { Measures = true };
@@ -169,7 +172,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
 
     private static Cost CostIn(int nodes, SwimOptions options, int seconds)
     {
-        // At first all compare their tables, and less and less often; from then on once in a period.
+        // At first, members compare their tables at growing intervals; later once per period.
         var world = Settled(1, nodes, options);
         world.Run(TimeSpan.FromSeconds(30));
         world.Measures = true;
@@ -191,13 +194,11 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
             ((world.DatagramBytes - bytes) / (double)nodes) - (rest.Item2 * took));
     }
 
-    /// <summary>
-    /// A piece of news is sent more often in a larger ring, by the logarithm of its size; a comparison is longer, and rarer.
-    /// </summary>
+    /// <summary>Retransmissions grow with the logarithm of the ring's size. Table comparisons get larger but less frequent.</summary>
     private static bool IsFlat(Cost few, Cost many) =>
         many.Datagrams < few.Datagrams * 1.5 && many.Bytes < few.Bytes * 1.5 && many.Exchanged < 50
         && many.ChangeDatagrams < few.ChangeDatagrams * 4 && many.ChangeBytes < few.ChangeBytes * 4;
 
-    /// <summary>Of one agent.</summary>
+    /// <summary>Network cost per agent.</summary>
     private sealed record Cost(int Agents, double Datagrams, double Bytes, double Exchanged, double ChangeDatagrams, double ChangeBytes);
 }

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Unit.Gossip;
 
 /// <summary>
-/// Seeded runs in virtual time. One seed again: <c>GOSSIP_SEED=17 dotnet test tests/tests.csproj --filter NAME_OF_THE_TEST</c>.
+/// Seeded runs in virtual time. To repeat a seed: <c>GOSSIP_SEED=17 dotnet test tests/tests.csproj --filter NAME_OF_THE_TEST</c>.
 /// </summary>
 public sealed class GossipSimulationTests(ITestOutputHelper log)
 {
@@ -27,7 +27,8 @@ public sealed class GossipSimulationTests(ITestOutputHelper log)
 
     [Fact]
     public void The_halves_of_a_total_partition_join_again_by_themselves() =>
-        GossipRuns.Seeds(nameof(The_halves_of_a_total_partition_join_again_by_themselves), 50, seed => GossipRuns.TotalPartition(seed, Lan));
+        GossipRuns.Seeds(nameof(The_halves_of_a_total_partition_join_again_by_themselves), 50, seed =>
+            GossipRuns.TotalPartition(seed, Lan));
 
     [Fact]
     public void A_member_that_stops_now_and_then_confirms_nobody() =>
@@ -56,7 +57,7 @@ public sealed class GossipSimulationTests(ITestOutputHelper log)
             times.Add((world.Now - died).TotalSeconds);
             return known ? world.Checks.Breaches : ["completeness: not confirmed after 4.2 s"];
         });
-        log.WriteLine($"confirmed by both survivors after {times.Min():0.00} to {times.Max():0.00} s, {times.Average():0.00} in the mean");
+        log.WriteLine($"confirmed by both survivors after {times.Min():0.00} to {times.Max():0.00} s, {times.Average():0.00} on average");
         Assert.InRange(times.Average(), 2.5, 3.3);
     }
 
@@ -75,7 +76,8 @@ public sealed class GossipSimulationTests(ITestOutputHelper log)
         var dead = world.Nodes[nodes / 2];
         var died = world.Now;
         world.Crash(dead);
-        Assert.True(world.RunUntil(() => world.Checks.ConfirmedByAll(dead) is null, TimeSpan.FromSeconds(30)), world.Checks.ConfirmedByAll(dead));
+        Assert.True(
+            world.RunUntil(() => world.Checks.ConfirmedByAll(dead) is null, TimeSpan.FromSeconds(30)), world.Checks.ConfirmedByAll(dead));
         log.WriteLine($"death known by all after {(world.Now - died).TotalSeconds:0.0} s");
         Assert.Empty(world.Checks.Breaches);
     }

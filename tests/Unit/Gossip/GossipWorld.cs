@@ -4,18 +4,18 @@ using MySqlHa.Gossip;
 
 namespace MySqlHa.Tests.Unit.Gossip;
 
-/// <summary>How the network of a <see cref="GossipWorld"/> treats a datagram. Shares are 0 to 1.</summary>
+/// <summary>How the network of a <see cref="GossipWorld"/> treats a datagram. Probabilities are 0 to 1.</summary>
 internal sealed record Weather(double Loss = 0, double Double = 0, TimeSpan MaxDelay = default)
 {
     public static readonly Weather Fair = new(MaxDelay: TimeSpan.FromMilliseconds(5));
 
-    /// <summary>Five of a hundred lost, two doubled, delays up to a tenth of the lease, so in any order.</summary>
+    /// <summary>5% loss, 2% duplicates, and delays of up to a tenth of the lease, which reorder datagrams.</summary>
     public static readonly Weather Rough = new(0.05, 0.02, TimeSpan.FromMilliseconds(100));
 }
 
 /// <summary>
-/// A ring in virtual time: one queue ordered by (instant, number), one seeded random source. Each node has its own clock (an offset), as
-/// machines have. What is checked is checked from outside, at every step: see <see cref="GossipChecks"/>.
+/// A ring in virtual time: one queue ordered by (instant, number), and one seeded random source. Each node has its own clock offset.
+/// <see cref="GossipChecks"/> checks the invariants at every step.
 /// </summary>
 internal sealed class GossipWorld
 {
@@ -47,7 +47,7 @@ internal sealed class GossipWorld
 
     public long Datagrams { get; private set; }
 
-    /// <summary>What goes over the network is encoded and counted.</summary>
+    /// <summary>If true, messages are encoded and their bytes are counted.</summary>
     public bool Measures { get; set; }
 
     /// <summary>Without the seal and the headers of IP and UDP.</summary>
@@ -60,7 +60,7 @@ internal sealed class GossipWorld
 
     public long CountedDatagrams { get; private set; }
 
-    /// <summary>The longest that a run waited for what it demanded.</summary>
+    /// <summary>The longest time that a run waited for a condition.</summary>
     public TimeSpan Longest { get; set; }
 
     public IEnumerable<GossipNode> Running => Nodes.Where(n => n.Swim is not null);
@@ -80,7 +80,7 @@ internal sealed class GossipWorld
         return Nodes[^1];
     }
 
-    /// <summary>Starts all, each with the addresses of up to ten as seeds.</summary>
+    /// <summary>Starts all nodes, each with up to ten seed addresses.</summary>
     public void StartAll()
     {
         foreach (var node in Nodes)
@@ -89,7 +89,7 @@ internal sealed class GossipWorld
         }
     }
 
-    /// <summary>Starts all as in a ring that has been together for long: each knows all, and nothing of it is news.</summary>
+    /// <summary>Starts all nodes as an established ring: each has the full member table and does not gossip it.</summary>
     public void StartTogether()
     {
         foreach (var node in Nodes)
@@ -106,10 +106,10 @@ internal sealed class GossipWorld
         }
     }
 
-    /// <summary>A new life, which remembers nothing but the id.</summary>
+    /// <summary>Starts the node with no state except its id.</summary>
     public void Start(GossipNode node)
     {
-        _at.Clear(); // it may be somewhere else than before
+        _at.Clear(); // its address may have changed
         var facts = new MemberFacts("production", $"db{node.Index}", node.ClusterId, "0.1.0");
         var self = new MemberRecord(node.Id, node.Address, 0, MemberStatus.Alive, facts);
         node.Swim = new Swim(self, _options, new Random(Random.Next()), node.Clock(Now));
@@ -144,7 +144,7 @@ internal sealed class GossipWorld
         Cut(other, one);
     }
 
-    /// <summary>Two halves that hear nothing of each other.</summary>
+    /// <summary>Partitions the ring into two sides.</summary>
     public void Split(IReadOnlySet<int> left)
     {
         foreach (var a in Nodes.Where(n => left.Contains(n.Index)))
@@ -177,10 +177,10 @@ internal sealed class GossipWorld
         Now = end;
     }
 
-    /// <summary>Runs until it holds; false where it does not within the time.</summary>
+    /// <summary>Runs until the condition holds. Returns false on timeout.</summary>
     public bool RunUntil(Func<bool> holds, TimeSpan within)
     {
-        // Looking costs members squared: seldom enough in large rings.
+        // The cost of a check is quadratic in the number of members, so check large rings less often.
         var step = TimeSpan.FromMilliseconds(Nodes.Length < 100 ? 50 : 500);
         for (var end = Now + within; !holds(); Run(step))
         {
@@ -217,7 +217,7 @@ internal sealed class GossipWorld
         var due = node.Swim!.NextDeadline - node.ClockOffset;
         if (due >= node.Wake && node.Wake > Now)
         {
-            return; // it will look again then
+            return; // a wake-up is already scheduled in time
         }
 
         var at = Instant.Later(due, Now + TimeSpan.FromMicroseconds(1));
@@ -285,7 +285,7 @@ internal sealed class GossipWorld
         }
     }
 
-    /// <summary>Over tcp: nothing is lost on the way but with the connection.</summary>
+    /// <summary>Sends over TCP, so a message is lost only if the connection is cut.</summary>
     private void Exchange(GossipNode from, NodeId to, StateExchange message)
     {
         var sent = _throughCodec ? GossipCodec.DecodeExchange(GossipCodec.Encode(message)) : message;
@@ -297,7 +297,7 @@ internal sealed class GossipWorld
         }
     }
 
-    /// <summary>The nodes of this key, in their order.</summary>
+    /// <summary>Returns the nodes with this key, in order.</summary>
     private List<GossipNode> With<TKey>(Dictionary<TKey, List<GossipNode>> index, TKey key, Func<GossipNode, TKey> keyOf)
         where TKey : notnull
     {

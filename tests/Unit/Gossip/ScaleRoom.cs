@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Gossip;
 
-/// <summary>Large rings take hundreds of megabytes, and a member's memory is measured: after all that runs side by side.</summary>
+/// <summary>Runs after the parallel tests, because large rings take hundreds of megabytes and a test measures memory.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class ScaleRoom
 {

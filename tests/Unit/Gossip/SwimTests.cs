@@ -30,7 +30,7 @@ public sealed class SwimTests
         Assert.Equal((5, MemberStatus.Suspect), Held(A));
         Hear(Record(A, "10.0.0.1", 6));
         Assert.Equal((6, MemberStatus.Alive), Held(A));
-        Assert.Equal(["joined", $"suspected by {B}", "objected"], _changes.Select(c => c.Reason));
+        Assert.Equal(["joined the ring", $"is suspected by {B}", "is alive: it refuted the suspicion"], _changes.Select(c => c.Reason));
     }
 
     [Fact]
@@ -86,11 +86,11 @@ public sealed class SwimTests
         Hear(Record(A, "10.0.0.1", 1));
         Hear(Record(A, "10.0.0.2", 2));
         Assert.Equal("10.0.0.2", _swim.Members.Single(m => m.Id == A).Address.Host);
-        Assert.Equal("speaks from 10.0.0.2:9638 while alive at 10.0.0.1:9638: moved, or two nodes share one id", _changes[^1].Reason);
+        Assert.Equal("gossips from 10.0.0.2:9638 while alive at 10.0.0.1:9638: it moved, or two nodes share one id", _changes[^1].Reason);
 
         Hear(Record(Me, "10.0.0.7", 0));
         Assert.Equal((1, MemberStatus.Alive), Held(Me));
-        Assert.Equal("this id was heard from 10.0.0.7:9638: an earlier life elsewhere, or two nodes share one id", _changes[^1].Reason);
+        Assert.Equal("found its id at 10.0.0.7:9638: it ran there before, or two nodes share one id", _changes[^1].Reason);
     }
 
     [Fact]
@@ -123,7 +123,8 @@ public sealed class SwimTests
         Hear(Record(A, "10.0.0.1", 1));
         _ = _swim.TakeOutput();
         _swim.Leave(_now);
-        Assert.Contains(_swim.TakeOutput().Datagrams, d => d.Message.Updates.Any(u => u.Record.Id == Me && u.Record.Status == MemberStatus.Departed));
+        Assert.Contains(
+            _swim.TakeOutput().Datagrams, d => d.Message.Updates.Any(u => u.Record.Id == Me && u.Record.Status == MemberStatus.Departed));
         Hear(Record(Me, "10.0.0.9", 1) with { Status = MemberStatus.Departed }, A);
         Assert.Equal((1, MemberStatus.Departed), Held(Me));
     }
@@ -183,7 +184,8 @@ public sealed class SwimTests
     public void Tables_that_hold_the_same_are_compared_by_their_sums_and_only_what_differs_is_sent()
     {
         var other = new Swim(Record(A, "10.0.0.1", 1), Lan, new Random(2), _now);
-        var crowd = Enumerable.Range(1, 300).Select(i => Record(NodeId.Parse(i.ToString("x32", null)), $"10.1.{i / 250}.{i % 250}", 1)).ToList();
+        var crowd = Enumerable.Range(1, 300)
+            .Select(i => Record(NodeId.Parse(i.ToString("x32", null)), $"10.1.{i / 250}.{i % 250}", 1)).ToList();
         _swim.StepExchange(_now, A, new StateExchange(ExchangeKind.Answer, [Record(A, "10.0.0.1", 1), .. crowd]));
         other.StepExchange(_now, Me, new StateExchange(ExchangeKind.Answer, [Record(Me, "10.0.0.9", 0), .. crowd]));
         Compare();
@@ -226,11 +228,13 @@ public sealed class SwimTests
     {
         var facts = _swim.Self.Facts;
         Assert.Contains("name", Refused(() => _swim.SetFacts(_now, facts with { Name = "a\"b" })), StringComparison.Ordinal);
-        Assert.Contains("clusterId", Refused(() => _swim.SetFacts(_now, facts with { ClusterId = new string('x', 37) })), StringComparison.Ordinal);
+        Assert.Contains(
+            "clusterId", Refused(() => _swim.SetFacts(_now, facts with { ClusterId = new string('x', 37) })), StringComparison.Ordinal);
         Assert.Contains("port 0", Refused(() => _swim.AddSeeds([("10.0.0.1", 0)])), StringComparison.Ordinal);
         Assert.Contains("gossip.period", Refused(Lan with { ProbeTimeout = Lan.Period }), StringComparison.Ordinal);
         Assert.Contains("gossip.gossipPeriod", Refused(Lan with { GossipPeriod = Lan.Period * 2 }), StringComparison.Ordinal);
-        Assert.Contains("gossip.suspicionMult: 1 must be within 2 to 20", Refused(Lan with { SuspicionMult = 1 }), StringComparison.Ordinal);
+        Assert.Contains(
+            "gossip.suspicionMult: 1 must be within 2 to 20", Refused(Lan with { SuspicionMult = 1 }), StringComparison.Ordinal);
         Assert.Contains("gossip.maxDatagramBytes", Refused(Lan with { MaxDatagramBytes = 500 }), StringComparison.Ordinal);
         Assert.Contains("gossip.departedAfter", Refused(Lan with { DepartedAfter = TimeSpan.FromSeconds(10) }), StringComparison.Ordinal);
         foreach (var timing in new[] { Timing.Fast, Timing.Lan, Timing.Balanced, Timing.Wan })
@@ -254,7 +258,7 @@ public sealed class SwimTests
         return (held.Incarnation, held.Status);
     }
 
-    /// <summary>News from a stranger that holds nothing itself.</summary>
+    /// <summary>Delivers an update from a sender that is not in the member table.</summary>
     private void Hear(MemberRecord record, NodeId? from = null) =>
         Step(new News(Id('f'), 0, [new MemberUpdate(record, from ?? record.Id)]), "10.0.0.15");
 

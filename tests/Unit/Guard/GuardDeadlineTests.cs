@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Guard;
 
-/// <summary>What agent and guard say to each other: a line each, that must never be taken for what it is not.</summary>
+/// <summary>The agent and the guard exchange one line each, which must never be misread.</summary>
 public sealed class GuardDeadlineTests
 {
     private const string Boot = "6f0c3a7e-0000-4000-8000-000000000001";
@@ -53,7 +53,7 @@ public sealed class GuardDeadlineTests
         Assert.True(sign.Covers(Order with { At = new Instant(600) }));
         Assert.False(sign.Covers(Order with { At = new Instant(701) }));
         Assert.False((sign with { Held = ProcessName.None }).Covers(Order));
-        Assert.False((sign with { Held = new ProcessName(4711, 89) }).Covers(Order)); // the number is somebody else's by now
+        Assert.False((sign with { Held = new ProcessName(4711, 89) }).Covers(Order)); // the pid was reused
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class GuardDeadlineTests
             Assert.Null(file.Read());
         }
 
-        // Both copies alike, as two writes on the heels of one read leave them.
+        // Both copies are torn identically, as if two writes had overlapped one read.
         for (var torn = 0; torn < bytes.Length / 2; torn += 7)
         {
             var both = bytes.ToArray();
@@ -98,7 +98,7 @@ public sealed class GuardDeadlineTests
         var (done, seen) = (false, 0);
         var writing = Task.Run(() =>
         {
-            // A busy machine may let the reader wait.
+            // On a busy machine, the reader may start late.
             for (var i = 0; i < 20_000 || (i < 2_000_000 && Volatile.Read(ref seen) == 0); i++)
             {
                 written.Write(new string((char)('a' + (i % 26)), 1 + (i % 180)));

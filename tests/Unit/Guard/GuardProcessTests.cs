@@ -8,13 +8,13 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Unit.Guard;
 
-/// <summary>The guard as a process, with a process in mysqld's place that does nothing but live.</summary>
+/// <summary>Runs the real guard process, with a sleeping process in place of mysqld.</summary>
 public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
     private readonly Process _victim = Process.Start("sleep", ["600"]);
 
-    private ProcessName? _name; // read while it lives: a guard that starts late kills at once
+    private ProcessName? _name; // cached while the process is alive, because a guard that starts late kills at once
 
     private ProcessName Victim => _name ??= ProcessName.Of(_victim.Id);
 
@@ -29,7 +29,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     public async Task It_kills_at_the_deadline_and_not_before()
     {
         using var guard = new RunningGuard();
-        _ = await guard.OrderAsync(Victim, Instant.Never); // its start takes a busy machine longer than the deadline below
+        _ = await guard.OrderAsync(Victim, Instant.Never); // on a busy machine, startup outlasts the deadline below
         var deadline = RunningGuard.Now + TimeSpan.FromSeconds(1.5);
         var sign = await guard.OrderAsync(Victim, deadline);
         Assert.Equal(Victim, sign.Held);
@@ -41,18 +41,18 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
         }
         while (!_victim.HasExited);
         Assert.True(RunningGuard.Now >= deadline, "killed before its deadline");
-        output.WriteLine($"dead {(RunningGuard.Now - deadline).TotalMilliseconds:0.0} ms behind the deadline; {guard.Printed}");
+        output.WriteLine($"dead {(RunningGuard.Now - deadline).TotalMilliseconds:0.0} ms after the deadline; {guard.Printed}");
         Assert.True(RunningGuard.Now - deadline < TimeSpan.FromSeconds(5), "killed long after its deadline");
         Assert.True(seenAlive < deadline + TimeSpan.FromSeconds(5));
         Assert.Equal(137, _victim.ExitCode); // SIGKILL
-        await guard.UntilAsync("it says so", () => guard.Printed.Contains($"killed mysqld {_victim.Id}", StringComparison.Ordinal));
+        await guard.UntilAsync("the kill is logged", () => guard.Printed.Contains($"killed mysqld {_victim.Id}", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task A_deadline_that_is_advanced_or_lifted_in_time_kills_nobody()
     {
         using var guard = new RunningGuard();
-        _ = await guard.OrderAsync(Victim, Instant.Never); // its start takes a busy machine longer than the first deadline
+        _ = await guard.OrderAsync(Victim, Instant.Never); // on a busy machine, startup outlasts the first deadline
         for (var i = 0; i < 30; i++)
         {
             _ = await guard.OrderAsync(Victim, RunningGuard.Now + TimeSpan.FromSeconds(4));
@@ -71,7 +71,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
         using var guard = new RunningGuard();
         _ = await guard.OrderAsync(Victim, RunningGuard.Now + TimeSpan.FromSeconds(1));
         guard.Write("order 1 mysqld x");
-        await guard.UntilAsync("it kills all the same", () => _victim.HasExited);
+        await guard.UntilAsync("the guard still kills", () => _victim.HasExited);
 
         using var other = Process.Start("sleep", ["600"]);
         var name = ProcessName.Of(other.Id);
@@ -124,7 +124,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
         using var guard = new RunningGuard("--until-idle");
         _ = await guard.OrderAsync(Victim, Instant.Never);
         _victim.Kill();
-        await guard.UntilAsync("it ends", () => guard.Process.HasExited);
+        await guard.UntilAsync("the guard exits", () => guard.Process.HasExited);
         Assert.Equal(0, guard.Process.ExitCode);
     }
 
@@ -147,7 +147,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
         var status = await File.ReadAllLinesAsync($"/proc/{guard.Process.Id}/status");
         long KiB(string key) => Number(
             status.Single(l => l.StartsWith(key, StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]);
-        output.WriteLine($"{perOrder:0.000} ms of CPU an order; resident {KiB("VmRSS:")} KiB, of it its own {KiB("RssAnon:")} KiB");
+        output.WriteLine($"{perOrder:0.000} ms of CPU an order; resident {KiB("VmRSS:")} KiB, anonymous {KiB("RssAnon:")} KiB");
         Assert.True(perOrder < 2, $"{perOrder} ms of CPU for each order");
         Assert.True(KiB("RssAnon:") < 60 * 1024, $"{KiB("RssAnon:")} KiB");
     }

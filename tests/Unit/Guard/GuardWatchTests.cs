@@ -31,7 +31,7 @@ public sealed class GuardWatchTests
     {
         foreach (var timing in new[] { Timing.Fast, Timing.Lan, Timing.Balanced, Timing.Wan })
         {
-            // The slowest clock that is allowed beside the fastest one, and the time to be woken.
+            // Compare the slowest allowed clock with the fastest, and allow time for the guard to wake up.
             var guard = timing.GuardMargin / (1 - timing.ClockDrift);
             var controller = timing.GuardMarginOfController / (1 + timing.ClockDrift);
             Assert.True(controller - guard > TimeSpan.FromMilliseconds(10), $"{timing.Lease}: {controller - guard}");

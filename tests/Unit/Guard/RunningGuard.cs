@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Guard;
 
-/// <summary>A real <c>mysqlha guard</c>, and the agent's side of it played by the test.</summary>
+/// <summary>A real <c>mysqlha guard</c> process. The test acts as its agent.</summary>
 internal sealed class RunningGuard : IDisposable
 {
     private readonly TemporaryDirectory _data = new();
@@ -32,7 +32,7 @@ internal sealed class RunningGuard : IDisposable
 
     public static Instant Now => BootClock.Now;
 
-    /// <summary>Another one for the same node.</summary>
+    /// <summary>Starts another guard for the same node.</summary>
     public Process Begin(params string[] flags)
     {
         var start = new ProcessStartInfo("/bin/sh");
@@ -48,12 +48,12 @@ internal sealed class RunningGuard : IDisposable
         return process;
     }
 
-    /// <summary>Tells it, and waits until it has heard.</summary>
+    /// <summary>Writes an order and waits until the guard confirms it.</summary>
     public async Task<GuardStatus> OrderAsync(ProcessName mysqld, Instant fenceAt)
     {
         var order = new GuardDeadline(Now, mysqld, fenceAt);
         _orders.Write(order.Line(BootClock.BootId));
-        return await UntilAsync("the order is heard", () => Sign is { } sign && sign.At >= order.At ? sign : null);
+        return await UntilAsync("the order is confirmed", () => Sign is { } sign && sign.At >= order.At ? sign : null);
     }
 
     public void Write(string line) => _orders.Write(line);

@@ -10,12 +10,12 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Hooks;
 
-/// <summary>Executables of an operator, on real processes.</summary>
+/// <summary>Runs operator hooks as real processes.</summary>
 public sealed class HookRunnerTests : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>A limit for hooks that reach it. What they do before that takes a busy machine a moment.</summary>
+    /// <summary>The limit for hooks that are meant to time out. Long enough for their first commands on a busy machine.</summary>
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(3);
     private readonly string _directory = Directory.CreateTempSubdirectory("mysqlha-hooks").FullName;
     private readonly EventHistory _book = new(1);
@@ -55,7 +55,7 @@ public sealed class HookRunnerTests : IDisposable
         var (old, now) = (view.History[^2], view.History[^1]);
         Assert.NotEqual(old.Leader, now.Leader);
         _ = Runner().FollowEventsAsync(_stopping.Token);
-        Happens("epoch-established", now.Number, old.Leader); // the same node leads again: who acknowledges changed
+        Happens("epoch-established", now.Number, old.Leader); // the same node leads again: only the ackers changed
         Happens("epoch-established", now.Number, now.Leader);
 
         await ToldAsync($"{old.Leader.Hex} to {view.Leader!.Value.Hex}");
@@ -83,7 +83,7 @@ public sealed class HookRunnerTests : IDisposable
 
         await ToldAsync("a", "b");
         var child = int.Parse((await File.ReadAllTextAsync(Path.Combine(_directory, "child"))).Trim(), provider: null);
-        await UntilAsync(() => !Directory.Exists($"/proc/{child}"), "the hook's child lives on");
+        await UntilAsync(() => !Directory.Exists($"/proc/{child}"), "the hook's child is still running");
     }
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class HookRunnerTests : IDisposable
 
         await ToldAsync("a");
         var child = int.Parse((await File.ReadAllTextAsync(Path.Combine(_directory, "child"))).Trim(), provider: null);
-        await UntilAsync(() => !IsAlive(child), "what the hook started lives on");
+        await UntilAsync(() => !IsAlive(child), "the hook's child is still running");
     }
 
     [Fact]
@@ -117,7 +117,8 @@ public sealed class HookRunnerTests : IDisposable
         }
 
         Assert.Equal(
-            [$"Hook suitability: {path} is not executable", $"Hook suitability: {path} can be written by anybody, so it is not run"],
+            [$"Hook suitability: {path} is not executable",
+                $"Hook suitability: {path} can be written by anybody, so it is not run: chmod o-w it"],
             log.Lines.Select(l => l.Text));
     }
 
@@ -129,7 +130,8 @@ public sealed class HookRunnerTests : IDisposable
         _ = Runner().FollowEventsAsync(_stopping.Token);
         Happens("a");
 
-        await UntilAsync(() => File.Exists(Told) && File.ReadAllText(Told).Contains("PATH", StringComparison.Ordinal), "it did not run");
+        await UntilAsync(
+            () => File.Exists(Told) && File.ReadAllText(Told).Contains("PATH", StringComparison.Ordinal), "the hook did not run");
         var names = (await File.ReadAllTextAsync(Told)).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         Assert.Empty(names.Except(["PATH", "HOME", "LANG", "TZ", "PWD", "OLDPWD", "SHLVL", "_"]));
     }
@@ -138,7 +140,7 @@ public sealed class HookRunnerTests : IDisposable
     public async Task What_wrote_much_and_left_a_child_with_its_pipes_is_not_waited_for()
     {
         Write("event", $"sleep 600 & head -c 1000000 /dev/zero | tr '\\0' x; echo; echo $! >> {_directory}/child; echo done >> {Told}");
-        // A runner that waited for the pipes would tell of the second event after this limit.
+        // A runner that waited for the pipes would handle the second event only after this limit.
         _ = Runner(limit: 10 * Deadline).FollowEventsAsync(_stopping.Token);
         Happens("a");
         Happens("b");
@@ -169,8 +171,8 @@ public sealed class HookRunnerTests : IDisposable
     [InlineData("echo 7", true, 7, "")]
     [InlineData("echo chatter; echo 1000; echo", true, 1000, "")]
     [InlineData("true", true, null, "")]
-    [InlineData("echo 1001", false, null, "its last line is ‹1001›; a number from 0 to 1000 is allowed, or nothing")]
-    [InlineData("echo yes", false, null, "its last line is ‹yes›; a number from 0 to 1000 is allowed, or nothing")]
+    [InlineData("echo 1001", false, null, "its last line is ‹1001›; print a number from 0 to 1000, or nothing")]
+    [InlineData("echo yes", false, null, "its last line is ‹yes›; print a number from 0 to 1000, or nothing")]
     [InlineData("echo the disk is old; exit 3", false, null, "it ended with 3: ‹the disk is old›")]
     [InlineData("sleep 600", false, null, "it was killed at its time limit of 3 s")]
     [InlineData("kill -9 $$", false, null, "it ended with 137")]
@@ -197,16 +199,16 @@ public sealed class HookRunnerTests : IDisposable
         var told = new List<Suitability>();
         Write("suitability", "exit 1");
         _ = Runner().WatchSuitabilityAsync(told.Add, _stopping.Token);
-        await UntilAsync(() => told.Count == 1, "not told");
+        await UntilAsync(() => told.Count == 1, "no first report");
         Write("suitability", "echo 5");
-        await UntilAsync(() => told.Count == 2, "not told again");
+        await UntilAsync(() => told.Count == 2, "no second report");
         File.Delete(Path.Combine(_directory, "suitability"));
-        await UntilAsync(() => told.Count == 3, "not told for the third time");
+        await UntilAsync(() => told.Count == 3, "no third report");
 
         Assert.Equal([new(false, null, "it ended with 1"), new(true, 5), Suitability.Unknown], told);
     }
 
-    /// <summary>A process that has ended, but of which its parent has not heard yet, is none.</summary>
+    /// <summary>A zombie process counts as dead.</summary>
     private static bool IsAlive(int pid)
     {
         try
@@ -232,7 +234,7 @@ public sealed class HookRunnerTests : IDisposable
 
     private Task ToldAsync(params string[] lines) => UntilAsync(
         () => File.Exists(Told) && File.ReadAllLines(Told).SequenceEqual(lines),
-        $"not told: {string.Join(" / ", lines)}");
+        $"expected output: {string.Join(" / ", lines)}");
 
     private async Task UntilAsync(Func<bool> condition, string otherwise)
     {
@@ -240,7 +242,7 @@ public sealed class HookRunnerTests : IDisposable
         while (!condition())
         {
             var told = File.Exists(Told) ? await File.ReadAllTextAsync(Told) : "nothing";
-            Assert.True(Stopwatch.GetElapsedTime(since) < Deadline, $"{otherwise}; told: {told}");
+            Assert.True(Stopwatch.GetElapsedTime(since) < Deadline, $"{otherwise}; output: {told}");
             await Task.Delay(10);
         }
     }

@@ -3,8 +3,7 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.House;
 
 /// <summary>
-/// For tests that measure the memory of this process, of which all tests that run at the time have a share: these run one after another
-/// when the others have ended.
+/// For tests that measure this process's memory. Concurrent tests would distort the result, so these run sequentially after all others.
 /// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class MeasuredAlone

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace MySqlHa.Tests.Unit.House;
 
-/// <summary>The workflow that publishes a release: its own commands are run here, with a program in place of GitHub's.</summary>
+/// <summary>Runs the commands of the release workflow, with a stub in place of <c>gh</c>.</summary>
 public sealed partial class ReleaseWorkflowTests : IDisposable
 {
     private const string Tag = "v0.2.0";
@@ -96,7 +96,7 @@ public sealed partial class ReleaseWorkflowTests : IDisposable
         return said;
     }
 
-    /// <summary>As a runner does it; what it says on both outputs.</summary>
+    /// <summary>Runs the script as a CI runner does. Returns the exit code, and stdout merged with stderr.</summary>
     private (int Code, string Said) Run(string script, params (string Name, string Value)[] environment)
     {
         var start = new ProcessStartInfo("bash", ["-e", "-c", $"exec 2>&1\n{script}"])

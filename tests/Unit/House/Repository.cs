@@ -16,7 +16,7 @@ internal static class Repository
 
     public static string Root => LazyRoot.Value;
 
-    /// <summary>Of the agent that these sources make, as its packages are named.</summary>
+    /// <summary>The agent's version in these sources, as used in package names.</summary>
     public static string Version => LazyVersion.Value;
 
     /// <summary>Paths relative to the root, with '/'. Files that are tracked and in the work tree.</summary>
@@ -26,7 +26,7 @@ internal static class Repository
 
     public static string[] Lines(string file) => File.ReadAllLines(Path.Combine(Root, file));
 
-    /// <summary>Fails the test with every violation, one a line.</summary>
+    /// <summary>Fails the test with every violation, one per line.</summary>
     public static void None(IEnumerable<string> violations)
     {
         var all = violations.ToList();
@@ -46,7 +46,9 @@ internal static class Repository
         throw new InvalidOperationException($"no MySqlHaStack.sln above {AppContext.BaseDirectory}");
     }
 
-    /// <summary>As git says; a downloaded archive has no git, and git says nothing in a folder whose owner it does not trust.</summary>
+    /// <summary>
+    /// Lists the files with git, or scans the folder if git fails, as in a downloaded archive or a folder with an untrusted owner.
+    /// </summary>
     private static IReadOnlyList<string> List() =>
         [.. (FromGit() ?? FromFolder(Root)).Where(f => File.Exists(Path.Combine(Root, f))).Distinct().Order(StringComparer.Ordinal)];
 
@@ -54,7 +56,7 @@ internal static class Repository
     {
         if (!Path.Exists(Path.Combine(Root, ".git")))
         {
-            return null; // one further up is of something else
+            return null; // a .git in a parent folder belongs to another repository
         }
 
         var start = new ProcessStartInfo("git") { WorkingDirectory = Root, RedirectStandardOutput = true, RedirectStandardError = true };
@@ -74,12 +76,12 @@ internal static class Repository
         }
         catch (Win32Exception)
         {
-            return null; // there is no git
+            return null; // git is not installed
         }
     }
 
     /// <summary>
-    /// All files of a folder but those that its .gitignore names: plain names, <c>name/</c> for folders, and <c>*.ending</c>.
+    /// Lists a folder's files except those in its .gitignore. Supports plain names, <c>name/</c> for folders, and <c>*.extension</c>.
     /// </summary>
     internal static IEnumerable<string> FromFolder(string root)
     {

@@ -3,14 +3,14 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.House;
 
-/// <summary>What keeps the repository readable, and free of the machine it was made on.</summary>
+/// <summary>Rules that keep the repository readable and free of machine-specific details.</summary>
 public sealed partial class TidyTests
 {
     private const int LongestFile = 400;
     private const int LongestType = 600;
     private const int LongestLine = 140;
 
-    // Written before the limit was held; the list only gets shorter, and nothing in it may get worse than this.
+    // The limit for the folders in StillToFold. Do not add to that list.
     private const int LongestOldLine = 220;
 
     private static readonly string[] StillToFold =
@@ -20,7 +20,7 @@ public sealed partial class TidyTests
         "tests/Simulation/", "tests/Clusters/Acceptance/", "agent/Runtime/",
     ];
 
-    // The simulator's model of a server, and its checkers. This list only gets shorter, too.
+    // The simulator's model of a server, and its checkers. Do not add to this list.
     private static readonly string[] StillToSplit = ["SimMysqld", "SimEffects", "Checkers"];
 
     private static readonly string[] RootEntries =
@@ -30,7 +30,7 @@ public sealed partial class TidyTests
         "agent", "client", "docs", "global.json", "infra", "MySqlHaStack.csproj", "PulumiPlugin.yaml", "sandbox", "test", "tests", "tools",
     ];
 
-    // Put together so that this file does not hold what it looks for.
+    // Concatenated so that this file does not match its own search.
     private static readonly string[] Hosts =
         ["deb." + "debian.org", "api.nuget" + ".org", "registry.npmjs" + ".org", "proxy.golang" + ".org", "archive.ubuntu" + ".com"];
 
@@ -42,7 +42,7 @@ public sealed partial class TidyTests
             where lines > LongestFile
             select $"{file} has {lines}");
 
-    /// <summary>A partial class hides no large one.</summary>
+    /// <summary>Prevents partial classes from hiding a large type.</summary>
     [Fact]
     public void No_type_has_more_than_600_lines_over_all_its_files() =>
         Repository.None(
@@ -62,7 +62,7 @@ public sealed partial class TidyTests
             where line.Length > (StillToFold.Any(f => file.StartsWith(f, StringComparison.Ordinal)) ? LongestOldLine : LongestLine)
             select $"{file}:{line.Number} has {line.Length}");
 
-    /// <summary>Journald's MESSAGE_ID is made of it, and people look for it.</summary>
+    /// <summary>Journald's MESSAGE_ID is derived from the number, and users search for it.</summary>
     [Fact]
     public void Each_kind_of_log_line_has_a_number_of_its_own() =>
         Repository.None(
@@ -111,10 +111,10 @@ public sealed partial class TidyTests
     private static bool IsExecutable(string path) => File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute);
 #pragma warning restore CA1416
 
-    // Not behind a placeholder: below another folder it is no place of a machine.
     [GeneratedRegex(@"\[LoggerMessage\(([0-9]+),")]
     private static partial Regex LogLine();
 
+    // A path that follows a placeholder or another folder is not machine-specific.
     [GeneratedRegex(@"(^|[^A-Za-z0-9_.}>-])/(work|farm|root|home/[a-z]+)(/|\b)")]
     private static partial Regex MachinePath();
 

@@ -8,7 +8,7 @@ using PlanRules = MySqlHa.Infra.Plan.MysqlSettingRules;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>The stack and the agent share no code; that they understand each other is held here.</summary>
+/// <summary>The stack and the agent share no code; these tests check that they are compatible.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed partial class AgentContractTests
 {

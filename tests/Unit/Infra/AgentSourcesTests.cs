@@ -7,10 +7,10 @@ namespace MySqlHa.Tests.Unit.Infra;
 
 public sealed class AgentSourcesTests : IDisposable
 {
-    // For people and analyzers: the agent is the same without them.
+    // Documentation and analyzer input, which do not affect the built agent.
     private static readonly string[] NotBuilt = ["agent/Cli/README.md", "agent/BannedSymbols.txt"];
 
-    // Enough of them to tell versions apart.
+    // A subset of the sources that is enough to distinguish versions.
     private static readonly string[] Some =
     [
         "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs", "agent/Model/GtidSet.cs",
@@ -100,7 +100,7 @@ public sealed class AgentSourcesTests : IDisposable
         Assert.NotEqual(version, sources.Version("linux-x64"));
     }
 
-    /// <summary>So that a mended .NET reaches the nodes, and two SDKs do not make two agents of one commit.</summary>
+    /// <summary>This lets .NET patches reach the nodes, and keeps two SDKs from building different agents from one commit.</summary>
     [Fact]
     public void The_net_that_machines_get_is_declared_and_another_one_is_another_version()
     {

@@ -18,8 +18,8 @@ public sealed class AwsSurveyTests
         var told = await StackRun.RefusedAsync(new Dictionary<string, string>(), aws);
         Assert.Equal(
             [
-                "AWS does not report the image of Ubuntu 26.04, so nothing was begun: not found",
-                "AWS does not report this stack's data volumes and this stack's subnets, so nothing was begun: no",
+                "AWS does not report the image of Ubuntu 26.04, so nothing was changed: not found",
+                "AWS does not report this stack's data volumes and this stack's subnets, so nothing was changed: no",
             ],
             told.Split('\n').Order());
     }
@@ -50,7 +50,7 @@ public sealed class AwsSurveyTests
         var first = (await StackRun.SurveyAsync(Good.Settings(), aws)).Plan;
         Assert.Equal(["eu-central-1a", "eu-central-1b", "eu-central-1d"], first.Nodes.Select(node => node.Zone));
 
-        // Another type, another day: what is there stays.
+        // Later, more zones offer the instance type; the existing nodes and subnets stay.
         var later = new FakeAws { Volumes = FakeAws.VolumesOf(first), Subnets = first.Subnets, Zones = [.. aws.Zones, "eu-central-1c"] };
         Assert.Equal(first.Nodes, (await StackRun.SurveyAsync(Good.Settings(), later)).Plan.Nodes);
         Assert.Equal(first.Subnets, (await StackRun.SurveyAsync(Good.Settings(), later)).Plan.Subnets);
@@ -63,16 +63,16 @@ public sealed class AwsSurveyTests
             (await StackRun.RefusedAsync(settings.ToDictionary(s => s.Key, s => s.Value), aws)).Split("\n  ")[1];
 
         Assert.Equal(
-            "instanceType 'm7g.large': eu-central-1 has no such type: one that it has is allowed, like m7g.large",
+            "instanceType 'm7g.large': eu-central-1 has no such type: use a type that it offers, like m7g.large",
             await ToldAsync(new FakeAws { Zones = [] }));
         FakeAws two = new() { Zones = ["eu-central-1a", "eu-central-1c"] };
         Assert.Equal(
             "aws:region 'eu-central-1': it has m7g.large only in eu-central-1a and eu-central-1c, and without a third zone the loss of "
-            + "one can take the majority: another region or instanceType is allowed; or nodes 1",
+            + "one can cost the majority: use another region or instanceType, or set nodes to 1",
             await ToldAsync(two));
         Assert.Equal(
-            "instanceType 'm7g.large': eu-central-1b has none, and node2 would be there; eu-central-1a, eu-central-1c have it: another "
-            + "type, or other zones, are allowed",
+            "instanceType 'm7g.large': eu-central-1b lacks it, and node2 would be there; eu-central-1a, eu-central-1c have it: use "
+            + "another type or other zones",
             await ToldAsync(two, ("zones", """["eu-central-1a","eu-central-1b","eu-central-1c"]""")));
         Assert.Equal("eu-central-1a", Assert.Single((await StackRun.SurveyAsync(Good.Settings(("nodes", "1")), two)).Plan.Nodes).Zone);
     }
@@ -87,13 +87,13 @@ public sealed class AwsSurveyTests
         Assert.Equal(
             [
                 "nodes '3': each machine has an Elastic IP address, and this account may have 5 in eu-central-1, of which others have 3: "
-                + "let AWS raise the quota 'EC2-VPC Elastic IPs' first (Service Quotas, EC2); or set owner, if this stack was renamed",
-                "nodes '3': with m7g.large that is 6 processors, and this account may run 5 in eu-central-1: let AWS raise the quota "
+                + "ask AWS to raise the quota 'EC2-VPC Elastic IPs' first (Service Quotas, EC2); or set owner, if this stack was renamed",
+                "nodes '3': with m7g.large that is 6 processors, and this account may run 5 in eu-central-1: ask AWS to raise the quota "
                 + "'Running On-Demand Standard instances' first (Service Quotas, EC2), or choose a smaller instanceType",
             ],
             (await StackRun.RefusedAsync(new Dictionary<string, string>(), aws)).Split("\n  ")[1..]);
 
-        // What is there already is not counted again.
+        // Existing resources are not counted again.
         var living = new FakeAws
         {
             Volumes = FakeAws.VolumesOf(Good.Plan()), Subnets = Good.Plan().Subnets, Addresses = (3, 2), Quotas = aws.Quotas,
@@ -150,7 +150,7 @@ public sealed class AwsSurveyTests
                 .Select(v => v with { Tags = new Dictionary<string, string>(v.Tags.ToDictionary()) { ["mysqlha:stack"] = stack } }),
         ];
         Assert.Empty((await StackRun.SurveyAsync(Good.Settings(), new FakeAws { Volumes = Of("else/mysql-ha-stack/dev") })).Warnings);
-        // Of the first release, which wrote the short name only: taken for this one until this one has its own.
+        // The first release tagged volumes with the short name only. They count as this stack's until it has fully tagged ones.
         MadeVolume[] both = [.. Of("dev"), .. FakeAws.VolumesOf(Good.Plan()).Select(v => v with { Id = $"{v.Id}-own" })];
         Assert.Empty((await StackRun.SurveyAsync(Good.Settings(), new FakeAws { Volumes = both })).Warnings);
     }

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>Backups to the stack's own bucket or a team's, with a key that the stack makes once.</summary>
+/// <summary>Backups to the stack's own bucket or a team's, with a key that the stack creates once.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class BackupTests : IDisposable
 {
@@ -31,15 +31,15 @@ public sealed class BackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("s3://shop", "backup 's3://shop': a mapping with keys of to")]
-    [InlineData("""{"to": "/srv/backups"}""", "backup.to '/srv/backups': new (a bucket that the stack creates), none, or a bucket")]
+    [InlineData("s3://shop", "backup 's3://shop': use a mapping with the keys to")]
+    [InlineData("""{"to": "/srv/backups"}""", "backup.to '/srv/backups': use new (a bucket that the stack creates), none, or an existing")]
     [InlineData("""{"to": "s3://Shop"}""", "backup.to 's3://Shop': new")]
-    [InlineData("""{"to": "s3://shop", "key": "x"}""", "backup.key is no key: a mapping with keys of to")]
-    [InlineData("""{"to": "s3://shop", "keep": ["30d"]}""", "backup.keep '[\"30d\"]': one line of text")]
-    [InlineData("""{"keep": "30d", "region": "eu-west-1"}""", "backup.region belongs to a bucket that exists: ")]
-    [InlineData("""{"scratchGb": 9}""", "backup.scratchGb '9': a whole number from 10 to 16384 is allowed")]
-    [InlineData("""{"scratchGb": "100G"}""", "backup.scratchGb '100G': a whole number")]
-    [InlineData("""{"scratch": "/tmp"}""", "backup.scratch is no key")]
+    [InlineData("""{"to": "s3://shop", "key": "x"}""", "backup.key is unknown: use a mapping with the keys to")]
+    [InlineData("""{"to": "s3://shop", "keep": ["30d"]}""", "backup.keep '[\"30d\"]': use one line of text")]
+    [InlineData("""{"keep": "30d", "region": "eu-west-1"}""", "backup.region needs an existing bucket: ")]
+    [InlineData("""{"scratchGb": 9}""", "backup.scratchGb '9': use a whole number from 10 to 16384")]
+    [InlineData("""{"scratchGb": "100G"}""", "backup.scratchGb '100G': use a whole number")]
+    [InlineData("""{"scratch": "/tmp"}""", "backup.scratch is unknown")]
     public void A_wrong_value_is_refused(string value, string sentence)
     {
         var refused = Assert.Throws<PlanException>(() => Good.Plan(("backup", value), ("instanceProfile", "backups")));
@@ -54,7 +54,7 @@ public sealed class BackupTests : IDisposable
     public async Task The_key_is_made_once_and_given_to_each_node_before_its_agent_starts()
     {
         var run = await StackRun.OfAsync(Asked.ToDictionary(a => a.Key, a => a.Value), stack: "prod");
-        Assert.NotEqual(true, run.Named("backup-key").Options.Protect); // or the stack's backups could not be ended
+        Assert.NotEqual(true, run.Named("backup-key").Options.Protect); // otherwise backups could not be disabled
         Assert.Equal($"{StackRun.Marker}-backup-key", run.Named("backup-key-now").Text("stdin"));
         Assert.All(
             new[] { 1, 2, 3 }, n => Assert.Equal($"{StackRun.Marker}-backup-key-now", run.Named($"node{n}-backup-key").Text("stdin")));
@@ -73,7 +73,7 @@ public sealed class BackupTests : IDisposable
         Assert.All([1, 2, 3], n => Assert.Contains(
             "\"to\":\"s3://backups-bucket-id\"}", run.Named($"node{n}-stage").Text("stdin"), StringComparison.Ordinal));
 
-        // The bucket with all that secures it, and the key.
+        // The bucket, its protective settings and the key are retained.
         var kept = run.Resources.Where(r => r.Options.RetainOnDelete == true).Select(r => r.Type.Split(':')[0] + ":" + r.Name);
         Assert.Equal(
             [
@@ -150,7 +150,7 @@ public sealed class BackupTests : IDisposable
 
     private static async Task<object?> OutputAsync(StackRun run, string name) => await OutputUtilities.GetValueAsync(run.Outputs[name]);
 
-    /// <summary>Runs a command in a folder of ours, as whoever runs this test.</summary>
+    /// <summary>Runs a command in a temporary folder, as the current user.</summary>
     private Task<(int Code, string Output)> RunAsync(string command, string stdin)
     {
         var here = command.Replace("/etc/mysqlha", _etc.FullName, StringComparison.Ordinal)

@@ -35,11 +35,11 @@ public sealed partial class ComponentExamplesTests
         Assert.All(Names, name => Assert.Contains(page, line => line.StartsWith($"| `{name}` | ", StringComparison.Ordinal)));
     }
 
-    /// <summary>As it is called where names begin with a small letter, or have their parts joined by underscores.</summary>
+    /// <summary>Converts a PascalCase or snake_case name to camelCase.</summary>
     private static string Camel(string name) => Part().Replace(char.ToLowerInvariant(name[0]) + name[1..], match =>
         match.Groups[1].Value.ToUpperInvariant());
 
-    // One a line, four to eight spaces before it.
+    // One argument per line, indented by four to eight spaces.
     [GeneratedRegex(@"^ {4,8}(?<name>[A-Za-z_]+)(:| = |=(?=[\[{""0-9]))", RegexOptions.Multiline)]
     private static partial Regex Argument();
 

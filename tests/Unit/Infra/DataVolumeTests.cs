@@ -30,7 +30,7 @@ public sealed class DataVolumeTests
     [Fact]
     public async Task A_smaller_one_is_refused_in_a_preview_before_anything_is_registered() => Assert.Equal(
         "The configuration cannot be used (1 to fix):\n  dataGb '149': mysql.production-node2-data (vol-2) has 150 GiB, and an EBS "
-        + "volume can grow, not shrink: a whole number from 150 to 16384 is allowed",
+        + "volume can grow, not shrink: use a whole number from 150 to 16384",
         await StackRun.RefusedAsync(new Dictionary<string, string> { ["dataGb"] = "149" }, new FakeAws { Volumes = Made }));
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class DataVolumeTests
             ["status: creating available in-use", "tag:mysqlha:stack: shop/mysql-ha-stack/blue blue"],
             ((ImmutableArray<object>)args["filters"]).Cast<ImmutableDictionary<string, object>>()
                 .Select(filter => $"{filter["name"]}: {string.Join(' ', (ImmutableArray<object>)filter["values"])}").Order());
-        // What is asked for is what they are called.
+        // The volumes carry the tags that the look-up expects.
         Assert.All(run.Of("aws:ebs/volume:Volume"), v =>
         {
             Assert.Equal(MadeVolumes.NameOf(Good.Plan(), v.Name.Split('-')[0]), v.Map("tags")["Name"]);
@@ -58,7 +58,7 @@ public sealed class DataVolumeTests
         {
             Assert.Equal(true, volume.Inputs["finalSnapshot"]);
             Assert.Equal(["availabilityZone", "kmsKeyId"], volume.Options.IgnoreChanges);
-            // No volume where its subnet could not be had, and no machine that a later run would not know of by its volume.
+            // A volume is created only after the subnets, and before its machine, because later runs find machines by their volumes.
             Assert.All(run.Of("aws:ec2/subnet:Subnet"), subnet => Assert.True(subnet.Position < volume.Position));
             Assert.True(volume.Position < run.Named($"{volume.Name.Split('-')[0]}-machine").Position);
         });
@@ -87,7 +87,7 @@ public sealed class DataVolumeTests
         Assert.EndsWith("does not grow to 150 GiB: resize2fs 1.47 Read-only file system \n", output, StringComparison.Ordinal);
     }
 
-    /// <summary>The script's own function, on a disk that only says how large it is.</summary>
+    /// <summary>Runs the script's grow function on a fake disk that only reports its size.</summary>
     private static Task<(int Code, string Output)> GrowAsync(string kind, int gib, string also = "") => LocalShell.RunAsync(
         "-s",
         $$"""

@@ -60,7 +60,7 @@ public sealed partial class ExampleConfigurationTests
     private static Dictionary<string, string> Values() =>
         Config().Where(c => c.Key.StartsWith(Bag, StringComparison.Ordinal)).ToDictionary(c => c.Key[Bag.Length..], c => c.Value);
 
-    /// <summary>As Pulumi hands it over: scalars as text, lists and mappings as JSON.</summary>
+    /// <summary>The configuration as Pulumi passes it: scalars as text, lists and mappings as JSON.</summary>
     private static Dictionary<string, string> Config()
     {
         var yaml = string.Join('\n', Repository.Lines("Pulumi.dev.yaml"));

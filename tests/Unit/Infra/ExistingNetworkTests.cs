@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>A cluster in a team's network, with its keys, groups and names.</summary>
+/// <summary>A cluster in a team's existing network, with the team's keys, security groups and names.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class ExistingNetworkTests
 {
@@ -106,7 +106,7 @@ public sealed class ExistingNetworkTests
 
         settings["kmsKeyId"] = "alias/databases";
         Assert.Contains(
-            "and a volume keeps its key: that one is allowed; for another key create a second stack",
+            "and a volume keeps its key: set kmsKeyId to it; for another key create a second stack",
             await StackRun.RefusedAsync(settings, new FakeAws { Volumes = [.. made.Select(volume => volume with { Key = "arn:other" })] }),
             StringComparison.Ordinal);
     }
@@ -123,7 +123,7 @@ public sealed class ExistingNetworkTests
         settings["network"] = "10.7.0.0/20";
         var told = await StackRun.RefusedAsync(settings, new FakeAws());
         Assert.Contains(
-            "network '10.7.0.0/20': it overlaps with subnet-0000000a (10.7.0.0/24): a free part of 10.7.0.0/16 is allowed", told,
+            "network '10.7.0.0/20': it overlaps with subnet-0000000a (10.7.0.0/24): use a free part of 10.7.0.0/16", told,
             StringComparison.Ordinal);
         settings["network"] = "10.8.0.0/20";
         Assert.Contains(
@@ -131,7 +131,7 @@ public sealed class ExistingNetworkTests
             StringComparison.Ordinal);
     }
 
-    /// <summary>All at once, and nothing is registered.</summary>
+    /// <summary>All problems are reported together, and no resource is registered.</summary>
     [Fact]
     public async Task What_does_not_fit_together_is_refused_with_everything_that_is_wrong()
     {
@@ -153,34 +153,34 @@ public sealed class ExistingNetworkTests
             {
                 "kmsKeyId 'alias/databases': this key is PendingDeletion",
                 "subnetIds 'subnet-0000000c': it is in vpc-00000002, not in vpc-0123456789abcdef0",
-                "subnetIds: subnet-0000000a and subnet-0000000b are in eu-central-1a: one in each zone is allowed",
-                "subnetIds: they are in eu-central-1a and eu-central-1c, and subnets in at least three zones",
+                "subnetIds: subnet-0000000a and subnet-0000000b are in eu-central-1a: use one subnet per zone",
+                "subnetIds: they are in eu-central-1a and eu-central-1c: use subnets in at least three zones",
                 "subnetIds 'subnet-0000000a': its route table rtb-subnet-0000000a has no route to 0.0.0.0/0",
-                "subnetIds 'subnet-0000000b': its way out is an internet gateway",
+                "subnetIds 'subnet-0000000b': its default route is an internet gateway",
                 "securityGroupIds 'sg-0000000a': it belongs to vpc-00000003",
             },
             problem => Assert.Contains(problem, told, StringComparison.Ordinal));
     }
 
     [Theory]
-    [InlineData("vpcId", "vpc-00000001", "vpcId 'vpc-00000001': subnetIds are needed too")]
-    [InlineData("subnetIds", """["a"]""", "subnetIds 'a': a list of ids, like [\"subnet-0123456789abcdef0\"], is allowed")]
-    [InlineData("publicAddresses", "false", "publicAddresses 'false': a network that is created has no other way to MySQL's packages")]
-    [InlineData("jumpHost", "jump", "jumpHost 'jump': user@host or user@host:port is allowed")]
-    [InlineData("jumpHost", "me@jump", "jumpHost 'me@jump': a key for it is needed: `pulumi config set --secret jumpHostPrivateKey")]
-    [InlineData("jumpHostKey", "ssh-ed25519 AAAA", "jumpHostKey is given without jumpHost: both or none are allowed")]
-    [InlineData("kmsKeyId", "key", "kmsKeyId 'key': the id, the ARN or the alias (alias/NAME) of a KMS key is allowed")]
+    [InlineData("vpcId", "vpc-00000001", "vpcId 'vpc-00000001': also set subnetIds")]
+    [InlineData("subnetIds", """["a"]""", "subnetIds 'a': use a list of ids, like [\"subnet-0123456789abcdef0\"]")]
+    [InlineData("publicAddresses", "false", "publicAddresses 'false': machines in a new VPC need public addresses to download MySQL")]
+    [InlineData("jumpHost", "jump", "jumpHost 'jump': use user@host or user@host:port")]
+    [InlineData("jumpHost", "me@jump", "jumpHost 'me@jump': its key is missing: run `pulumi config set --secret jumpHostPrivateKey")]
+    [InlineData("jumpHostKey", "ssh-ed25519 AAAA", "jumpHostKey is given without jumpHost: set both or neither")]
+    [InlineData("kmsKeyId", "key", "kmsKeyId 'key': use the id, the ARN or the alias (alias/NAME) of a KMS key")]
     [InlineData(
-        "kmsKeyId", "arn:aws:kms:us-east-1:123456789012:alias/x", "it is a key of us-east-1, and volumes of eu-central-1 need one of")]
-    [InlineData("iops", "100", "iops '100': a whole number from 3000 to 80000 is allowed")]
-    [InlineData("iops", "60000", "iops '60000': a volume of 100 GiB has at most 50000: less, or a larger dataGb, is allowed")]
-    [InlineData("throughput", "1000", "throughput '1000': 3000 iops carry at most 750 MiB/s: less, or more iops, is allowed")]
-    [InlineData("instanceProfile", "arn:aws:iam::1:instance-profile/x", "the name of an instance profile, not its ARN, is allowed")]
-    [InlineData("tenancy", "host", "tenancy 'host': default or dedicated is allowed")]
-    [InlineData("resourceTags", """{"aws:x": "1"}""", "resourceTags.aws:x is no name of a tag")]
-    [InlineData("resourceTags", """{"Name": "1"}""", "resourceTags.Name is set by the cluster itself: other tags are allowed")]
-    [InlineData("resourceTags", """{"a": "<b>"}""", "resourceTags.a '<b>': up to 256 letters, digits, spaces")]
-    [InlineData("namePrefix", "a b", "namePrefix 'a b': 1 to 64 letters, digits and")]
+        "kmsKeyId", "arn:aws:kms:us-east-1:123456789012:alias/x", "the key is in us-east-1: use a key in eu-central-1")]
+    [InlineData("iops", "100", "iops '100': use a whole number from 3000 to 80000")]
+    [InlineData("iops", "60000", "iops '60000': a volume of 100 GiB has at most 50000: lower iops, or raise dataGb")]
+    [InlineData("throughput", "1000", "throughput '1000': 3000 iops carry at most 750 MiB/s: lower throughput, or raise iops")]
+    [InlineData("instanceProfile", "arn:aws:iam::1:instance-profile/x", "use the name of an instance profile, not its ARN")]
+    [InlineData("tenancy", "host", "tenancy 'host': use default or dedicated")]
+    [InlineData("resourceTags", """{"aws:x": "1"}""", "resourceTags.aws:x is not a valid tag name")]
+    [InlineData("resourceTags", """{"Name": "1"}""", "resourceTags.Name is set by the cluster itself: remove this tag")]
+    [InlineData("resourceTags", """{"a": "<b>"}""", "resourceTags.a '<b>': use up to 256 letters, digits, spaces")]
+    [InlineData("namePrefix", "a b", "namePrefix 'a b': use 1 to 64 letters, digits and")]
     public void Wrong_values_are_refused_by_key_and_value(string key, string value, string told)
     {
         var failure = Assert.Throws<PlanException>(() => Good.Settings((key, value)));

@@ -4,37 +4,37 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>An account that answers the provider's functions. What it lists passes the filters that it is asked with, as in AWS.</summary>
+/// <summary>A fake account that answers the provider's look-ups. Like AWS, it applies the request's filters to lists.</summary>
 internal sealed class FakeAws
 {
-    /// <summary>With the tags that the stack of a <see cref="StackRun"/> named dev writes.</summary>
+    /// <summary>The stack tag that a <see cref="StackRun"/> named dev writes.</summary>
     public const string Stack = "shop/mysql-ha-stack/dev";
 
     public IReadOnlyList<MadeVolume> Volumes { get; init; } = [];
 
-    /// <summary>Ids of volumes that a machine has.</summary>
+    /// <summary>Ids of attached volumes.</summary>
     public IReadOnlyList<string> InUse { get; init; } = [];
 
     public IReadOnlyList<PlannedSubnet> Subnets { get; init; } = [];
 
-    /// <summary>That have whatever type is asked for. A local zone is among them, as AWS tells of those too.</summary>
+    /// <summary>Zones that offer every instance type. One is a local zone, because AWS lists those too.</summary>
     public IReadOnlyList<string> Zones { get; init; } =
         ["eu-central-1c", "eu-central-1a", "eu-central-1b", "eu-central-1-ham-1a", "eu-central-1d", "eu-central-1e"];
 
-    /// <summary>Subnets of this stack's load balancer; empty: it has none.</summary>
+    /// <summary>Subnets of this stack's load balancer; empty if there is no load balancer.</summary>
     public IReadOnlyList<string> Balancer { get; init; } = [];
 
-    /// <summary>Of this stack, and of others.</summary>
+    /// <summary>The number of Elastic IP addresses of this stack and of others.</summary>
     public (int Own, int Others) Addresses { get; init; }
 
-    /// <summary>By the quota's code.</summary>
+    /// <summary>Quota values by quota code.</summary>
     public IReadOnlyDictionary<string, double> Quotas { get; init; } =
         new Dictionary<string, double> { ["L-0263D0A3"] = 50, ["L-1216C47A"] = 640 };
 
-    /// <summary>What a team has in it besides.</summary>
+    /// <summary>The team's existing resources in the account.</summary>
     public FakeTeam Team { get; init; } = new();
 
-    /// <summary>What it says in place of an answer, by the function's token.</summary>
+    /// <summary>Errors to throw instead of answering, by function token.</summary>
     public IReadOnlyDictionary<string, string> Refuses { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     public object Answer(string token, ImmutableDictionary<string, object> args)
@@ -66,7 +66,7 @@ internal sealed class FakeAws
         };
     }
 
-    /// <summary>As the stack makes them: node1's first, each with 100 GiB.</summary>
+    /// <summary>The data volumes that the stack creates for a plan, starting with node1's.</summary>
     public static MadeVolume[] VolumesOf(ClusterPlan plan) =>
     [
         .. plan.Nodes.Select((node, index) => new MadeVolume($"vol-{index + 1}", MadeVolumes.NameOf(plan, node.Name), plan.Settings.DataGb)
@@ -79,7 +79,7 @@ internal sealed class FakeAws
         }),
     ];
 
-    /// <summary>All that a plan comes to.</summary>
+    /// <summary>An account with the volumes and subnets of a plan.</summary>
     public static FakeAws With(ClusterPlan plan) => new() { Volumes = VolumesOf(plan), Subnets = plan.Subnets };
 
     internal static Dictionary<string, string[]> Filters(ImmutableDictionary<string, object> args) =>
@@ -103,7 +103,7 @@ internal sealed class FakeAws
 
     internal static Dictionary<string, object> Ids(IEnumerable<string> ids) => List("ids", ids);
 
-    // An absent list, not an empty one, is what a provider gives where there is nothing.
+    // A provider omits an empty list instead of returning it.
     private static Dictionary<string, object> List(string name, IEnumerable<string> items) =>
         items.Cast<object>().ToImmutableArray() is { Length: > 0 } some ? new() { [name] = some } : [];
 

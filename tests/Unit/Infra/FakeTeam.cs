@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>A subnet of a team's own.</summary>
-/// <param name="Way">Where its route to everywhere leads; empty: it has none.</param>
-/// <param name="Main">Whether it has the network's main route table, as it has none of its own.</param>
+/// <summary>A team's existing subnet.</summary>
+/// <param name="Way">The target of its default route; empty if there is none.</param>
+/// <param name="Main">Whether it uses the VPC's main route table because it has none of its own.</param>
 internal sealed record TeamSubnet(string Id, string Zone, string Range, string Way = "nat-1", string Vpc = FakeTeam.Vpc, bool Main = false);
 
-/// <summary>What a team has in its account: a network with private subnets, security groups and keys.</summary>
+/// <summary>A team's existing resources: a network with private subnets, security groups and keys.</summary>
 internal sealed class FakeTeam
 {
     public const string Vpc = "vpc-0123456789abcdef0";
@@ -22,15 +22,15 @@ internal sealed class FakeTeam
 
     public IReadOnlyList<TeamSubnet> Subnets { get; init; } = Private;
 
-    /// <summary>Addresses that others have.</summary>
+    /// <summary>Addresses that are already in use.</summary>
     public IReadOnlyList<string> Taken { get; init; } = [];
 
     public string KeyState { get; init; } = "Enabled";
 
-    /// <summary>Of the network that a security group belongs to.</summary>
+    /// <summary>The VPC of the security groups.</summary>
     public string GroupVpc { get; init; } = Vpc;
 
-    /// <summary>Null: that is no question about what a team has.</summary>
+    /// <summary>Answers a look-up, or returns null if it is not about the team's resources.</summary>
     public object? Answer(string token, ImmutableDictionary<string, object> args) => token switch
     {
         "aws:index/getRegion:getRegion" => new Dictionary<string, object> { ["region"] = Good.Region },

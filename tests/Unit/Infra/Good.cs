@@ -2,7 +2,7 @@ using MySqlHa.Infra.Plan;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>A configuration that is in order, to be spoiled or varied one key at a time.</summary>
+/// <summary>A valid configuration, in which tests vary or break individual keys.</summary>
 internal static class Good
 {
     public const string Region = "eu-central-1";

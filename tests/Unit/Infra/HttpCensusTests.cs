@@ -83,7 +83,7 @@ public sealed class HttpCensusTests
         Assert.Contains("node1 (127.0.0.81): there is no leader, 1 of 3: waiting for a quorum;", failure.Message, StringComparison.Ordinal);
         Assert.Contains("node2 (127.0.0.82): does not answer like an agent;", failure.Message, StringComparison.Ordinal);
         Assert.Contains("node3 (127.0.0.83): does not answer (Connection refused)", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("node4 (): has no public address: look at its machine in AWS.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("node4 (): has no public address: check its machine in AWS.", failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', failure.Message);
     }
 
@@ -104,7 +104,7 @@ public sealed class HttpCensusTests
         Assert.Null(await census.MemberAsync(silent));
     }
 
-    /// <summary>Answers /leader with whatever it is told to.</summary>
+    /// <summary>Answers /leader with the response that the test supplies.</summary>
     private sealed class FakeAgent(WebApplication app, int port) : IAsyncDisposable
     {
         public int Port { get; } = port;

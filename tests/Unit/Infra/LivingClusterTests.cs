@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>A configuration that changes under a cluster: what it cannot become is refused before anything is registered.</summary>
+/// <summary>Reconfiguring an existing cluster: impossible changes are refused before any resource is registered.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class LivingClusterTests
 {
@@ -18,7 +18,7 @@ public sealed class LivingClusterTests
         "zones",
         """["eu-central-1a","eu-central-1b","eu-central-1d"]""",
         "zones [eu-central-1a, eu-central-1b, eu-central-1d]: the data of node3 is in eu-central-1c (vol-3), and a volume cannot leave its "
-        + "zone: keep eu-central-1c in the list, where further zones can be added.")]
+        + "zone: keep eu-central-1c in the list; you can add more zones.")]
     public async Task What_a_cluster_keeps_for_life_is_refused(string key, string value, string problem)
     {
         var aws = FakeAws.With(Good.Plan());
@@ -83,7 +83,7 @@ public sealed class LivingClusterTests
         Assert.Empty(MadeVolumes.Against(Good.Settings(zones), found.Volumes));
         var later = ClusterPlan.Of(Good.Settings(zones), found);
         Assert.Equal(plan.Nodes.Take(2), later.Nodes.Take(2));
-        // Not the range of the subnet that is given up: it goes last.
+        // The removed subnet's range cannot be reused, because that subnet is deleted last.
         Assert.Equal(("eu-central-1d", "10.20.3.11"), (later.Nodes[2].Zone, later.Nodes[2].PrivateIp));
     }
 
@@ -96,7 +96,7 @@ public sealed class LivingClusterTests
         var found = new Found(FakeAws.VolumesOf(plan), plan.Subnets);
         var settings = Good.Settings(network, Zones([.. four[..3], "eu-central-1e"]));
         var wrong = Assert.Throws<PlanException>(() => ClusterPlan.Of(settings, found));
-        Assert.StartsWith("network '10.20.0.0/22': all its 4 subnets are there", Assert.Single(wrong.Problems), StringComparison.Ordinal);
+        Assert.StartsWith("network '10.20.0.0/22': all its 4 subnets are taken", Assert.Single(wrong.Problems), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class LoadBalancerTests
                 (group.Text("protocol"), group.Inputs["port"], group.Text("targetType"), group.Text("preserveClientIp")));
             var check = group.Map("healthCheck");
             Assert.Equal(("HTTP", "9631", "/readiness", "200"), (check["protocol"], check["port"], check["path"], check["matcher"]));
-            // AWS's own limits, and no check that lasts until the next one.
+            // The values are within AWS's limits, and a check times out before the next one starts.
             Assert.InRange((double)check["interval"], 5, 10);
             Assert.InRange((double)check["timeout"], 2, (double)check["interval"]);
             Assert.InRange((double)check["healthyThreshold"], 2, 10);
@@ -107,7 +107,7 @@ public sealed class LoadBalancerTests
         Assert.False(await OutputUtilities.GetIsKnownAsync(run.Outputs["writerEndpoint"]));
     }
 
-    /// <summary>The provider replaces one that loses a subnet, and AWS can take the subnet away without that.</summary>
+    /// <summary>The provider replaces a load balancer that loses a subnet, although AWS can remove the subnet in place.</summary>
     [Fact]
     public async Task A_zone_that_goes_would_take_its_name_along_and_the_preview_says_how_to_keep_it()
     {

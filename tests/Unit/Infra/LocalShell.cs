@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>A bash of this machine that reads a text.</summary>
+/// <summary>Runs a script in the local bash, through standard input.</summary>
 internal static class LocalShell
 {
-    /// <summary>Exit code, and all that it printed.</summary>
+    /// <summary>Returns the exit code, and standard output followed by standard error.</summary>
     public static async Task<(int Code, string Output)> RunAsync(
         string option, string text, IReadOnlyDictionary<string, string>? environment = null)
     {

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>The stack's script takes members out of the cluster that it does not know, so it has to read all of their names.</summary>
+/// <summary>The stack's script removes unknown members from the cluster, so it must read all member names.</summary>
 public sealed class MembersScriptTests
 {
     [Theory]
@@ -25,7 +25,7 @@ public sealed class MembersScriptTests
                 Members = [.. seen.Members.Select(m => m with { Standing = m.Name == "db3" ? ofTheLast : MemberStanding.Voter })],
             });
         var status = "";
-        // The command gives up after seconds, which a busy machine may need for the answer.
+        // Retry: the command times out after seconds, and a busy machine may take longer to answer.
         for (var clock = Stopwatch.StartNew(); status.Length == 0 && clock.Elapsed < TimeSpan.FromMinutes(2);)
         {
             status = (await CommandLineRun.AgainstAsync(api, "status", "--json")).Output;

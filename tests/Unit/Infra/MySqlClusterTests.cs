@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>The component in somebody's program.</summary>
+/// <summary>The component in a user's Pulumi program.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class MySqlClusterTests
 {
@@ -35,7 +35,7 @@ public sealed class MySqlClusterTests
             tagged.Select(tags => $"{tags["mysqlha:stack"]} {tags["Name"]}").Order(StringComparer.Ordinal));
     }
 
-    /// <summary>What Pulumi adds to a name makes it longer than a load balancer's may be.</summary>
+    /// <summary>Pulumi's automatic suffix would make the name too long for a load balancer.</summary>
     [Fact]
     public async Task A_load_balancer_of_a_cluster_with_a_long_name_has_a_name_that_aws_takes()
     {
@@ -88,16 +88,16 @@ public sealed class MySqlClusterTests
     {
         var failure = await Assert.ThrowsAsync<RunException>(() => ProgramRun.OfAsync(census =>
             _ = new MySqlCluster("shop", new MySqlClusterArgs { Nodes = 2, Timing = "slow" }, census)));
-        Assert.Contains("nodes '2': 1, or a whole number from 3 to 9, is allowed", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("timing 'slow': fast, lan, balanced or wan is allowed", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("nodes '2': use 1, or a whole number from 3 to 9", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("timing 'slow': use fast, lan, balanced or wan", failure.Message, StringComparison.Ordinal);
         Assert.Contains(
-            "name 'my cluster': 1 to 40 letters",
+            "name 'my cluster': AWS resource names begin with it: use 1 to 40 letters",
             (await Assert.ThrowsAsync<RunException>(() => ProgramRun.OfAsync(census =>
                 _ = new MySqlCluster("my cluster", new MySqlClusterArgs { AgentArchive = ProgramRun.Archive }, census)))).Message,
             StringComparison.Ordinal);
     }
 
-    /// <summary>As with the subnets of a network that the same program creates.</summary>
+    /// <summary>For example, with the subnets of a network that the same program creates.</summary>
     [Fact]
     public async Task A_preview_before_its_network_exists_succeeds_and_its_outputs_are_unknown()
     {
@@ -115,8 +115,8 @@ public sealed class MySqlClusterTests
         Assert.Equal(SettingsReader.Keys.Order(), InputNames.Of(typeof(MySqlClusterArgs)).Select(input => input.Name).Order());
 
     /// <summary>
-    /// What Pulumi's host for components demands, or throws: it serves each component of an assembly, the internal ones too, and passes on
-    /// texts, numbers, booleans, and lists, maps and classes of them.
+    /// Pulumi's component host throws unless these rules hold. It serves every component of an assembly, including internal ones, and
+    /// supports strings, numbers, booleans, and lists, maps and classes of these.
     /// </summary>
     [Fact]
     public void The_component_keeps_the_rules_of_pulumis_host()

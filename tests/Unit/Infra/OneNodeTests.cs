@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary><c>nodes: 1</c>: one machine whose agent is alone, until there are three.</summary>
+/// <summary><c>nodes: 1</c>: one machine with a standalone agent, which can later grow to three nodes.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class OneNodeTests : IDisposable
 {
@@ -47,7 +47,7 @@ public sealed class OneNodeTests : IDisposable
         Assert.Contains("no failover is possible", plan.Warning, StringComparison.Ordinal);
         Assert.Null(Good.Plan().Warning);
         var wrong = Assert.Throws<PlanException>(() => Good.Plan(("nodes", "1"), ("zones", "[]")));
-        Assert.Equal(["zones []: at least one is needed"], wrong.Problems);
+        Assert.Equal(["zones []: list at least one zone"], wrong.Problems);
     }
 
     [Fact]
@@ -75,8 +75,8 @@ public sealed class OneNodeTests : IDisposable
             new("vol-2", "mysql.production-node2-data", 100),
         ];
         Assert.Contains(
-            "nodes '1': there is mysql.production-node2-data (vol-2) and mysql.production-node3-data (vol-3) of this stack, and a cluster "
-            + "does not shrink to one node: a whole number from 3 to 9 is allowed; or 1 in another stack",
+            "nodes '1': this stack has mysql.production-node2-data (vol-2) and mysql.production-node3-data (vol-3), and a cluster "
+            + "does not shrink to one node: use a whole number from 3 to 9, or create another stack with 1",
             await StackRun.RefusedAsync(One, new FakeAws { Volumes = made }),
             StringComparison.Ordinal);
         _ = await StackRun.OfAsync(One, leader: "node1", volumes: made[1..2]);

@@ -6,13 +6,13 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Infra;
 
 /// <summary>
-/// The role for previews, in docs/aws.md, may read what a preview reads: what the program asks for, and all that the stack has, which is
-/// refreshed.
+/// The preview role in docs/aws.md permits every read that a preview makes: the program's look-ups, and the refresh of all resources of the
+/// stack.
 /// </summary>
 [Collection(PulumiCollection.Name)]
 public sealed partial class PreviewRightsTests
 {
-    // By Pulumi's token: what the AWS provider calls to read it.
+    // Maps a Pulumi token to the action with which the AWS provider reads it.
     private static readonly Dictionary<string, string> Rights = new()
     {
         ["aws:ssm/getParameter:getParameter"] = "ssm:GetParameter",
@@ -72,7 +72,7 @@ public sealed partial class PreviewRightsTests
         Repository.None(
             from token in read
             where !Rights.TryGetValue(token, out var right) || !allowed.Contains(right)
-            select $"{token}: say here what reads it, and let the role in docs/aws.md do so");
+            select $"{token}: add its read action to Rights, and allow that action for the role in docs/aws.md");
     }
 
     private static HashSet<string> Allowed()
@@ -80,7 +80,7 @@ public sealed partial class PreviewRightsTests
         var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "aws.md"));
         var policies = JsonPattern().Matches(page)
             .Select(m => JsonDocument.Parse(m.Groups[1].Value).RootElement.GetProperty("Statement")).ToList();
-        Assert.Equal(2, policies.Count); // whom it trusts, and what it may do
+        Assert.Equal(2, policies.Count); // the trust policy and the permissions policy
         return [.. policies[1].EnumerateArray().Select(statement => statement.GetProperty("Action")).SelectMany(action =>
             action.ValueKind == JsonValueKind.Array ? action.EnumerateArray().Select(a => a.GetString()!) : [action.GetString()!])];
     }

@@ -7,7 +7,7 @@ using Pulumi.Testing;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>One run of a program that somebody writes, against the mocks of <see cref="StackRun"/>.</summary>
+/// <summary>One run of a user's program against the mocks of <see cref="StackRun"/>.</summary>
 internal sealed class ProgramRun(bool preview) : IMocks
 {
     private static readonly Lazy<string> Built = new(() =>
@@ -22,7 +22,7 @@ internal sealed class ProgramRun(bool preview) : IMocks
     private readonly FakeAws _aws = new();
     private readonly List<MockResourceArgs> _resources = [];
 
-    /// <summary>In place of a built agent.</summary>
+    /// <summary>A placeholder for the built agent.</summary>
     public static string Archive => Built.Value;
 
     public IReadOnlyList<MockResourceArgs> Resources => _resources;
@@ -61,7 +61,8 @@ internal sealed class ProgramRun(bool preview) : IMocks
             _resources.Add(args);
         }
 
-        return Task.FromResult<(string?, object)>(($"{args.Name}-id", preview ? args.Inputs : args.Inputs.SetItems(StackRun.Made(args))));
+        return Task.FromResult<(string?, object)>(
+            ($"{args.Name}-id", preview ? args.Inputs : args.Inputs.SetItems(StackRun.Made(args))));
     }
 
     public Task<object> CallAsync(MockCallArgs args) => Task.FromResult(_aws.Answer(args.Token!, args.Args));

@@ -8,8 +8,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Infra;
 
 /// <summary>
-/// The component's package, in a program outside of the checkout. Pulumi's packages are the stand-in under their names, whichever the feed
-/// has.
+/// Uses the component's package in a program outside the checkout. The stand-in is packed under the names of Pulumi's packages, regardless
+/// of what the feed offers.
 /// </summary>
 public sealed class ProvisioningPackageTests : IDisposable
 {
@@ -55,7 +55,9 @@ public sealed class ProvisioningPackageTests : IDisposable
         Assert.StartsWith("-----BEGIN OPENSSH PRIVATE KEY-----", made, StringComparison.Ordinal);
     }
 
-    /// <summary>Against types as Pulumi generates them from the component: each argument takes a value or an output.</summary>
+    /// <summary>
+    /// Compiles against types like those that Pulumi generates from the component: each argument takes a value or an output.
+    /// </summary>
     [NodeFact]
     [Trait("Length", "long")]
     public async Task The_example_in_TypeScript_compiles()
@@ -86,7 +88,7 @@ public sealed class ProvisioningPackageTests : IDisposable
         _ = await SaysAsync(folder, Path.Combine(folder, "node_modules", ".bin", "tsc"), strict);
     }
 
-    /// <summary>The same with pyright. Pulumi joins the parts of a name with underscores there.</summary>
+    /// <summary>The same check with pyright. Pulumi uses snake_case names in Python.</summary>
     [NodeFact]
     [Trait("Length", "long")]
     public async Task The_example_in_Python_has_the_right_types()
@@ -109,7 +111,7 @@ public sealed class ProvisioningPackageTests : IDisposable
             """);
         _ = await SaysAsync(folder, "npm", "install", "--no-audit", "--no-fund", "pyright@1");
 
-        // A checker that misreads these types would accept anything: in this file it has to find each mistake.
+        // A checker that misreads these types would accept anything, so it must find each mistake in this file.
         await File.WriteAllTextAsync(Path.Combine(folder, "wrong.py"), """
             # pyright: reportUnnecessaryTypeIgnoreComment=error
             from pulumi_mysqlha import MySqlCluster
@@ -146,7 +148,7 @@ public sealed class ProvisioningPackageTests : IDisposable
     private static string Packages => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
-    /// <summary>A folder with a project of one file.</summary>
+    /// <summary>Creates a folder with a single-file project.</summary>
     private string Program(string name, string source)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_work, name)).FullName;

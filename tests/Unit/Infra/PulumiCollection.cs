@@ -2,14 +2,14 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>Programs under test take their configuration from the environment, of which a process has one: one after another.</summary>
+/// <summary>These tests run sequentially, because programs under test read their configuration from the process environment.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class PulumiCollection : ICollectionFixture<NoSshAgent>
 {
     public const string Name = "pulumi";
 }
 
-/// <summary>Whoever runs the tests may have an ssh agent, or the name of one that has ended. A program under test has neither.</summary>
+/// <summary>Hides the user's ssh agent, whether running or dead, from programs under test.</summary>
 public sealed class NoSshAgent
 {
     public NoSshAgent() => Environment.SetEnvironmentVariable("SSH_AUTH_SOCK", null);

@@ -6,74 +6,74 @@ namespace MySqlHa.Tests.Unit.Infra;
 public sealed class RefusedSettingsTests
 {
     [Theory]
-    [InlineData("group", "Prod!", "group 'Prod!': 1 to 32 lower-case letters, digits and '-', a letter first is allowed")]
-    [InlineData("nodes", "2", "nodes '2': 1, or a whole number from 3 to 9, is allowed")]
-    [InlineData("nodes", "10", "nodes '10': 1, or a whole number from 3 to 9, is allowed")]
-    [InlineData("nodes", "three", "nodes 'three': 1, or a whole number from 3 to 9, is allowed")]
-    [InlineData("network", "8.8.0.0/16", "network '8.8.0.0/16': a private IPv4 network like 10.20.0.0/16, /16 to /22 is allowed")]
-    [InlineData("network", "10.0.0.0/24", "network '10.0.0.0/24': a private")]
-    [InlineData("network", "10.0.0.0/8", "network '10.0.0.0/8': a private")]
-    [InlineData("network", "10.0.0.1/16", "network '10.0.0.1/16': a private")]
-    [InlineData("network", "172.32.0.0/16", "network '172.32.0.0/16': a private")]
-    [InlineData("network", "fd00::/16", "network 'fd00::/16': a private")]
-    [InlineData("network", "ten", "network 'ten': a private")]
-    [InlineData("zones", """["eu-central-1a","eu-central-1b"]""", "zones [eu-central-1a, eu-central-1b]: at least three different ones")]
-    [InlineData("zones", """["eu-central-1a","eu-central-1b","eu-west-1c"]""", "zones 'eu-west-1c': zones of eu-central-1, the region")]
-    [InlineData("zones", "eu-central-1a", "zones 'eu-central-1a': a list of zones")]
-    [InlineData("architecture", "amd64", "architecture 'amd64': arm64 or x64 is allowed")]
-    [InlineData("instanceType", "m7i.large", "instanceType 'm7i.large': it is x64, and architecture is arm64: an arm64 type")]
-    [InlineData("instanceType", "large", "instanceType 'large': an EC2 instance type like m7g.large is allowed")]
-    [InlineData("rootGb", "4", "rootGb '4': a whole number from 8 to 1024 is allowed")]
-    [InlineData("dataGb", "100000", "dataGb '100000': a whole number from 10 to 16384 is allowed")]
-    [InlineData("sshFrom", "[]", "sshFrom []: at least one range is needed")]
-    [InlineData("censusFrom", "[]", "censusFrom []: at least one range is needed")]
-    [InlineData("clientsFrom", """["10.0.0.1/8"]""", "clientsFrom '10.0.0.1/8': a list of IPv4 ranges")]
-    [InlineData("loadBalancer", "true", "loadBalancer 'true': none, internal or internet-facing is allowed")]
-    [InlineData("loadBalancer", "internal", "loadBalancer 'internal': clientsFrom needs at least one range then")]
-    [InlineData("agent", "all", "agent (not shown): a mapping of keys of agent.yaml to their values is allowed")]
-    [InlineData("agent", """{"group": "x"}""", "agent.group is not passed on: hooks, log-level, proxy (max-connections, threads, max-lag)")]
-    [InlineData("agent", """{"proxy": {"read-write": 1}}""", "agent.proxy.read-write is not passed on: hooks, log-level,")]
-    [InlineData("agent", """{"api": {"key": "x"}}""", "agent.api.key is not passed on: hooks, log-level,")]
-    [InlineData("agent", """{"api": {"tokens": ["mha_1"]}}""", "agent.api.tokens is set otherwise: a list of the lines that 'mysqlha")]
-    [InlineData("agent", """{"api": {"read": "tokens"}}""", "agent.api.read is set otherwise: open or token is allowed")]
-    [InlineData("agent", """{"proxy": false}""", "agent.proxy is not passed on: hooks, log-level,")]
-    [InlineData("tags", "[]", "tags '[]': a mapping of nodes to their tags, like")]
-    [InlineData("tags", """{"node4": {"noload": true}}""", "tags.node4 is no node: node1 to node3 are allowed")]
-    [InlineData("tags", """{"node1": 3}""", "tags.node1 '3': a mapping of tags, like")]
-    [InlineData("tags", """{"node1": {"nofail": true}}""", "tags.node1.nofail is no tag: nofailover, nosync, clonefrom, noload and prio")]
-    [InlineData("tags", """{"node1": {"priority": 1001}}""", "tags.node1.priority '1001': a whole number from 0 to 1000 is allowed")]
-    [InlineData("tags", """{"node1": {"noload": "yes"}}""", "tags.node1.noload '\"yes\"': true or false is allowed")]
-    [InlineData("ringFrom", "everywhere", "ringFrom 'everywhere': a list of IPv4 ranges")]
-    [InlineData("sshPublicKey", "ecdsa-sha2-nistp256 AAAA", "sshPublicKey 'ecdsa-sha2-nistp256 AAAA': one line that begins with")]
+    [InlineData("group", "Prod!", "group 'Prod!': use 1 to 32 lower-case letters, digits and '-', a letter first")]
+    [InlineData("nodes", "2", "nodes '2': use 1, or a whole number from 3 to 9")]
+    [InlineData("nodes", "10", "nodes '10': use 1, or a whole number from 3 to 9")]
+    [InlineData("nodes", "three", "nodes 'three': use 1, or a whole number from 3 to 9")]
+    [InlineData("network", "8.8.0.0/16", "network '8.8.0.0/16': use a private IPv4 network like 10.20.0.0/16, /16 to /22")]
+    [InlineData("network", "10.0.0.0/24", "network '10.0.0.0/24': use a private")]
+    [InlineData("network", "10.0.0.0/8", "network '10.0.0.0/8': use a private")]
+    [InlineData("network", "10.0.0.1/16", "network '10.0.0.1/16': use a private")]
+    [InlineData("network", "172.32.0.0/16", "network '172.32.0.0/16': use a private")]
+    [InlineData("network", "fd00::/16", "network 'fd00::/16': use a private")]
+    [InlineData("network", "ten", "network 'ten': use a private")]
+    [InlineData("zones", """["eu-central-1a","eu-central-1b"]""", "zones [eu-central-1a, eu-central-1b]: list at least three different")]
+    [InlineData("zones", """["eu-central-1a","eu-central-1b","eu-west-1c"]""", "zones 'eu-west-1c': use zones of eu-central-1, the value")]
+    [InlineData("zones", "eu-central-1a", "zones 'eu-central-1a': use a list of zones")]
+    [InlineData("architecture", "amd64", "architecture 'amd64': use arm64 or x64")]
+    [InlineData("instanceType", "m7i.large", "instanceType 'm7i.large': it is x64, and architecture is arm64: use an arm64 type")]
+    [InlineData("instanceType", "large", "instanceType 'large': use an EC2 instance type like m7g.large")]
+    [InlineData("rootGb", "4", "rootGb '4': use a whole number from 8 to 1024")]
+    [InlineData("dataGb", "100000", "dataGb '100000': use a whole number from 10 to 16384")]
+    [InlineData("sshFrom", "[]", "sshFrom []: the stack itself needs this access: add a range")]
+    [InlineData("censusFrom", "[]", "censusFrom []: the stack itself needs this access: add a range")]
+    [InlineData("clientsFrom", """["10.0.0.1/8"]""", "clientsFrom '10.0.0.1/8': use a list of IPv4 ranges")]
+    [InlineData("loadBalancer", "true", "loadBalancer 'true': use none, internal or internet-facing")]
+    [InlineData("loadBalancer", "internal", "loadBalancer 'internal': no client could reach it: add at least one range to clientsFrom")]
+    [InlineData("agent", "all", "agent (not shown): use a mapping of keys of agent.yaml to their values")]
+    [InlineData("agent", """{"group": "x"}""", "agent.group is not supported: use hooks, log-level, proxy (max-connections, threads,")]
+    [InlineData("agent", """{"proxy": {"read-write": 1}}""", "agent.proxy.read-write is not supported: use hooks, log-level,")]
+    [InlineData("agent", """{"api": {"key": "x"}}""", "agent.api.key is not supported: use hooks, log-level,")]
+    [InlineData("agent", """{"api": {"tokens": ["mha_1"]}}""", "agent.api.tokens is invalid: use a list of the lines that 'mysqlha")]
+    [InlineData("agent", """{"api": {"read": "tokens"}}""", "agent.api.read is invalid: use open or token")]
+    [InlineData("agent", """{"proxy": false}""", "agent.proxy is not supported: use hooks, log-level,")]
+    [InlineData("tags", "[]", "tags '[]': use a mapping of nodes to their tags, like")]
+    [InlineData("tags", """{"node4": {"noload": true}}""", "tags.node4 is not a node: use node1 to node3")]
+    [InlineData("tags", """{"node1": 3}""", "tags.node1 '3': use a mapping of tags, like")]
+    [InlineData("tags", """{"node1": {"nofail": true}}""", "tags.node1.nofail is not a tag: use nofailover, nosync, clonefrom, noload or")]
+    [InlineData("tags", """{"node1": {"priority": 1001}}""", "tags.node1.priority '1001': use a whole number from 0 to 1000")]
+    [InlineData("tags", """{"node1": {"noload": "yes"}}""", "tags.node1.noload '\"yes\"': use true or false")]
+    [InlineData("ringFrom", "everywhere", "ringFrom 'everywhere': use a list of IPv4 ranges")]
+    [InlineData("sshPublicKey", "ecdsa-sha2-nistp256 AAAA", "sshPublicKey 'ecdsa-sha2-nistp256 AAAA': use one line that begins with")]
     [InlineData(
         "sshPublicKey",
         "ssh-ed25519 AAAA me",
-        "sshPublicKey given without the other half: both halves of a key pair or none: `pulumi config set --secret sshPrivateKey`")]
+        "sshPublicKey given without the other half: remove it, or run `pulumi config set --secret sshPrivateKey`")]
     [InlineData(
         "sshPrivateKey",
         "x",
-        "sshPrivateKey given without the other half: both halves of a key pair or none: `pulumi config set sshPublicKey`")]
-    [InlineData("timing", "slow", "timing 'slow': fast, lan, balanced or wan is allowed")]
-    [InlineData("durability", "none", "durability 'none': commit or power is allowed")]
-    [InlineData("mysqlSettings", "max_connections=5", "mysqlSettings 'max_connections=5': a mapping of mysqld settings")]
+        "sshPrivateKey given without the other half: remove it, or run `pulumi config set sshPublicKey`")]
+    [InlineData("timing", "slow", "timing 'slow': use fast, lan, balanced or wan")]
+    [InlineData("durability", "none", "durability 'none': use commit or power")]
+    [InlineData("mysqlSettings", "max_connections=5", "mysqlSettings 'max_connections=5': use a mapping of mysqld settings")]
     [InlineData("mysqlSettings", """{"server_id": 7}""", "mysqlSettings.server_id can be set only by the agent")]
     [InlineData("mysqlSettings", """{"loose-sync-binlog": 0}""", "mysqlSettings.loose-sync-binlog can be set only by the agent")]
     [InlineData("mysqlSettings", """{"innodb_flush_method": "nosync"}""", "mysqlSettings.innodb_flush_method 'nosync' skips disk syncs")]
     [InlineData("mysqlSettings", """{"innodb-flush-method": 2}""", "mysqlSettings.innodb-flush-method '2' skips disk syncs")]
-    [InlineData("mysqlSettings", """{"a b": 0}""", "mysqlSettings.a b is no name of a setting")]
-    [InlineData("mysqlSettings", """{"sql_mode": "a\nport = 1"}""", "mysqlSettings.sql_mode '\"a\\nport = 1\"': one line of text")]
+    [InlineData("mysqlSettings", """{"a b": 0}""", "mysqlSettings.a b is not a setting name")]
+    [InlineData("mysqlSettings", """{"sql_mode": "a\nport = 1"}""", "mysqlSettings.sql_mode '\"a\\nport = 1\"': use one line of text")]
     [InlineData("mysqlSettings", """{"sql_mode": "a", "sql-mode": "b"}""", "mysqlSettings.sql-mode is set twice")]
-    [InlineData("clientUser", "root", "clientUser 'root': letters, digits and _, at most 32")]
-    [InlineData("clientUser", "mysqlha_agent", "clientUser 'mysqlha_agent': letters, digits")]
-    [InlineData("ubuntu", "25.10", "ubuntu '25.10': a release with long-term support")]
-    [InlineData("ubuntu", "24.04", "ubuntu '24.04': its archive has MySQL 8.0 only, and 8.4 is needed: 26.04 or later is allowed")]
-    [InlineData("image", "ubuntu", "image 'ubuntu': the id of an image")]
-    [InlineData("loginUser", "a b", "loginUser 'a b': a user of the image")]
-    [InlineData("protectData", "yes", "protectData 'yes': true or false is allowed")]
-    [InlineData("agentArchive", "agent.zip", "agentArchive 'agent.zip': the path of a .deb or .tar.gz is allowed")]
-    [InlineData("owner", "old", "owner 'old': the full name of a stack, ORGANIZATION/PROJECT/STACK, is allowed")]
-    [InlineData("waitSeconds", "0", "waitSeconds '0': a whole number from 30 to 3600 is allowed")]
-    [InlineData("node", "3", "node: there is no such key; there are group, nodes, zones")]
+    [InlineData("clientUser", "root", "clientUser 'root': use letters, digits and _, at most 32")]
+    [InlineData("clientUser", "mysqlha_agent", "clientUser 'mysqlha_agent': use letters, digits")]
+    [InlineData("ubuntu", "25.10", "ubuntu '25.10': use a release with long-term support")]
+    [InlineData("ubuntu", "24.04", "ubuntu '24.04': its archive has MySQL 8.0 only, and 8.4 is needed: use 26.04 or later")]
+    [InlineData("image", "ubuntu", "image 'ubuntu': use the id of an image")]
+    [InlineData("loginUser", "a b", "loginUser 'a b': use a user of the image")]
+    [InlineData("protectData", "yes", "protectData 'yes': use true or false")]
+    [InlineData("agentArchive", "agent.zip", "agentArchive 'agent.zip': use the path of a .deb or .tar.gz")]
+    [InlineData("owner", "old", "owner 'old': use the full name of a stack, ORGANIZATION/PROJECT/STACK")]
+    [InlineData("waitSeconds", "0", "waitSeconds '0': use a whole number from 30 to 3600")]
+    [InlineData("node", "3", "node: there is no such key; use one of group, nodes, zones")]
     public void A_value_that_is_not_allowed_is_named_with_what_is(string key, string value, string problem)
     {
         var problems = Assert.Throws<PlanException>(() => Good.Settings((key, value))).Problems;
@@ -98,7 +98,7 @@ public sealed class RefusedSettingsTests
     [Fact]
     public void A_region_must_be_given_and_look_like_one() =>
         Assert.Contains(
-            "aws:region 'Frankfurt': a region like eu-central-1 is allowed",
+            "aws:region 'Frankfurt': use a region like eu-central-1",
             Assert.Throws<PlanException>(() => SettingsReader.Read("dev", "Frankfurt", new Dictionary<string, string>())).Problems);
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class RefusedSettingsTests
     {
         var zones = """["eu-central-1a","eu-central-1b","eu-central-1c","eu-central-1d","eu-central-1e"]""";
         var wrong = Assert.Throws<PlanException>(() => Good.Settings(("network", "10.0.0.0/22"), ("zones", zones)));
-        Assert.Equal(["network '10.0.0.0/22': it has 4 subnets of /24, and 5 zones need one each"], wrong.Problems);
+        Assert.Equal(["network '10.0.0.0/22': it has 4 subnets of /24, and 5 zones need one each: use a larger network"], wrong.Problems);
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class RefusedSettingsTests
     {
         var wrong = Assert.Throws<PlanException>(
             () => Good.Settings(("sshPublicKey", "ssh-ed25519 AAAA me"), ("sshPrivateKey", "hunter2")));
-        Assert.Equal(["sshPrivateKey (not shown): the text of a private key file, from -----BEGIN to the end, is allowed"], wrong.Problems);
+        Assert.Equal(["sshPrivateKey (not shown): use the text of a private key file, from -----BEGIN to the end"], wrong.Problems);
     }
 
     [Theory]

@@ -5,8 +5,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Infra;
 
 /// <summary>
-/// What goes to the machines, as text that somebody has read and approved. UPDATE_APPROVED=1 writes it anew: look at the difference.
-/// A file of this repository that stands in it whole (a script, another approved text) is named there, not repeated.
+/// Compares the texts sent to the machines with approved files. UPDATE_APPROVED=1 rewrites these files; review the diff. An embedded file
+/// of this repository (a script or another approved text) is replaced by its name.
 /// </summary>
 public sealed class RenderedTextTests
 {
@@ -57,7 +57,7 @@ public sealed class RenderedTextTests
         Assert.Equal(File.ReadAllText(file), Folded(name));
     }
 
-    /// <summary>They are for machines that the stack did not make: there the data need not be on a volume of its own.</summary>
+    /// <summary>The manual's units are for machines that the stack did not create, whose data needs no separate volume.</summary>
     [Theory]
     [InlineData("mysqlha.service")]
     [InlineData("mysqlha-guard.service")]
@@ -102,7 +102,7 @@ public sealed class RenderedTextTests
     private static string Fold(string text)
     {
         var scripts = Path.Combine(Repository.Root, "infra", "Cluster", "Plan", "Scripts");
-        // 'mysqlha install' has this one too.
+        // This script is shared with 'mysqlha install'.
         var shared = Path.Combine(Repository.Root, "agent", "Installation", "Scripts", "mysql.sh");
         foreach (var script in Directory.EnumerateFiles(scripts).Order(StringComparer.Ordinal).Append(shared))
         {

@@ -5,9 +5,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Infra;
 
 /// <summary>
-/// A resource that is called otherwise, or has another type or parent, is another one to Pulumi: it is made anew and the old one deleted, a
-/// data volume too. So who changes a line of the approved file gives that resource <c>Aliases</c> with what it was called before.
-/// UPDATE_APPROVED=1 writes the file anew.
+/// If a resource's name, type or parent changes, Pulumi creates a new resource and deletes the old one, even a data volume. If you change a
+/// line of the approved file, give that resource <c>Aliases</c> with its previous identity. UPDATE_APPROVED=1 rewrites the file.
 /// </summary>
 [Collection(PulumiCollection.Name)]
 public sealed class ResourceNamesTests

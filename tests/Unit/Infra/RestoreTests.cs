@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>A new cluster that begins with the backups of another one.</summary>
+/// <summary>Creating a cluster from the backups of another one.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class RestoreTests : IDisposable
 {
@@ -17,10 +17,10 @@ public sealed class RestoreTests : IDisposable
     public void Dispose() => _machine.Delete(recursive: true);
 
     [Theory]
-    [InlineData("restoreFrom", "/srv/backups", "restoreFrom '/srv/backups': a bucket with backups")]
-    [InlineData("restoreTo", "yesterday", "restoreTo 'yesterday': latest, a time like 2026-03-08T14:20:00Z")]
-    [InlineData("restoreKey", "5f0c1e0d2b7a9c44", "restoreKey (not shown): the text of the file")]
-    [InlineData("restoreKey", null, "restoreFrom 's3://shop-backups/mysql': the backup key is needed")]
+    [InlineData("restoreFrom", "/srv/backups", "restoreFrom '/srv/backups': use a bucket with backups")]
+    [InlineData("restoreTo", "yesterday", "restoreTo 'yesterday': use latest, a time like 2026-03-08T14:20:00Z")]
+    [InlineData("restoreKey", "5f0c1e0d2b7a9c44", "restoreKey (not shown): use the text of the file")]
+    [InlineData("restoreKey", null, "restoreFrom 's3://shop-backups/mysql': the backup key is missing")]
     [InlineData("restoreFrom", null, "restoreKey is given without restoreFrom")]
     [InlineData("backup", """{"to": "none"}""", "restoreFrom 's3://shop-backups/mysql': without backups of its own")]
     public void A_wrong_value_is_refused(string key, string? value, string sentence)
@@ -55,7 +55,7 @@ public sealed class RestoreTests : IDisposable
         _ = _machine.CreateSubdirectory("etc");
         var data = _machine.CreateSubdirectory("data").FullName;
 
-        // Nobody leads; the first restore fails, the second one does not.
+        // There is no leader. The first restore fails and the second succeeds.
         await File.WriteAllTextAsync(program, $$"""
             #!/bin/bash
             [ "$1" = restore ] || exit 1
@@ -79,7 +79,7 @@ public sealed class RestoreTests : IDisposable
             (0, "node1: belongs to a cluster that has its data already, so restoreFrom changes nothing\n"), await RunAsync());
     }
 
-    /// <summary>The step in a folder of ours, as whoever runs this test.</summary>
+    /// <summary>Runs the step in a temporary folder, as the current user.</summary>
     private Task<(int Code, string Output)> RunAsync()
     {
         var plan = Good.Plan(Asked);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>The output caCertificate: what the agent's own command prints of a key, and never anything else of it.</summary>
+/// <summary>The caCertificate output equals what the agent's command prints, and leaks no other part of the key.</summary>
 public sealed class RingAuthorityTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>The ring has the key that people gave it last; a machine that comes later gets that one.</summary>
+/// <summary>The ring keeps the key that operators installed last, and a new machine gets that key.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class RingKeyTests : IDisposable
 {
@@ -33,7 +33,7 @@ public sealed class RingKeyTests : IDisposable
         Assert.Equal(Enumerable.Range(1, 5).Select(n => $"node{n}-machine-id"), read.List<string>("triggers"));
         Assert.Superset(new HashSet<string> { "connection", "create", "stdin" }, read.Options.IgnoreChanges.ToHashSet());
         Assert.All(new[] { 1, 5 }, n => Assert.Equal(["stdin"], five.Named($"node{n}-ring-key").Options.IgnoreChanges));
-        Assert.NotEqual(true, read.Options.Protect); // it could not be read again
+        Assert.NotEqual(true, read.Options.Protect); // otherwise the key could not be read again
     }
 
     [LinuxFact]
@@ -63,7 +63,7 @@ public sealed class RingKeyTests : IDisposable
 
     private void Write(string file, string text) => File.WriteAllText(Path.Combine(_etc.FullName, file), text);
 
-    /// <summary>Runs a command in a folder of ours, as whoever runs this test.</summary>
+    /// <summary>Runs a command in a temporary folder, as the current user.</summary>
     private Task<(int Code, string Output)> RunAsync(string command, string stdin)
     {
         var here = command.Replace("/etc/mysqlha", _etc.FullName, StringComparison.Ordinal)

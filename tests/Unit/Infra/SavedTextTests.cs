@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>`pulumi config set KEY &lt; FILE`, with files as people have them.</summary>
+/// <summary>`pulumi config set KEY &lt; FILE`, with files in common encodings and line endings.</summary>
 public sealed class SavedTextTests
 {
     private const string PrivateKey = "-----BEGIN OPENSSH PRIVATE KEY-----\nb3Blbn\n-----END OPENSSH PRIVATE KEY-----\n";
@@ -34,11 +34,11 @@ public sealed class SavedTextTests
     {
         var given = AsPulumiHandsItOver("""{"sql_mode": "ä"}""", "latin1", "\n");
         var wrong = Assert.Throws<PlanException>(() => Good.Settings(("mysqlSettings", given)));
-        Assert.Equal(["mysqlSettings contains characters that are not UTF-8: the same text is allowed, saved as UTF-8"], wrong.Problems);
+        Assert.Equal(["mysqlSettings contains characters that are not UTF-8: save the text as UTF-8"], wrong.Problems);
         Assert.Equal("orders", Good.Settings(("group", "orders"), ("mysqlSettings", """{"sql_mode": "ä"}""")).Group);
     }
 
-    /// <summary>As bytes, and what is no UTF-8 among them as U+FFFD.</summary>
+    /// <summary>Pulumi reads the file's bytes as UTF-8 and replaces invalid sequences with U+FFFD.</summary>
     private static string AsPulumiHandsItOver(string text, string encoding, string lineEnd)
     {
         var kind = Encoding.GetEncoding(encoding.Split(' ')[0]);

@@ -3,8 +3,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Infra;
 
 /// <summary>
-/// A step that fails leaves the inputs of its last good run in the state. What is asked for after a change was taken back is the same as
-/// these, and still the step must run: by a trigger that was replaced before it began.
+/// A failed step leaves the inputs of its last successful run in the state. After the change is reverted, the inputs equal these again, but
+/// the step must still run. A change marker, replaced before the step began, triggers it.
 /// </summary>
 [Collection(PulumiCollection.Name)]
 public sealed class SecondThoughtsTests
@@ -23,7 +23,8 @@ public sealed class SecondThoughtsTests
     public async Task A_change_is_noted_where_it_is_one_and_nowhere_else(string key, string value, params string[] changed)
     {
         var (before, after) = (await NotesAsync([]), await NotesAsync(new() { [key] = value }));
-        Assert.Equal(changed.Order(), after.Where(note => before.GetValueOrDefault(note.Key) != note.Value).Select(n => n.Key).Order());
+        Assert.Equal(
+            changed.Order(), after.Where(note => before.GetValueOrDefault(note.Key) != note.Value).Select(n => n.Key).Order());
         Assert.Equal(before, await NotesAsync([]));
     }
 
@@ -55,7 +56,7 @@ public sealed class SecondThoughtsTests
     [Fact]
     public async Task Only_what_was_done_to_a_machine_makes_the_next_one_wait_for_it()
     {
-        // A node that a bad setting keeps out of the cluster would otherwise be waited for before it gets a better one.
+        // Otherwise the stack would wait for a node that a bad setting keeps down, before correcting that setting.
         var run = await StackRun.OfAsync();
         Assert.All(
             run.Resources.Where(r => r.Name.EndsWith("-reach", StringComparison.Ordinal)),
@@ -76,7 +77,7 @@ public sealed class SecondThoughtsTests
         }
     }
 
-    /// <summary>What each note holds, by its name.</summary>
+    /// <summary>The triggers of each change marker, by name.</summary>
     private static async Task<Dictionary<string, string>> NotesAsync(Dictionary<string, string> settings) =>
         (await StackRun.OfAsync(settings)).Of(Local).Where(r => r.Name.EndsWith("-change", StringComparison.Ordinal))
             .ToDictionary(r => r.Name[..^"-change".Length], r => string.Join(' ', r.List<object>("triggers")));

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>Pulumi's provider for commands connects to the ssh agent that the environment names, and fails where there is none.</summary>
+/// <summary>Pulumi's command provider connects to the ssh agent named in the environment, and fails if it is not running.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class SshAgentTests : IDisposable
 {

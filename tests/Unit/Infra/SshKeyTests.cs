@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Unit.Infra;
 
 public sealed class SshKeyTests
 {
-    /// <summary>As Pulumi's provider runs a command: the interpreter's words, then the command as one more.</summary>
+    /// <summary>Runs the command as Pulumi's provider does: as the last argument of the interpreter.</summary>
     [Fact]
     public async Task A_new_key_pair_is_a_private_key_and_then_one_public_line()
     {
@@ -29,7 +29,7 @@ public sealed class SshKeyTests
         Assert.NotEqual(text, (await RunAsync([.. NewSshKey.Command, Comment])).Text);
     }
 
-    /// <summary>Read by the tool that everybody has who logs in.</summary>
+    /// <summary>Users log in with OpenSSH, so it must accept the key.</summary>
     [LinuxFact]
     public async Task OpenSSH_reads_it()
     {

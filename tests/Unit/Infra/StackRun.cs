@@ -15,7 +15,7 @@ namespace MySqlHa.Tests.Unit.Infra;
 /// <summary>One run of the whole program against mocks that answer like AWS and like machines on which every step succeeds.</summary>
 internal sealed class StackRun : IMocks, IServiceProvider
 {
-    /// <summary>In everything that is secret, and in nothing else.</summary>
+    /// <summary>A string that appears in every secret and nowhere else.</summary>
     public const string Marker = "s3cr3t";
 
     private static readonly string[] Secret = ["ring-key", "ring-key-now", "backup-key", "backup-key-now", "password"];
@@ -45,9 +45,9 @@ internal sealed class StackRun : IMocks, IServiceProvider
 
     public Mock<ICensus> Census { get; } = new(MockBehavior.Strict);
 
-    /// <param name="first">Nobody is in the ring yet.</param>
-    /// <param name="volumes">What AWS has already.</param>
-    /// <param name="aws">What it has besides, and what it refuses to tell.</param>
+    /// <param name="first">Whether this is the first run, so the ring has no members yet.</param>
+    /// <param name="volumes">The volumes that already exist.</param>
+    /// <param name="aws">A fake account with other resources or failing look-ups.</param>
     public static async Task<StackRun> OfAsync(
         IReadOnlyDictionary<string, string>? settings = null, bool preview = false, string stack = "dev", string leader = "node2",
         bool first = false, IReadOnlyList<MadeVolume>? volumes = null, FakeAws? aws = null)
@@ -57,7 +57,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
         return run;
     }
 
-    /// <summary>What a preview, or an <c>up</c>, is refused with, before anything was registered.</summary>
+    /// <summary>Asserts that a preview or an <c>up</c> fails before registering any resource, and returns the error.</summary>
     public static async Task<string> RefusedAsync(IReadOnlyDictionary<string, string> settings, FakeAws aws, bool preview = true)
     {
         var run = new StackRun(preview, "node1", first: false, aws);
@@ -66,7 +66,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
         return failure.Message;
     }
 
-    /// <summary>What the program is told of an account before it begins.</summary>
+    /// <summary>Runs the survey of the account that the program makes before it creates anything.</summary>
     public static async Task<AwsSurvey> SurveyAsync(Settings settings, FakeAws aws)
     {
         var run = new StackRun(preview: true, "node1", first: false, aws);
@@ -170,7 +170,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
 
     internal static Dictionary<string, object> Made(MockResourceArgs args) => args.Type switch
     {
-        // What AWS gives a machine until it has an address of its own.
+        // The automatic public address, which a machine has until it gets its Elastic IP.
         "aws:ec2/instance:Instance" => new() { ["publicIp"] = $"203.0.113.{args.Name![4]}" },
         "aws:ec2/eip:Eip" => new() { ["publicIp"] = $"198.51.100.{args.Name![4]}" },
         "aws:ec2/keyPair:KeyPair" => new() { ["keyName"] = $"{args.Name}-7f3a" },

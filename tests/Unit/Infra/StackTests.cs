@@ -84,7 +84,7 @@ public sealed class StackTests
             }
         }
 
-        // The places that need one: were one of them empty, nothing would have been looked at.
+        // These inputs need a secret. If one of them were empty, the loop above would not have checked it.
         Assert.Equal(["connection.privateKey", "secretString", "stdin", "userData"], seen.Order());
         Assert.Contains(StackRun.Marker, run.Named("node3-ring-key").Text("stdin"), StringComparison.Ordinal);
         foreach (var name in new[] { "login-ssh-key", "node1-host-key", "ring-key", "ring-key-now", "password" })
@@ -135,7 +135,7 @@ public sealed class StackTests
         Assert.All(new[] { 1, 2, 3 }, n =>
         {
             int Position(string step) => run.Named($"node{n}-{step}").Position;
-            Assert.True(Position("attachment") < Position("reach"), "the disk is there when the machine is prepared");
+            Assert.True(Position("attachment") < Position("reach"), "the disk is attached before the machine is prepared");
             Assert.True(Position("reach") < Position("prepare") && Position("prepare") < Position("agent"));
             Assert.True(Position("agent") < Position("stage") && Position("stage") < Position("ring-key") && Position("ring-key") < start);
             Assert.True(n == 1 || run.Named($"node{n - 1}-reach").Position < Position("machine"), "one machine at a time");
@@ -154,7 +154,7 @@ public sealed class StackTests
             Assert.Equal($"{step.Name.Split('-')[0]}-machine-id", step.List<string>("triggers").First());
         }
 
-        // Other data means another cluster, which has another password.
+        // New data volumes mean a new cluster with a new password.
         Assert.Equal(["node1-data-id", "node2-data-id", "node3-data-id"], run.Named("password").List<string>("triggers"));
         Assert.Empty(run.Named("ring-key").List<string>("triggers"));
         foreach (var secret in once.Select(run.Named))
@@ -197,7 +197,7 @@ public sealed class StackTests
         run.Census.VerifyNoOtherCalls();
         Assert.Equal(3, run.Of("aws:ec2/instance:Instance").Count());
         Assert.Equal(3, run.Resources.Count(r => r.Name.EndsWith("-second-round", StringComparison.Ordinal)));
-        // The whole connection waits for an address that nobody has yet.
+        // The whole connection is unknown, because its address does not exist yet.
         Assert.All(run.Of(Remote), r => Assert.False(r.Inputs.ContainsKey("connection")));
         Assert.False(run.Named("node2-machine").Inputs.ContainsKey("userData"));
     }
@@ -208,7 +208,7 @@ public sealed class StackTests
         var three = await StackRun.OfAsync();
         var five = await StackRun.OfAsync(new Dictionary<string, string> { ["nodes"] = "5" });
         Assert.Equal(5, five.Of("aws:ec2/instance:Instance").Count());
-        // Every server's certificate is valid for the new ones' addresses too; nothing else changes.
+        // Every server's certificate is valid for the new nodes' addresses too; nothing else changes.
         const string Names = "-client-names";
         bool IsOfNode(RecordedResource r) => r.Name.StartsWith("node", StringComparison.Ordinal) && r.Name != "node1-members"
             && !r.Name.EndsWith(Names, StringComparison.Ordinal);
@@ -219,7 +219,7 @@ public sealed class StackTests
         foreach (var resource in three.Resources.Where(IsOfNode))
         {
             var same = five.Resources.Single(r => r.Name == resource.Name && r.Type == resource.Type);
-            // How many found a cluster is told to every agent and concerns none of a cluster that is there.
+            // Every agent gets the number of founding voters, but it has no effect on an existing cluster.
             Assert.Equal(
                 resource.Texts().Where(t => t.Path != "triggers.0" || t.Text.EndsWith("-id", StringComparison.Ordinal)).OrderBy(t => t.Path)
                     .Select(t => (t.Path, t.Text.Replace("voters: 3", "voters: 5", StringComparison.Ordinal))),
@@ -298,13 +298,13 @@ public sealed class StackTests
     private static async Task<string> ValueAsync(StackRun run, string output) =>
         $"{await OutputUtilities.GetValueAsync(run.Outputs[output])}";
 
-    /// <summary>All that an engine would compare.</summary>
+    /// <summary>The inputs that an engine would compare.</summary>
     private static IEnumerable<string> Shown(StackRun run) => run.Resources
         .SelectMany(r => r.Texts().Where(t => !r.Options.IgnoreChanges.Contains(t.Path.Split('.')[0]))
             .Select(t => $"{r.Name} {t.Path} {t.Text}"))
         .Order(StringComparer.Ordinal);
 
-    /// <summary>Whether the program marked what is there as secret.</summary>
+    /// <summary>Whether the program marked the input at this path as secret.</summary>
     private static async Task<bool> IsSecretAsync(RecordedResource resource, string path) => (resource.Args, path) switch
     {
         (Pulumi.Command.Remote.CommandArgs args, "stdin") => await Output.IsSecretAsync(args.Stdin.ToOutput()),

@@ -7,7 +7,7 @@ using Remote = Pulumi.Command.Remote;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
-/// <summary>What infra/ rests on, of whichever SDK it is compiled with: facts about Pulumi, seen with the real one.</summary>
+/// <summary>Pulumi behaviour that infra/ relies on. It was observed with the real SDK and must also hold for the stand-in.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class StandInTests
 {

@@ -22,7 +22,7 @@ public sealed class InstallerTests
         Assert.All(machines, m => Assert.Equal(Package.Content, m.Inputs["packages"]));
         var key = Assert.Single(machines.Select(m => Encoding.ASCII.GetString(m.Inputs["node"])).Distinct());
         Assert.NotNull(RingKeys.Parse(key));
-        // A secret stands in no script, which may be shown where a step fails.
+        // Scripts must not contain secrets, because a script may be shown if its step fails.
         var secret = key.Split('\n')[3];
         Assert.All(machines.SelectMany(m => m.Texts.Values), text => Assert.DoesNotContain(secret, text, StringComparison.Ordinal));
         Assert.Contains(
@@ -52,9 +52,9 @@ public sealed class InstallerTests
             [
                 "db3: ssh: connect to host db3 port 22: Connection refused",
                 "db1: port 3306 is taken by mysqld (process 812): stop that service and disable it",
-                "db1: /var/lib/mysql has databases (shop,blog): move them away, or bring them along as docs/own-data.md says",
+                "db1: /var/lib/mysql has databases (shop,blog): move them away, or import them as docs/own-data.md says",
                 "db2: 300 MiB are free in /, and 1200 are needed: make room there",
-                "db4: no package was given for its architecture arm64: --package FILE names one",
+                "db4: no package was given for its architecture arm64: pass one with --package FILE",
                 "db1: does not reach db2 (10.0.0.12) on 3306/tcp, 9638/udp: open these ports in the firewalls between them",
             ],
             report.Problems);

@@ -3,24 +3,24 @@ using MySqlHa.Installation;
 
 namespace MySqlHa.Tests.Unit.Installation;
 
-/// <summary>A machine that only tells what it is, and notes which scripts it was given.</summary>
+/// <summary>A fake machine that reports fixed facts and records the scripts that it receives.</summary>
 internal sealed class PaperMachine(string host, params string[] facts) : IMachine
 {
     private const string Survey = "survey";
 
-    /// <summary>Why it cannot be reached; null: it can.</summary>
+    /// <summary>The connection error, or null if the machine is reachable.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>Of the ports that others ask: those that it does not reach, like <c>udp 10.0.0.12 9638</c>.</summary>
+    /// <summary>Ports of other machines that this one cannot reach, like <c>udp 10.0.0.12 9638</c>.</summary>
     public string[] Closed { get; init; } = [];
 
-    /// <summary>The script that fails, and with what.</summary>
+    /// <summary>The script that fails, and its error message.</summary>
     public (string Script, string Why)? Failure { get; init; }
 
     /// <summary>Called with the name of each script that changes something.</summary>
     public Action<string>? Ran { get; init; }
 
-    /// <summary>Scripts that change something, in order; each by its name below Scripts.</summary>
+    /// <summary>The modifying scripts that ran, in order, by their names in the Scripts folder.</summary>
     public List<string> Changes { get; } = [];
 
     public Dictionary<string, byte[]> Inputs { get; } = [];

@@ -36,9 +36,9 @@ public sealed class SurveyTests
     [Theory]
     // The private network that all share; a container bridge has the same address everywhere.
     [InlineData("203.0.113.5/24 172.17.0.1/16 10.0.0.11/24", "203.0.113.6/24 172.17.0.1/16 10.0.0.12/24", "", "10.0.0.11 10.0.0.12")]
-    // One was chosen: the other is found in the same network.
+    // One address was given, so the other is chosen from the same network.
     [InlineData("10.0.0.11/24 10.9.0.11/24", "10.0.0.12/24 10.9.0.12/24", "10.9.0.11", "10.9.0.11 10.9.0.12")]
-    // Of several, the one that ssh came by.
+    // If several networks are shared, the one that ssh used is chosen.
     [InlineData("10.0.0.11/24 192.168.1.11/24", "10.0.0.12/24 192.168.1.12/24", "", "192.168.1.11 192.168.1.12", "192.168.1.11")]
     // None is shared, as in several zones of a cloud.
     [InlineData("198.51.100.7/32 10.0.1.11/24", "10.0.2.12/24", "", "10.0.1.11 10.0.2.12")]
@@ -70,7 +70,7 @@ public sealed class SurveyTests
             ],
             Obstacles.Among(all, null));
         Assert.Equal(
-            ["2 machines create no cluster: name 3 or more; for a single node see docs/members.md"],
+            ["2 machines are too few for a cluster: name 3 or more; for a single node see docs/members.md"],
             Obstacles.Among(Of(PaperMachine.Fresh("10.0.0.1"), PaperMachine.Fresh("10.0.0.2")), null));
     }
 

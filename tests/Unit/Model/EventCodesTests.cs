@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Unit.Model;
 
 public sealed partial class EventCodesTests
 {
-    /// <summary>As the core's own source tells them: each literal of the first argument of what makes an event.</summary>
+    /// <summary>Scans the core's source for literals in the first argument of each call that creates an event.</summary>
     [Fact]
     public void Every_code_of_an_event_is_known_and_none_besides()
     {
@@ -21,7 +21,7 @@ public sealed partial class EventCodesTests
                 : [code.Groups[1].Value]
             select whole;
 
-        // What is seen to on a leader's server is told in the words of who does it.
+        // Maintenance tasks on the leader's server define their own event codes.
         string[] tellers =
         [
             "agent/Replication/AccountKeeper.cs", "agent/Runtime/DataEffects.cs", "agent/Runtime/EngineUpkeep.cs",
@@ -36,7 +36,7 @@ public sealed partial class EventCodesTests
     [GeneratedRegex(@"\b(?:Event|Agreed)\(\s*([^,]*)")]
     private static partial Regex Made();
 
-    // What is noted, and not what an operator is answered.
+    // Matches reasons that become events, not answers to operators.
     [GeneratedRegex(@"(?<!(?:Done|Refused), )new Reason\(\s*""([a-z-]+)""")]
     private static partial Regex Noted();
 

@@ -8,7 +8,7 @@ public sealed class GtidSetTests
     private static readonly string[] Sources =
         ["00000001-0000-0000-0000-000000000001", "00000001-0000-0000-0000-000000000001:tag", "00000002-0000-0000-0000-000000000001"];
 
-    /// <summary>Beside sets of single transactions, which are too simple to be wrong.</summary>
+    /// <summary>Uses hash sets of single transactions as the reference.</summary>
     [Fact]
     public void Sets_are_united_subtracted_and_compared_as_sets_of_transactions_are()
     {
@@ -47,7 +47,7 @@ public sealed class GtidSetTests
         Assert.Equal(actual, GtidSet.Parse(actual.ToString()));
     }
 
-    /// <summary>MySQL gives no higher one, and at the end of all numbers there is no next one to join or to divide by.</summary>
+    /// <summary>MySQL assigns no higher number, and merging or splitting intervals needs a successor that does not overflow.</summary>
     [Fact]
     public void Numbers_end_one_before_the_last_that_there_is()
     {

@@ -6,8 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Model;
 
 /// <summary>
-/// Data that was brought along may have gaps by the hundred thousand. Work that grows with their square takes minutes here; what is
-/// asked for takes a fraction of a second, so that no busy machine makes it late.
+/// Adopted data may have hundreds of thousands of gaps. A quadratic algorithm takes minutes here, and the intended one a fraction of a
+/// second, so the time limit is safe on a busy machine.
 /// </summary>
 public sealed class LargeGtidSetTests
 {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Model;
 
-/// <summary>Number and place of an error are told; rows, statements and hashes of passwords are not.</summary>
+/// <summary>An error's number and location are reported. Rows, statements and password hashes are redacted.</summary>
 public sealed class MysqlWordsTests
 {
     private const string Gtid = "3e11fa47-71ca-11e1-9e33-c80aa9429562:23";

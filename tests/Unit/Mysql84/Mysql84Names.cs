@@ -3,10 +3,10 @@ using MySqlHa.Tests.Unit.House;
 
 namespace MySqlHa.Tests.Unit.Mysql84;
 
-/// <summary>What MySQL 8.4 knows by name, and a search for what it does not. See README.md beside this file.</summary>
+/// <summary>The names that exist in MySQL 8.4, and a search for unknown ones. See README.md beside this file.</summary>
 internal static partial class Mysql84Names
 {
-    // And those that only sessions have.
+    // Includes two session-only variables.
     private static readonly HashSet<string> Variables = [.. Read("variables.txt"), "sql_log_bin", "gtid_next"];
     private static readonly HashSet<string> Options = Read("options.txt");
     private static readonly HashSet<string> Status = Read("status.txt");
@@ -15,13 +15,13 @@ internal static partial class Mysql84Names
     private static readonly Dictionary<string, HashSet<string>> Columns = Lines("columns.tsv").Select(line => line.Split('\t'))
         .ToDictionary(t => t[0], t => t[1].Split(',').ToHashSet(StringComparer.OrdinalIgnoreCase), StringComparer.OrdinalIgnoreCase);
 
-    // Words that may stand in capitals in a statement. A privilege may have several.
+    // Upper-case words that may appear in a statement. A privilege may consist of several words.
     private static readonly HashSet<string> Words = new(
         Read("reserved-words.txt").Concat(Read("words.txt")).Concat(Read("privileges.txt").SelectMany(p => p.Split(' ')))
             .Concat(Variables).Concat(Columns.Values.SelectMany(c => c)).Concat(Columns.Keys.SelectMany(t => t.Split('.'))),
         StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Whether mysqld can be told it, in a file or as an argument.</summary>
+    /// <summary>Whether mysqld accepts the option in a file or as an argument.</summary>
     public static bool HasOption(string name) => Options.Contains(name.Replace('_', '-')) || Variables.Contains(name.Replace('-', '_'));
 
     public static bool HasError(int number) => Errors.Contains($"{number}");
@@ -33,7 +33,7 @@ internal static partial class Mysql84Names
             : [])
         .Distinct();
 
-    /// <summary>Variables, tables and their columns, wherever they are named.</summary>
+    /// <summary>Finds unknown variables, tables and columns in any text.</summary>
     public static IEnumerable<string> UnknownNamesIn(string text) => text.Split(';').SelectMany(UnknownNamesInOne).Distinct();
 
     private static List<string> UnknownNamesInOne(string text)
@@ -79,14 +79,14 @@ internal static partial class Mysql84Names
     [GeneratedRegex(@"'([A-Z]\w*_\w+)'")]
     private static partial Regex StatusPattern();
 
-    // Its beginning; or a clause, where a statement is put together of pieces.
+    // Matches the start of a statement, or a clause if the statement is built from pieces.
     [GeneratedRegex(
         @"^\s*(SELECT|SET(?= [@a-z])|GRANT|REVOKE|ALTER|CREATE|CHANGE|CLONE|START|STOP|RESET|SHOW|INSERT|REPLACE|DELETE|UPDATE|KILL) "
         + @"|^\s*(FLUSH|CALL|XA|DROP) |\b(GLOBAL|SESSION) [a-z]|\b(FROM|JOIN|WHERE|IDENTIFIED BY|ACCOUNT|REQUIRE|WITH GRANT) "
         + @"|, [A-Z]+_[A-Z_]+ = |\bON \*\.\*")]
     private static partial Regex StatementPattern();
 
-    // Texts of a statement, and remarks.
+    // String literals and comments.
     [GeneratedRegex(@"--.*|'[^']*'")]
     private static partial Regex QuotedPattern();
 

@@ -10,14 +10,14 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Mysql84;
 
-/// <summary>The cloud's machines have MySQL 8.4, and tests mostly run on a newer one: no name that only that one has is used.</summary>
+/// <summary>Cloud machines run MySQL 8.4, but tests mostly run on a newer version. Checks that every name used exists in 8.4.</summary>
 public sealed partial class Mysql84Tests
 {
-    // Of every MySQL program; of a plugin that Ubuntu's server has; and a file's name, which nobody may give.
+    // Options of every MySQL program, a plugin of Ubuntu's server, and a file name that users may not set.
     private static readonly string[] OtherOptions =
         ["defaults-file", "defaults-extra-file", "no-defaults", "version", "mysqlx", "auto-cnf"];
 
-    // The server that gave the names had these loaded.
+    // These plugins were loaded in the server from which the names were exported.
     private static readonly string[] Plugins = ["semisync_source.so", "semisync_replica.so", "mysql_clone.so"];
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed partial class Mysql84Tests
             from name in Mysql84Names.UnknownNamesIn(File.ReadAllText(Path.Combine(Repository.Root, file)))
             select $"{file}: {name}");
 
-    /// <summary>Names that 9.7 has and 8.4 has not.</summary>
+    /// <summary>Names that exist in 9.7 but not in 8.4.</summary>
     [Theory]
     [InlineData("SELECT @@global.version_with_update", "version_with_update")]
     [InlineData("SET GLOBAL read_only = ON, GLOBAL replica_allow_higher_version_source = ON", "replica_allow_higher_version_source")]
@@ -94,7 +94,7 @@ public sealed partial class Mysql84Tests
     [InlineData("innodb_redo_log_capacity", true)]
     public void An_option_of_a_newer_series_is_found(string option, bool known) => Assert.Equal(known, Mysql84Names.HasOption(option));
 
-    /// <summary>Every literal text of a program, as it was compiled: constant parts that are put together are one text.</summary>
+    /// <summary>Returns all string literals of the compiled assembly. Concatenated constants appear as one string.</summary>
     private static ImmutableArray<string> Texts(Assembly program)
     {
         using var file = new PEReader(File.OpenRead(program.Location));

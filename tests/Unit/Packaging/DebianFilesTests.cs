@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Packaging;
 
-/// <summary>What the package says of the agent, against the agent itself.</summary>
+/// <summary>Checks the package's completion script, sample configuration and manual against the agent.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed partial class DebianFilesTests
 {
@@ -15,7 +15,7 @@ public sealed partial class DebianFilesTests
     public async Task The_completion_is_what_the_command_line_prints() =>
         Assert.Equal((await CommandLineRun.OfAsync("completion", "bash")).Output, DebianFiles.Text("completion"));
 
-    /// <summary>Also with all that is commented out.</summary>
+    /// <summary>The sample is also valid with all its commented-out settings enabled.</summary>
     [Fact]
     public void The_agent_takes_the_sample_configuration()
     {

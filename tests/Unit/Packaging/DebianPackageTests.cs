@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Packaging;
 
-/// <summary>What dpkg-deb, Debian's own program, finds in a package.</summary>
+/// <summary>Inspects the package with dpkg-deb, Debian's own tool.</summary>
 public sealed class DebianPackageTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mysqlha-package-");

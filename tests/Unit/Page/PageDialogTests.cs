@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Page;
 
-/// <summary>What a person asks for on the page, in a real browser: named first, asked once, answered.</summary>
+/// <summary>The page's dialogs in a real browser: each explains the action, sends one request and shows the result.</summary>
 [Collection(ChromiumRoom.Name)]
 public sealed class PageDialogTests(Chromium browser)
 {
@@ -23,7 +23,7 @@ public sealed class PageDialogTests(Chromium browser)
             "The best follower will lead, which is database-2 (10.0.20.102) now; database-1 (10.0.20.101) becomes its follower.",
             await tab.TextAsync("#dialog"),
             StringComparison.Ordinal);
-        await tab.PressAsync("ArrowDown"); // the next choice: a certain follower
+        await tab.PressAsync("ArrowDown"); // the next choice: a specific follower
         await tab.PressAsync("ArrowDown");
         await tab.ShowsAsync("#dialog", "database-3 (10.0.20.103) will lead; database-1 (10.0.20.101) becomes its follower.");
         await tab.ShowsAsync("#dialog", "no commit is lost");
@@ -41,7 +41,7 @@ public sealed class PageDialogTests(Chromium browser)
         Assert.Equal(("POST", "/v1/switchover"), (asked.Method, asked.Path));
         Assert.Equal($$"""{"to":"{{PageViews.Id(3).Hex}}","seenEpoch":7,"dryRun":false}""", asked.Body);
         await tab.PressAsync("Escape");
-        await tab.UntilAsync("it is closed, and the keyboard is where it was",
+        await tab.UntilAsync("the dialog is closed and the focus is restored",
             "!document.querySelector('#dialog').open && document.activeElement.matches('#actions button')");
         PageMeasures.Quiet(tab, door.Address);
     }
@@ -129,9 +129,9 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.ShowsAsync("#dialog-answer", "It can be done now");
         const string At = "document.querySelector('#plan-at')";
         _ = await tab.ValueAsync($"{At}.value = '2030-03-01T14:00', {At}.dispatchEvent(new Event('change'))");
-        await tab.UntilAsync("it is to be planned", "document.querySelector('#dialog-do').textContent === 'Plan the switchover'");
+        await tab.UntilAsync("the label changes", "document.querySelector('#dialog-do').textContent === 'Plan the switchover'");
         await tab.ShowsAsync("#dialog", "until then it can be cancelled");
-        await tab.UntilAsync("it may be asked for", "!document.querySelector('#dialog-do').disabled");
+        await tab.UntilAsync("the button is enabled", "!document.querySelector('#dialog-do').disabled");
         await PageMeasures.FineAsync(tab, "a dialog with a time");
         await tab.ShootAsync("dialog-time");
         await tab.ClickAsync(Do);
@@ -173,7 +173,7 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.ShowsAsync("#dialog-answer", "a change needs a token of role admin");
         await tab.TypeAsync("wrong");
         await tab.PressAsync("Enter");
-        await tab.ShowsAsync("#dialog-answer", "no such token is in force here");
+        await tab.ShowsAsync("#dialog-answer", "this node does not know the token: send a valid one");
         await tab.TypeAsync(PageDoor.Token);
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#dialog-answer", "Done");
@@ -205,7 +205,7 @@ public sealed class PageDialogTests(Chromium browser)
         Assert.True(await tab.HoldsAsync("document.querySelector('#dialog-token').hidden"));
         Assert.All(door.Asked, a => Assert.Equal("", a.Token));
         Assert.NotEmpty(door.Asked);
-        await PageMeasures.FineAsync(tab, "the dialog on a phone, over a plain line");
+        await PageMeasures.FineAsync(tab, "the dialog on a phone, over plain HTTP");
     }
 
     [ChromiumFact]
@@ -334,7 +334,7 @@ public sealed class PageDialogTests(Chromium browser)
             }
 
             await PageMeasures.FineAsync(tab, work);
-            await tab.UntilAsync("it may be asked for", "!document.querySelector('#dialog-do').disabled");
+            await tab.UntilAsync("the button is enabled", "!document.querySelector('#dialog-do').disabled");
             await tab.ClickAsync(Do);
             await tab.ShowsAsync("#dialog-answer", shown);
             await tab.PressAsync("Escape");
@@ -351,7 +351,7 @@ public sealed class PageDialogTests(Chromium browser)
             await tab.TypeAsync(typed);
         }
 
-        await tab.UntilAsync("it may be asked for", "!document.querySelector('#dialog-do').disabled");
+        await tab.UntilAsync("the button is enabled", "!document.querySelector('#dialog-do').disabled");
         await tab.ClickAsync(Do);
         await tab.ShowsAsync("#dialog-answer", "Done");
         await tab.PressAsync("Escape");

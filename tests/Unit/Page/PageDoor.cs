@@ -12,29 +12,29 @@ using MySqlHa.Tests.Unit.Api;
 
 namespace MySqlHa.Tests.Unit.Page;
 
-/// <summary>What a page asked for under <c>/v1</c>.</summary>
+/// <summary>A request that the page sent to <c>/v1</c>.</summary>
 internal sealed record PageRequest(string Method, string Path, string Body, string Token);
 
-/// <summary>How the door tells of events.</summary>
+/// <summary>How the proxy delivers events.</summary>
 internal enum EventWay
 {
     Stream,
 
-    /// <summary>JSON only: the page has to ask.</summary>
+    /// <summary>JSON only, so the page has to poll.</summary>
     List,
 
-    /// <summary>As an older agent.</summary>
+    /// <summary>No events endpoint, as in an older agent.</summary>
     None,
 }
 
 /// <summary>
-/// In front of a real API with a given view: passes all on to it but <c>/v1</c>, which the test answers itself, and can be silent.
+/// A proxy in front of a real API with a given view. Forwards everything except <c>/v1</c>, which the test answers. Can also drop requests.
 /// </summary>
 internal sealed class PageDoor : IAsyncDisposable
 {
     public const string Host = Chromium.Host;
 
-    /// <summary>What counts as an operator's token here.</summary>
+    /// <summary>The operator token that the proxy accepts.</summary>
     public const string Token = "a-token-of-the-test";
 
     private readonly WebApplication _app;
@@ -47,36 +47,37 @@ internal sealed class PageDoor : IAsyncDisposable
 
     public EventWay Events { get; set; }
 
-    /// <summary>What the last hour was like.</summary>
+    /// <summary>The response of <c>/v1/trends</c>: the metrics of the last hour.</summary>
     public string Trends { get; set; } = "[]";
 
-    /// <summary>It takes connections and answers nobody.</summary>
+    /// <summary>If true, connections are accepted and then aborted without a response.</summary>
     public bool Silent { get; set; }
 
-    /// <summary>Even looking needs the token.</summary>
+    /// <summary>If true, reading the view also needs the token.</summary>
     public bool Closed { get; set; }
 
     public List<PageRequest> Asked { get; } = [];
 
-    /// <summary>Changes that were taken: with the token, and no dry run.</summary>
+    /// <summary>The requests that had the token and were not dry runs.</summary>
     public IReadOnlyList<PageRequest> Done
     {
         get
         {
             lock (Asked)
             {
-                return [.. Asked.Where(a => a.Token == $"Bearer {Token}" && !a.Body.Contains("\"dryRun\":true", StringComparison.Ordinal))];
+                return [.. Asked.Where(
+                    a => a.Token == $"Bearer {Token}" && !a.Body.Contains("\"dryRun\":true", StringComparison.Ordinal))];
             }
         }
     }
 
-    /// <summary>Status and body for what was asked with a token, or for a dry run.</summary>
+    /// <summary>Returns the status and body for an authorised request or a dry run.</summary>
     public Func<PageRequest, (int Status, string Body)> Answer { get; set; } = asked =>
         (200, asked.Body.Contains("\"dryRun\":true", StringComparison.Ordinal)
             ? Said("done", "can-switch-over", "nothing is in the way: db2 would lead epoch 8. Nothing was changed")
             : Said("done", "switched", "db2 (127.0.61.2) leads epoch 8"));
 
-    /// <summary>Held back until it is done.</summary>
+    /// <summary>Responses wait until this task completes.</summary>
     public Task Delay { get; set; } = Task.CompletedTask;
 
     public static string Said(string outcome, string code, string text) =>
@@ -159,7 +160,7 @@ internal sealed class PageDoor : IAsyncDisposable
         {
             var missing = asked.Token.Length == 0;
             await ProblemAsync(context, 401, missing ? "token-missing" : "token-unknown",
-                missing ? "a change needs a token of role admin" : "no such token is in force here");
+                missing ? "a change needs a token of role admin" : "this node does not know the token: send a valid one");
             return;
         }
 

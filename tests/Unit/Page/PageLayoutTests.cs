@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Page;
 
-/// <summary>The page in a real browser: every size of cluster in every kind of window can be read.</summary>
+/// <summary>Checks in a real browser that the page is readable for every cluster size and window size.</summary>
 [Collection(ChromiumRoom.Name)]
 public sealed class PageLayoutTests(Chromium browser)
 {
@@ -58,7 +58,7 @@ public sealed class PageLayoutTests(Chromium browser)
             "document.querySelectorAll('#phases .what').forEach(w => { w.style.left = 'auto'; w.style.right = '100%'; })");
         Assert.NotEmpty(await PageMeasures.BarsAsync(tab));
         _ = await tab.ValueAsync("fetch('http://127.0.61.99/').catch(() => 0)");
-        Assert.NotEmpty(tab.Complaints); // its own policy keeps it from asking elsewhere
+        Assert.NotEmpty(tab.Complaints); // the page's security policy blocks requests to other hosts
     }
 
     [ChromiumFact]

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Page;
 
-/// <summary>How busy the servers were and are, on the page in a real browser.</summary>
+/// <summary>Tests the page's display of past and current server load in a real browser.</summary>
 [Collection(ChromiumRoom.Name)]
 public sealed class PageLoadTests(Chromium browser)
 {

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Page;
 
-/// <summary>What is measured of a drawn page: each gives what is wrong, and nothing where all is well.</summary>
+/// <summary>Layout checks of a rendered page. Each returns a list of problems.</summary>
 internal static class PageMeasures
 {
     /// <summary>Text whose contrast is below what WCAG AA asks for: 4.5, or 3 for large text.</summary>
@@ -39,7 +39,7 @@ internal static class PageMeasures
         })()
         """;
 
-    /// <summary>What is wider than the window, or sticks out of it.</summary>
+    /// <summary>Elements that overflow the window.</summary>
     private const string Overflow = """
         (() => {
           const width = document.documentElement.clientWidth;
@@ -49,7 +49,7 @@ internal static class PageMeasures
         })()
         """;
 
-    /// <summary>Words of one member over the words or the body of another, or cut off at the picture's edge.</summary>
+    /// <summary>Member labels that overlap another member's label or shape, or are clipped at the diagram's edge.</summary>
     private const string Overlaps = """
         (() => {
           const edge = document.querySelector("#topology").getBoundingClientRect(), wrong = [];
@@ -67,7 +67,7 @@ internal static class PageMeasures
         })()
         """;
 
-    /// <summary>Words of the timeline out of their line, times wider than their column, numbers wider than their piece.</summary>
+    /// <summary>Timeline labels outside their row, times wider than their column, and numbers wider than their segment.</summary>
     private const string Bars = """
         [...[...document.querySelectorAll("#phases .what")].filter(w => w.checkVisibility()).filter(w => {
           const r = w.getBoundingClientRect(), t = w.parentElement.getBoundingClientRect();
@@ -87,19 +87,19 @@ internal static class PageMeasures
     public static async Task FineAsync(Tab tab, string what)
     {
         var wrong = (await OverflowAsync(tab)).Select(w => $"too wide: {w}")
-            .Concat((await OverlapsAsync(tab)).Select(w => $"over each other: {w}"))
-            .Concat((await BarsAsync(tab)).Select(w => $"out of its line: {w}"))
+            .Concat((await OverlapsAsync(tab)).Select(w => $"overlapping: {w}"))
+            .Concat((await BarsAsync(tab)).Select(w => $"outside its row: {w}"))
             .Concat((await ContrastAsync(tab)).Select(w => $"contrast: {w}")).ToList();
         Assert.True(wrong.Count == 0, $"{what}\n{string.Join('\n', wrong.Take(20))}");
     }
 
-    /// <summary>Nothing went wrong in the page, and it asked nobody but its own node.</summary>
+    /// <summary>Asserts that the page had no errors and sent requests only to its own node.</summary>
     public static void Quiet(Tab tab, Uri address)
     {
         Assert.Empty(tab.Complaints);
         var own = address.GetLeftPart(UriPartial.Authority);
 
-        // The browser's own pictures, of a field for a time for example, come as data and from nowhere.
+        // The browser's built-in icons, such as that of a time input, are data: URLs and cause no network request.
         bool IsNone(string r) => r == "about:blank" || r.StartsWith("data:", StringComparison.Ordinal);
         Assert.All(tab.Requests, r => Assert.True(IsNone(r) || new Uri(r).GetLeftPart(UriPartial.Authority) == own, r));
     }

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Page;
 
-/// <summary>What the page tells of what happened and happens, in a real browser.</summary>
+/// <summary>Tests the page's display of history and live status in a real browser.</summary>
 [Collection(ChromiumRoom.Name)]
 public sealed class PageStoryTests(Chromium browser)
 {
@@ -63,7 +63,7 @@ public sealed class PageStoryTests(Chromium browser)
         await tab.ShowsAsync("#phases", "400 ms from when mysqld ended until a commit was acknowledged");
         Assert.Equal(["detect", "close", "promise", "open", "writable", "clients", "established", "apply"],
             await tab.TextsAsync("#phases .bar .phase"));
-        // From where to where, in hundredths of the whole, as they are drawn.
+        // The offset and width of each rendered bar, in percent.
         var bars = await tab.ValueAsync("""
             [...document.querySelectorAll("#phases .bar:not(.none) .piece:not(.point)")].map(p => {
               const r = p.getBoundingClientRect(), t = p.parentElement.getBoundingClientRect();
@@ -75,7 +75,7 @@ public sealed class PageStoryTests(Chromium browser)
         await PageMeasures.FineAsync(tab, "after a failover");
         await tab.ShootAsync("after", whole: true);
 
-        // One that took seconds has longer words.
+        // A failover that took seconds has longer labels.
         door.Api.View = Led(view, new EpochPhases
         {
             Zero = PhaseZero.Known, Close = 21, Apply = 8903, Promise = 9030, Open = 9041, Writable = 9120, Established = 9582,
@@ -109,7 +109,7 @@ public sealed class PageStoryTests(Chromium browser)
         await tab.ShowsAsync("#verdict-text", "paused, it would not lead again by itself");
         Assert.Equal(["Resume failover …"], await tab.TextsAsync("#actions button"));
 
-        // On its way to be three it is not alone on purpose: what is missing is told, but for the switchover that nobody could take.
+        // A node that is waiting for two more is not standalone: the page reports the problem, but offers no switchover.
         door.Api.View = view with { Standalone = false };
         await tab.ShowsAsync("#verdict-text", "a failover would not work now");
         await tab.ShowsAsync("#answers", "A failover would not work now – database-1 (10.0.20.101) is the only node");
@@ -224,13 +224,13 @@ public sealed class PageStoryTests(Chromium browser)
             await tab.UntilAsync("some have no room for their number", "document.querySelectorAll('#lanes .piece.slim').length > 3");
             await tab.UntilAsync("and some have", "document.querySelectorAll('#lanes .piece:not(.slim)').length > 0");
             await tab.UntilAsync(
-                "what is shown is shown whole",
+                "no number is clipped",
                 "[...document.querySelectorAll('#lanes .piece:not(.slim)')].every(p => p.scrollWidth <= p.clientWidth)");
             await PageMeasures.FineAsync(tab, $"many epochs, {width} wide");
         }
     }
 
-    /// <summary>As it is for the time of a lease when a leader's machine is lost: its last report says that it is writable.</summary>
+    /// <summary>This state lasts for one lease after the leader's machine is lost, because its last report says writable.</summary>
     [ChromiumFact]
     public async Task Where_nobody_receives_from_the_leader_the_page_does_not_say_that_clients_can_write()
     {

@@ -4,10 +4,10 @@ using MySqlHa.Tests.Unit.Api;
 
 namespace MySqlHa.Tests.Unit.Page;
 
-/// <summary>Pictures of clusters for the page: any size, in order or not.</summary>
+/// <summary>Cluster views of any size for the page tests, healthy or not.</summary>
 internal static class PageViews
 {
-    /// <summary>The first leads, so many vote, the last is the node asked; the others follow in order.</summary>
+    /// <summary>A healthy cluster in which the first member leads and the others follow, as seen by the last member.</summary>
     public static ClusterView Of(int count, int voters)
     {
         var sample = SampleCluster.SeenByLeader;
@@ -58,7 +58,7 @@ internal static class PageViews
         };
     }
 
-    /// <summary>One node on purpose.</summary>
+    /// <summary>A standalone node.</summary>
     public static ClusterView Alone()
     {
         var view = Of(1, 1);
@@ -81,7 +81,7 @@ internal static class PageViews
 
     public static NodeId Id(int number) => NodeId.Parse(number.ToString("x32", System.Globalization.CultureInfo.InvariantCulture));
 
-    /// <summary>One is dead, one is suspected, one applies nothing: all that the page has to show besides good order.</summary>
+    /// <summary>Marks one member dead, one suspect, and one with a stopped applier, to cover the page's unhealthy states.</summary>
     public static ClusterView Unwell(this ClusterView view) => view
         .With(Id(view.Members.Length), m => m with
         {

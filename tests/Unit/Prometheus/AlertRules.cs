@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Unit.Prometheus;
 /// <summary>One alert of docs/prometheus/mysqlha-alerts.yml.</summary>
 internal sealed record AlertRule(string Name, string Expression, string Severity, string Summary, string Description, string Runbook);
 
-/// <summary>The rules as they are in docs.</summary>
+/// <summary>The alert rules from docs/prometheus.</summary>
 internal static class AlertRules
 {
     public static string Folder { get; } = Path.Combine(Repository.Root, "docs", "prometheus");

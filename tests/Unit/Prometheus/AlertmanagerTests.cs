@@ -10,7 +10,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Prometheus;
 
-/// <summary>The example of a configuration in a real Alertmanager: alerts come to Slack, by e-mail and to PagerDuty.</summary>
+/// <summary>Runs the example configuration in a real Alertmanager, which must deliver to Slack, e-mail and PagerDuty.</summary>
 public sealed partial class AlertmanagerTests
 {
     private const string Here = "127.0.61.51";
@@ -36,7 +36,7 @@ public sealed partial class AlertmanagerTests
             {
                 BaseAddress = new Uri($"http://{Here}:9703"),
             };
-            await Eventually.HoldsAsync("it takes alerts", async () =>
+            await Eventually.HoldsAsync("Alertmanager accepts alerts", async () =>
             {
                 Assert.False(alertmanager.HasExited, alertmanager.HasExited ? await said : "");
                 return await TellAsync(http, "MysqlhaNoLeader", "critical", "production: no node takes writes")
@@ -44,7 +44,7 @@ public sealed partial class AlertmanagerTests
             }, seconds: 60);
 
             var sent = await services.UntilAsync(
-                "the chat hears of both, PagerDuty of one",
+                "the chat receives both alerts and PagerDuty one",
                 all => all.Select(r => r.Path).Distinct().Count() >= 2 && all.Count >= 3,
                 within: 60);
             var chat = string.Concat(sent.Where(r => r.Path == "/services/slack").Select(r => Encoding.UTF8.GetString(r.Body)));
@@ -66,7 +66,7 @@ public sealed partial class AlertmanagerTests
         }
     }
 
-    /// <summary>As it is in docs, with the services of this test in place of the real ones.</summary>
+    /// <summary>Returns the example from docs, with this test's services in place of the real ones.</summary>
     private static async Task<string> ExampleAsync(string folder)
     {
         await File.WriteAllTextAsync(Path.Combine(folder, "slack-url"), $"http://{Here}:9701/services/slack");
@@ -95,7 +95,7 @@ public sealed partial class AlertmanagerTests
         }
         catch (HttpRequestException)
         {
-            return false; // it does not listen yet
+            return false; // Alertmanager is not listening yet
         }
     }
 

@@ -3,10 +3,10 @@ using MySqlHa.Tests.Unit.House;
 
 namespace MySqlHa.Tests.Unit.Prometheus;
 
-/// <summary>The expressions of docs/grafana/mysqlha.json, with the words that Grafana puts in put in.</summary>
+/// <summary>The expressions of docs/grafana/mysqlha.json, with Grafana's variables substituted.</summary>
 internal static class Dashboard
 {
-    /// <summary>Each with the title of its panel or annotation.</summary>
+    /// <summary>Returns each expression with the title of its panel or annotation.</summary>
     public static IReadOnlyList<(string Title, string Expression)> Expressions(string cluster)
     {
         using var json = JsonDocument.Parse(File.ReadAllText(Path.Combine(Repository.Root, "docs", "grafana", "mysqlha.json")));

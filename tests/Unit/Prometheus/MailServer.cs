@@ -4,7 +4,7 @@ using System.Text;
 
 namespace MySqlHa.Tests.Unit.Prometheus;
 
-/// <summary>Takes one mail after another, as a mail server that wants neither TLS nor a password.</summary>
+/// <summary>An SMTP server without TLS or authentication. Serves one connection at a time.</summary>
 internal sealed class MailServer : IAsyncDisposable
 {
     private readonly TcpListener _listener;
@@ -19,7 +19,7 @@ internal sealed class MailServer : IAsyncDisposable
         _serving = ServeAsync();
     }
 
-    /// <summary>All that was sent, headers too.</summary>
+    /// <summary>All received mail, including headers.</summary>
     public string Mails
     {
         get

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Prometheus;
 
-/// <summary>What Prometheus' own tool says of our metrics and rules.</summary>
+/// <summary>Checks the metrics and alert rules with promtool.</summary>
 public sealed partial class PromtoolTests
 {
     [PrometheusFact]
@@ -18,7 +18,7 @@ public sealed partial class PromtoolTests
         Assert.True(exit == 0 && said.Trim().Length == 0, said);
 
         (exit, said) = await RunAsync(["check", "metrics"], text.Replace(" histogram", " counter", StringComparison.Ordinal));
-        Assert.True(exit != 0, $"promtool takes what is wrong: {said}");
+        Assert.True(exit != 0, $"promtool accepted invalid metrics: {said}");
     }
 
     [PrometheusFact]
@@ -30,7 +30,7 @@ public sealed partial class PromtoolTests
         Assert.True(exit == 0, said);
     }
 
-    /// <summary>Every alert is made to fire for nothing, then never: the tests of each must notice.</summary>
+    /// <summary>Mutates every alert to fire always, then never. Each alert's tests must fail.</summary>
     [PrometheusFact]
     public async Task No_rule_can_be_spoilt_without_a_test_that_fails()
     {
@@ -89,7 +89,7 @@ public sealed partial class PromtoolTests
         return (tool.ExitCode, string.Concat(await said));
     }
 
-    // With the sign of a folded expression, behind which a mutant could not stand.
+    // Also matches YAML's folding indicator, which would be invalid after the inserted mutation.
     [GeneratedRegex(@"(expr: )(>-\s+)?")]
     private static partial Regex Expression();
 }

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Tests.Unit.Prometheus;
 
-/// <summary>A real Prometheus that scrapes these addresses each second by the rules of docs, in a folder of its own.</summary>
+/// <summary>A real Prometheus in a temporary folder. Scrapes the hosts every second and evaluates the rules from docs.</summary>
 internal sealed partial class RunningPrometheus : IAsyncDisposable
 {
     public const string Cluster = "sandbox";
@@ -19,11 +19,12 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
             BaseAddress = new Uri($"http://{address}"),
             Timeout = TimeSpan.FromSeconds(5),
         };
-        // The same rules; only what has to last for a minute or an hour lasts a second here.
+        // The same rules, with every "for" duration shortened to one second.
         File.WriteAllText(Path.Combine(_folder.FullName, "mysqlha-alerts.yml"), Lasting().Replace(AlertRules.Text(), "for: 1s"));
         var targets = string.Join(", ", hosts.Select(h => $"\"{h}:9631\""));
         var config = File.ReadAllText(Path.Combine(AlertRules.Folder, "prometheus.yml"));
-        config = Every().Replace(config, "_interval: 1s").Replace("cluster: production", $"cluster: {Cluster}", StringComparison.Ordinal);
+        config = Every().Replace(config, "_interval: 1s")
+            .Replace("cluster: production", $"cluster: {Cluster}", StringComparison.Ordinal);
         File.WriteAllText(Path.Combine(_folder.FullName, "prometheus.yml"), Targets().Replace(config, $"targets: [{targets}]"));
         var start = new ProcessStartInfo(PrometheusFactAttribute.Program!,
             ["--config.file=prometheus.yml", $"--web.listen-address={address}", "--storage.tsdb.path=data", "--log.level=warn"])
@@ -51,7 +52,7 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
             }
             catch (HttpRequestException) when (!one._process.HasExited)
             {
-                // It does not listen yet.
+                // Prometheus is not listening yet.
             }
 
             if (one._process.HasExited || Stopwatch.GetElapsedTime(since) > within)
@@ -64,7 +65,7 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
         }
     }
 
-    /// <summary>The samples of an expression now: labels and value. Throws with Prometheus' words where it is none.</summary>
+    /// <summary>Returns an expression's current labels and values. Throws Prometheus' error if the query fails.</summary>
     public async Task<IReadOnlyList<(IReadOnlyDictionary<string, string> Labels, double Value)>> QueryAsync(string expression)
     {
         using var answer = await _http.GetAsync(new Uri($"/api/v1/query?query={Uri.EscapeDataString(expression)}", UriKind.Relative));
@@ -80,7 +81,7 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
             ];
     }
 
-    /// <summary>Names of the alerts that fire, as /api/v1/alerts has them.</summary>
+    /// <summary>The names of the firing alerts, from /api/v1/alerts.</summary>
     public async Task<IReadOnlySet<string>> FiringAsync()
     {
         using var json = JsonDocument.Parse(await _http.GetStringAsync(new Uri("/api/v1/alerts", UriKind.Relative)));

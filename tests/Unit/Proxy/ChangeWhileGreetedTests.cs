@@ -4,10 +4,10 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>New routes and a server's last word that reach a thread of the proxy at once.</summary>
+/// <summary>New routes and a server's greeting reach a proxy thread at the same time.</summary>
 public sealed class ChangeWhileGreetedTests : ProxyRoom
 {
-    /// <summary>What its server said and that it has none any more are found by one look of the thread.</summary>
+    /// <summary>The thread sees the server's greeting and the removal of its route in the same poll.</summary>
     [Fact]
     public async Task A_client_whose_server_went_while_it_greeted_waits_for_the_next_one()
     {
@@ -40,7 +40,7 @@ public sealed class ChangeWhileGreetedTests : ProxyRoom
         Assert.Equal("b", await holdsUp.GreetedAsync());
         proxy.Follow(To(other) with { Readers = [server.Target], Serving = [server.Id, other.Id] });
         using var client = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-        await Eventually.HoldsAsync("it came to a server", () => server.Taken == 1);
+        await Eventually.HoldsAsync("the client reaches a server", () => server.Taken == 1);
 
         Volatile.Write(ref stop, true);
         await holdsUp.SayAsync("x");
@@ -51,7 +51,7 @@ public sealed class ChangeWhileGreetedTests : ProxyRoom
         Volatile.Write(ref stop, false);
         goesOn.Set();
 
-        await Eventually.HoldsAsync("it waits", () => proxy.Counters[ProxyCount.Waited] == 1);
+        await Eventually.HoldsAsync("the client waits", () => proxy.Counters[ProxyCount.Waited] == 1);
         proxy.Follow(To(other) with { Readers = [other.Target], Serving = [other.Id] });
         Assert.Equal("b", await client.GreetedAsync());
     }

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>Where clients come to, what they notice of a change, and that no client costs another anything. Over real sockets.</summary>
+/// <summary>Tests routing, leader changes and isolation between clients, over real sockets.</summary>
 public sealed class ClientProxyTests : ProxyRoom
 {
     [Fact]
@@ -58,7 +58,7 @@ public sealed class ClientProxyTests : ProxyRoom
         var (server, proxy) = (Server('a'), Start(Options));
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         var greeted = client.GreetedAsync();
-        await Eventually.HoldsAsync("it waits", () => proxy.Counters[ProxyCount.Waited] == 1);
+        await Eventually.HoldsAsync("the client waits", () => proxy.Counters[ProxyCount.Waited] == 1);
         Assert.False(greeted.IsCompleted);
         proxy.Follow(To(server));
         Assert.Equal("a", await greeted);
@@ -83,7 +83,7 @@ public sealed class ClientProxyTests : ProxyRoom
         using var third = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         Assert.Equal(1053, Error(await third.RestAsync()).Code);
         first.Dispose();
-        await Eventually.HoldsAsync("who waited left", () => proxy.Counters[ProxyCount.ReadWriteNow] == 0);
+        await Eventually.HoldsAsync("the waiting client left", () => proxy.Counters[ProxyCount.ReadWriteNow] == 0);
         using var fourth = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         await Eventually.HoldsAsync("there was room to wait", () => proxy.Counters[ProxyCount.Waited] == 3);
     }
@@ -251,7 +251,7 @@ public sealed class ClientProxyTests : ProxyRoom
             Assert.Equal("x", await talking.AskAsync("x"));
         }
 
-        // At first, then every 50 ms.
+        // One attempt at once, then one every 50 ms.
         var failed = proxy.Counters[ProxyCount.ConnectFailed];
         var most = 2 + (Stopwatch.GetElapsedTime(since).TotalMilliseconds / 50);
         Assert.InRange(failed, 1, most);
@@ -273,13 +273,13 @@ public sealed class ClientProxyTests : ProxyRoom
 
         Assert.Equal((0, 5, 5), (leader.Open, b.Open, c.Open));
 
-        // Those that are left on b are fewer: the next go there.
+        // New readers go to the follower with the fewest connections.
         foreach (var client in clients)
         {
             client.Dispose();
         }
 
-        // The servers hear of it before the proxy counts anew.
+        // The servers see the disconnects before the proxy updates its counts.
         await Eventually.HoldsAsync("all left", () => b.Open + c.Open == 0 && proxy.Counters[ProxyCount.ReadOnlyNow] == 0);
         proxy.Follow(Routes(c));
         using var only = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
@@ -335,7 +335,7 @@ public sealed class ClientProxyTests : ProxyRoom
     [Fact]
     public async Task Thousands_of_idle_clients_cost_little_and_the_next_one_is_served()
     {
-        // As each takes four of this process' descriptors here: its own, the proxy's two and the server's.
+        // Each client uses four descriptors in this process: its own, the proxy's two and the server's.
         const int Many = 4_000;
         var server = Server('a', (socket, cancellation) => GreetingServer.EchoAsync(socket, cancellation));
         var proxy = Start(Options);
@@ -355,7 +355,7 @@ public sealed class ClientProxyTests : ProxyRoom
             client.Dispose();
         }
 
-        // A client hears of its end before it is counted.
+        // A client sees its disconnect before the counter is updated.
         await Eventually.HoldsAsync("all are counted as gone", () => proxy.Counters[ProxyCount.ReadWriteNow] == 0);
     }
 

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>Clients that come while the leader changes.</summary>
+/// <summary>Clients that connect during a leader change.</summary>
 public sealed class EarlyLoginTests : ProxyRoom
 {
     [Theory]
@@ -14,7 +14,7 @@ public sealed class EarlyLoginTests : ProxyRoom
     [InlineData(false, 1)]
     public async Task Who_comes_before_the_leader_is_writable_logs_in_with_it_but_for_the_last_word(bool tls, int turns)
     {
-        // Each turn of the server is one letter, after one message of the client.
+        // The server replies to each client message with one letter.
         var server = Server('a', async (socket, cancellation) =>
         {
             var said = "bcd"u8.ToArray();
@@ -35,20 +35,20 @@ public sealed class EarlyLoginTests : ProxyRoom
             Assert.Equal("abcd"[turn..(turn + 1)], Encoding.ASCII.GetString(await client.ReadAsync(1)));
         }
 
-        // This one is kept back, however long the server waits with it.
+        // This reply is held back, no matter when the server sends it.
         await GreetingServer.SendAllAsync(client.Socket, turns == 1 ? request : "more"u8.ToArray());
         var kept = client.ReadAsync(1);
-        await Eventually.HoldsAsync("the server has said it", () => Arrived(proxy, turns) && proxy.Counters[ProxyCount.Waited] == 1);
+        await Eventually.HoldsAsync("the server has replied", () => Arrived(proxy, turns) && proxy.Counters[ProxyCount.Waited] == 1);
         Assert.NotSame(kept, await Task.WhenAny(kept, Task.Delay(300)));
         proxy.Follow(To(server));
         Assert.Equal("abcd"[turns..(turns + 1)], Encoding.ASCII.GetString(await kept));
         Assert.Equal(0, proxy.Counters[ProxyCount.ClosedByEpoch]);
 
-        // All of the client's messages, and the turns that it heard.
+        // Counts all of the client's messages and the replies that it received.
         static bool Arrived(ClientProxy proxy, int turns) => proxy.Counters[ProxyCount.Bytes] == turns + 36 + (4 * (turns - 1));
     }
 
-    /// <summary>TLS 1.3, an account whose hash the server does not know by heart: tickets, "send the password", then "welcome".</summary>
+    /// <summary>TLS 1.3 with an account whose hash is not cached: the server sends tickets, a password request, then OK.</summary>
     [Fact]
     public async Task A_password_is_asked_for_before_the_leader_is_writable()
     {
@@ -61,7 +61,7 @@ public sealed class EarlyLoginTests : ProxyRoom
                 await GreetingServer.SendAllAsync(socket, said, cancellation);
             }
 
-            _ = await socket.ReceiveAsync(new byte[64], cancellation); // what has ended is told at once
+            _ = await socket.ReceiveAsync(new byte[64], cancellation); // stay open: a close is forwarded at once
         });
         var proxy = Start(Options with { Timeout = TimeSpan.FromSeconds(15) });
         proxy.Follow(new ClientRoutes(1, null, [], [server.Id]) { Next = server.Target });
@@ -78,7 +78,7 @@ public sealed class EarlyLoginTests : ProxyRoom
         Assert.Equal(welcome, await kept);
     }
 
-    /// <summary>What may pass of what a server says behind the handshake: lengths of records, and of what passes.</summary>
+    /// <summary>The cases give the lengths of the server's records after the handshake, and how many bytes are forwarded.</summary>
     [Theory]
     [InlineData(true, new[] { 74, 74 }, 79)] // the last of two might be the welcome
     [InlineData(true, new[] { 74, 74, 23 }, 186)]
@@ -100,7 +100,7 @@ public sealed class EarlyLoginTests : ProxyRoom
         Assert.Equal(said[..passes], heard);
     }
 
-    /// <summary>What is no TLS, though TLS was asked for, waits; and so does what is not whole.</summary>
+    /// <summary>Non-TLS data on a TLS connection is held, and so are incomplete records.</summary>
     [Fact]
     public void What_is_not_understood_is_kept()
     {
@@ -116,7 +116,7 @@ public sealed class EarlyLoginTests : ProxyRoom
 
     private const int Hello = 1;
 
-    /// <param name="type"><see cref="Hello"/>: a client's greeting, which is not sealed.</param>
+    /// <param name="type"><see cref="Hello"/>: a ClientHello, which is not encrypted.</param>
     internal static byte[] Record(int length, int type = 23)
     {
         var record = new byte[5 + length];
@@ -130,7 +130,7 @@ public sealed class EarlyLoginTests : ProxyRoom
         return record;
     }
 
-    /// <summary>A welcome is one of seven bytes, the first of them 0; "send me the password" is one of two.</summary>
+    /// <summary>An OK packet has seven bytes and starts with 0. A password request has two bytes.</summary>
     private static byte[] Packet(int length)
     {
         var packet = new byte[4 + length];
@@ -138,7 +138,10 @@ public sealed class EarlyLoginTests : ProxyRoom
         return packet;
     }
 
-    /// <summary>What makes keys is heard, a second greeting too (RFC 8446, 4.1.4); who sends data may be logged in by the answer.</summary>
+    /// <summary>
+    /// The key exchange is forwarded, including a second ClientHello (RFC 8446, 4.1.4). After the client sends application data, the reply
+    /// may complete the login.
+    /// </summary>
     [Theory]
     [InlineData(false, new[] { 22 })]
     [InlineData(false, new[] { 22, 20, 22 })] // TLS 1.2: its last word before the data is sealed, and no data
@@ -168,7 +171,10 @@ public sealed class EarlyLoginTests : ProxyRoom
         Assert.Equal(weighs, early.MayCompleteLogin);
     }
 
-    /// <summary>A client may be welcome when it has ended the handshake and told who it is. Types and lengths of its records.</summary>
+    /// <summary>
+    /// A login may complete after the client has finished the handshake and sent its credentials. The cases give the types and lengths of
+    /// its records.
+    /// </summary>
     [Theory]
     [InlineData(new[] { 22, 22, 20, 22, 23 }, new[] { 90, 70, 1, 40, 110 })] // TLS 1.2
     [InlineData(new[] { 20, 23, 23 }, new[] { 1, 53, 110 })]
@@ -200,7 +206,9 @@ public sealed class EarlyLoginTests : ProxyRoom
         Assert.Equal(Record(28), usual.TakeKept().ToArray());
     }
 
-    /// <summary>A handshake whose end is not seen may have ended with its first sealed record: the login waits at the tickets.</summary>
+    /// <summary>
+    /// If the end of a handshake is not recognised, it may have been the first encrypted record, so the login waits at the tickets.
+    /// </summary>
     [Fact]
     public void A_client_whose_handshake_is_not_understood_is_held_early()
     {
@@ -211,7 +219,7 @@ public sealed class EarlyLoginTests : ProxyRoom
         Assert.True(early.HoldsClient);
     }
 
-    /// <summary>A welcome that waits with a server that is gone is none; why it refuses a client, and ends with that, is told.</summary>
+    /// <summary>A held OK is dropped if its server disconnects. An error that the server sends before closing is forwarded.</summary>
     [Theory]
     [InlineData(true, 28, false, false)]
     [InlineData(true, 28, true, true)]

@@ -5,9 +5,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>
-/// Stands in for a mysqld: says its name in one byte, as a server greets first, then does with each connection what the test wants.
-/// </summary>
+/// <summary>A fake mysqld. Sends its one-byte name as the greeting, then passes the connection to the test's handler.</summary>
 internal sealed class GreetingServer : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -17,7 +15,7 @@ internal sealed class GreetingServer : IAsyncDisposable
     private int _open;
     private int _taken;
 
-    /// <param name="serve">After the greeting; null: sends back what comes.</param>
+    /// <param name="serve">Handles the connection after the greeting. If null, the server echoes.</param>
     public GreetingServer(char name, Func<Socket, CancellationToken, Task>? serve = null, bool greets = true)
     {
         _serve = serve ?? EchoAsync;
@@ -35,7 +33,7 @@ internal sealed class GreetingServer : IAsyncDisposable
 
     public RouteTarget Target => new(Id, $"node-{Name}", "127.0.0.1", Port);
 
-    /// <summary>Connections that are open, and that ever were.</summary>
+    /// <summary>The number of open connections. <see cref="Taken"/> also counts the closed ones.</summary>
     public int Open => Volatile.Read(ref _open);
 
     public int Taken => Volatile.Read(ref _taken);
@@ -60,7 +58,7 @@ internal sealed class GreetingServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
-        await _accepting; // first, because a stopped listener throws before it looks at the token
+        await _accepting; // first, because a stopped listener throws before it checks the token
         _listener.Stop();
     }
 
@@ -94,7 +92,7 @@ internal sealed class GreetingServer : IAsyncDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or SocketException)
         {
-            // The other side went.
+            // The peer disconnected.
         }
         finally
         {

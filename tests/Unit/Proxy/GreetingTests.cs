@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>Servers are told apart by the connection ids that they give, and a client uses its id to cancel a query.</summary>
+/// <summary>Each server assigns its own connection ids, and a client uses its id to cancel a query.</summary>
 public sealed class GreetingTests : ProxyRoom
 {
     // The length and the number of the packet, protocol 10, "8.4.7", the id, and what follows it.

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>A client of the proxy, with a deadline on all that it waits for.</summary>
+/// <summary>A client of the proxy, with a deadline on every read.</summary>
 internal sealed class ProxyClient : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
@@ -24,7 +24,7 @@ internal sealed class ProxyClient : IDisposable
         return new ProxyClient(socket);
     }
 
-    /// <summary>The name of the server that it came to; empty where the connection ended before.</summary>
+    /// <summary>Returns the server's name, or an empty string if the connection closed first.</summary>
     public async Task<string> GreetedAsync() => Encoding.ASCII.GetString(await ReadAsync(1));
 
     public async Task<string> AskAsync(string text)
@@ -35,7 +35,7 @@ internal sealed class ProxyClient : IDisposable
 
     public Task SayAsync(string text) => GreetingServer.SendAllAsync(Socket, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>So many bytes, or fewer where the connection ends.</summary>
+    /// <summary>Reads the given number of bytes, or fewer if the connection closes.</summary>
     public async Task<byte[]> ReadAsync(int count)
     {
         using var late = new CancellationTokenSource(Deadline);
@@ -56,7 +56,7 @@ internal sealed class ProxyClient : IDisposable
         return all[..read];
     }
 
-    /// <summary>All until the end.</summary>
+    /// <summary>Reads until the connection closes.</summary>
     public async Task<byte[]> RestAsync()
     {
         var all = new MemoryStream();

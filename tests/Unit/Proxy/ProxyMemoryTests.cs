@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>What the proxy keeps for clients, measured on this process: so nothing else runs in it meanwhile.</summary>
+/// <summary>Measures the proxy's buffers through the memory of this process, so no other test may run concurrently.</summary>
 [Collection(MeasuredAlone.Name)]
 public sealed class ProxyMemoryTests : ProxyRoom
 {
@@ -33,9 +33,9 @@ public sealed class ProxyMemoryTests : ProxyRoom
             deaf.Add(await ProxyClient.ConnectAsync(proxy.ReadWritePort, receiveBuffer: 4096));
         }
 
-        // The server cannot send any more: what it sent is in the kernel's buffers.
+        // Wait until the kernel's buffers are full and the server cannot send any more.
         var last = -1L;
-        await Eventually.HoldsAsync("the flood stands", async () =>
+        await Eventually.HoldsAsync("the flood stalls", async () =>
         {
             var was = last;
             await Task.Delay(300);
@@ -49,11 +49,11 @@ public sealed class ProxyMemoryTests : ProxyRoom
             Assert.Equal("undisturbed", await reader.AskAsync("undisturbed"));
         }
 
-        // Held back: half a MiB, then at most 4 KiB each; the rest is this test's own.
+        // The proxy buffers half a MiB, plus at most 4 KiB per client. The rest belongs to this test.
         var held = GC.GetTotalMemory(forceFullCollection: true) - before - (200 * 64 * 1024);
         Assert.InRange(held, long.MinValue, 8 * 1024 * 1024);
 
-        // One that begins to read again gets all.
+        // A client that resumes reading gets all its data.
         Assert.Equal("a", await deaf[0].GreetedAsync());
         Assert.Equal(8_000_000, (await deaf[0].ReadAsync(8_000_000)).Length);
         deaf.ForEach(d => d.Dispose());

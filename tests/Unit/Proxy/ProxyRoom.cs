@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>Proxies and servers of a test, ended with it.</summary>
+/// <summary>Creates a test's proxies and servers, and disposes of them afterwards.</summary>
 public abstract class ProxyRoom : IAsyncLifetime
 {
     private readonly List<IAsyncDisposable> _servers = [];

@@ -7,10 +7,10 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Proxy;
 
-/// <summary>A switchover is announced: half of the leader's clients log in with the next one while the others write on.</summary>
+/// <summary>After a switchover is announced, half of the clients log in to the next leader while the others keep writing.</summary>
 public sealed class SuccessorTests : ProxyRoom
 {
-    // One thread takes a new client by the routes that were given before, so a greeting tells that they are followed.
+    // A single thread applies new routes before it accepts the next client, so a greeting proves that they are in force.
     private static readonly ProxyOptions OneThread = Options with { Threads = 1, Timeout = TimeSpan.FromSeconds(15) };
 
     [Fact]
@@ -19,10 +19,10 @@ public sealed class SuccessorTests : ProxyRoom
         var (leader, next, proxy) = (Server('a'), Server('b'), Start(Options with { Timeout = TimeSpan.FromSeconds(15) }));
         var clients = await ClientsAsync(proxy, leader, 5);
         proxy.Follow(To(leader) with { Successor = next.Target, SuccessorEpoch = 2 });
-        // At once, because half a second after the announcement new clients go to the leader again.
+        // Connect at once, because half a second after the announcement new clients go to the leader again.
         using var again = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         Assert.Equal("b", await again.GreetedAsync());
-        await Eventually.HoldsAsync("two of five are let go", () => proxy.Counters[ProxyCount.ClosedByEpoch] == 2);
+        await Eventually.HoldsAsync("two of five are disconnected", () => proxy.Counters[ProxyCount.ClosedByEpoch] == 2);
         var (gone, stayed) = await WhoWasLetGoAsync(clients);
         Assert.Equal((2, 3), (gone.Count, stayed.Count));
 
@@ -50,7 +50,7 @@ public sealed class SuccessorTests : ProxyRoom
         clients.ForEach(c => c.Dispose());
     }
 
-    /// <summary>Its first statement waits in the kernel, and nobody asks for it.</summary>
+    /// <summary>The client's first statement is still unread in the kernel's buffer.</summary>
     [Fact]
     public async Task Who_leaves_with_a_statement_before_the_leader_changes_is_let_go_and_the_statement_with_it()
     {
@@ -74,13 +74,12 @@ public sealed class SuccessorTests : ProxyRoom
             await client.SayAsync("statement");
         }
 
-        await Eventually.HoldsAsync("it is let go", () => next.Open == 0 && proxy.Counters[ProxyCount.ReadWriteNow] == 0);
+        await Eventually.HoldsAsync("the connection is closed", () => next.Open == 0 && proxy.Counters[ProxyCount.ReadWriteNow] == 0);
         Assert.Equal("login"u8.ToArray(), heard);
     }
 
     /// <summary>
-    /// As with TLS 1.3: tickets come behind the handshake, before the client has told who it is; a question comes behind them; the welcome
-    /// comes last.
+    /// Follows TLS 1.3: tickets arrive after the handshake and before the client's credentials, then a request, and finally the OK.
     /// </summary>
     [Fact]
     public async Task A_client_is_heard_until_it_may_be_welcome()
@@ -129,7 +128,7 @@ public sealed class SuccessorTests : ProxyRoom
             Assert.Equal("q", Encoding.UTF8.GetString(await client.ReadAsync(1)));
         }
 
-        await Eventually.HoldsAsync("one of the two is let go", () => proxy.Counters[ProxyCount.ClosedByEpoch] == 1);
+        await Eventually.HoldsAsync("one of the two is disconnected", () => proxy.Counters[ProxyCount.ClosedByEpoch] == 1);
         Assert.Single((await WhoWasLetGoAsync(clients)).Stayed);
         clients.ForEach(c => c.Dispose());
     }
@@ -192,7 +191,7 @@ public sealed class SuccessorTests : ProxyRoom
     {
         var (leader, next, proxy) = (Server('a'), Server('b'), Start(OneThread));
         proxy.Follow(To(leader) with { Successor = next.Target, SuccessorEpoch = 2 });
-        await Eventually.HoldsAsync("a new client comes to who leads", async () =>
+        await Eventually.HoldsAsync("a new client reaches the current leader", async () =>
         {
             using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
             return await client.GreetedAsync() == "a" && await client.AskAsync("x") == "x";
@@ -216,7 +215,7 @@ public sealed class SuccessorTests : ProxyRoom
         Assert.Equal(0, proxy.Counters[ProxyCount.ClosedByEpoch]);
     }
 
-    /// <summary>Sends back each byte when the gate lets it.</summary>
+    /// <summary>Echoes one byte each time the gate is released.</summary>
     private GreetingServer Slow(SemaphoreSlim gate) => Server('a', async (socket, cancellation) =>
     {
         var asked = new byte[1];
@@ -252,12 +251,12 @@ public sealed class SuccessorTests : ProxyRoom
         return clients;
     }
 
-    /// <summary>Of clients none of which has anything to hear: the half that ended, and what the others hear next.</summary>
+    /// <summary>Splits idle clients into the disconnected half and the others, each with its pending read.</summary>
     private static async Task<(List<ProxyClient> Gone, List<(ProxyClient Client, Task<byte[]> Answer)> Stayed)> WhoWasLetGoAsync(
         List<ProxyClient> clients)
     {
         var heard = clients.Select(c => (Client: c, Answer: c.ReadAsync(1))).ToList();
-        await Eventually.HoldsAsync("those that were let go hear of it", () => heard.Count(h => h.Answer.IsCompleted) == clients.Count / 2);
+        await Eventually.HoldsAsync("half of the clients are closed", () => heard.Count(h => h.Answer.IsCompleted) == clients.Count / 2);
         var gone = heard.Where(h => h.Answer.IsCompleted).ToList();
         foreach (var (_, answer) in gone)
         {

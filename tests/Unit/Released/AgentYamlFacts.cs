@@ -5,12 +5,12 @@ using MySqlHa.Tests.Unit.Documents;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What an agent makes of a configuration with every key in it, and of one with none but those that it needs.</summary>
+/// <summary>How the agent parses a configuration with every key, and one with only the required keys.</summary>
 internal static class AgentYamlFacts
 {
     public const string File = "stored/agent.yaml";
 
-    /// <summary>Every key, with another value than it has by default where there is one.</summary>
+    /// <summary>Every key, with a non-default value if one exists.</summary>
     public const string Everything = """
         group: shop
         topology: leader
@@ -64,11 +64,11 @@ internal static class AgentYamlFacts
         proxy: {threads: 2}
         """;
 
-    /// <summary>Without what is derived from other values.</summary>
+    /// <summary>Omits derived properties.</summary>
     public static JsonSerializerOptions Plain { get; } =
         new() { IgnoreReadOnlyProperties = true, Converters = { new JsonStringEnumConverter() } };
 
-    /// <summary>Keys of today that are not in <see cref="Everything"/>: a release is not sampled without them.</summary>
+    /// <summary>Current keys that are missing from <see cref="Everything"/>. Add them before sampling a release.</summary>
     public static IEnumerable<string> Missing() =>
         from key in ConfigurationTable.Keys.Select(k => k.Key)
         where key.Replace("[]", "", StringComparison.Ordinal).Split('.').Any(p => !Everything.Contains($"{p}:", StringComparison.Ordinal))

@@ -4,7 +4,7 @@ using System.CommandLine.Help;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>The words of the command line: commands, their options and arguments, and what each takes.</summary>
+/// <summary>The command line's syntax: commands, options, arguments and their allowed values.</summary>
 internal static class CommandFacts
 {
     public static IEnumerable<string> Of(Command command, string path, IEnumerable<Option> inherited)
@@ -16,7 +16,7 @@ internal static class CommandFacts
             yield return Facts.Of($"{path}, also {alias}", "a command");
         }
 
-        // A script that does without them must go on doing so.
+        // A new required argument or option would break existing scripts.
         string[] needed =
         [
             .. command.Arguments.Where(a => a.Arity.MinimumNumberOfValues > 0).Select((_, i) => $"argument {i + 1}"),

@@ -8,12 +8,12 @@ using MySqlHa.Tests.Unit.Cli;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>How commands end, and the kinds of the values in what they print for programs.</summary>
+/// <summary>The exit codes of commands, and the value types in their JSON output.</summary>
 internal static class CommandRuns
 {
     private const string WithJson = " --json";
 
-    /// <summary>KEY and FILE are files that are there; NEW is none.</summary>
+    /// <summary>KEY and FILE stand for existing files, and NEW for a missing one.</summary>
     private static readonly string[] Good =
     [
         "status --json", "top --once", "census --json", "services --json", "services production --json", "history --json",
@@ -69,7 +69,7 @@ internal static class CommandRuns
         return [.. facts, .. Documents()];
     }
 
-    /// <summary>Documents of commands that need real servers.</summary>
+    /// <summary>The JSON output of commands that need real servers.</summary>
     private static IEnumerable<string> Documents() =>
     [
         .. Shape("drill --json", DrillJson.Default.DrillReport),

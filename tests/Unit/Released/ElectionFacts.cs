@@ -3,7 +3,7 @@ using MySqlHa.ApplicationLeases;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What applications call for elections: parameters in their order, columns of the answer, and errors.</summary>
+/// <summary>The SQL interface for elections: parameters in order, result columns and errors.</summary>
 internal static partial class ElectionFacts
 {
     public static IEnumerable<string> Of(IReadOnlyList<string> statements)
@@ -38,7 +38,7 @@ internal static partial class ElectionFacts
         }
     }
 
-    /// <summary>Names of a list of expressions: behind the last AS, or the expression itself.</summary>
+    /// <summary>Returns the column names of a select list: the text after the last AS, or the expression itself.</summary>
     private static IEnumerable<string> Columns(string list)
     {
         var (depth, start) = (0, 0);
@@ -59,7 +59,7 @@ internal static partial class ElectionFacts
     [GeneratedRegex(@"(IN|OUT) \w+ [A-Z]+(\(\d+\))?")]
     private static partial Regex Parameter();
 
-    /// <summary>A statement that answers: a SELECT that is no part of another, and not into variables.</summary>
+    /// <summary>Matches a statement that returns rows: a top-level SELECT without INTO.</summary>
     [GeneratedRegex(@"(?m)^\s*SELECT ((?:(?!;|\bINTO\b)[\s\S])*)(;|\z)")]
     private static partial Regex Answer();
 

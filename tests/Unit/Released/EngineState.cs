@@ -10,7 +10,7 @@ internal static class EngineState
 {
     public const string File = "stored/engine-state.json";
 
-    /// <summary>Runs the same small program with the state at a path; returns what was told of it.</summary>
+    /// <summary>Runs a fixed small program with the given state file, and returns the engine's output.</summary>
     public static async Task<string> UpAsync(string path)
     {
         var told = new StringWriter();

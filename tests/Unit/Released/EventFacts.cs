@@ -6,7 +6,7 @@ using MySqlHa.Tests.Unit.Api;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>Codes of events, what is posted to webhooks, and what hooks find in their environment.</summary>
+/// <summary>Event codes, webhook requests, and the environment variables of hooks.</summary>
 internal static class EventFacts
 {
     public static IEnumerable<string> Of(Release release)

@@ -4,17 +4,19 @@ using System.Text.RegularExpressions;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What programs see, a fact a line: <c>mysqlha status --json = no value</c>. What is before the sign is there once.</summary>
+/// <summary>
+/// Describes a public interface as one fact per line: <c>mysqlha status --json = no value</c>. The subject before the sign is unique.
+/// </summary>
 internal static partial class Facts
 {
     private const string Is = " = ";
 
-    /// <summary>Of a property of which the release showed no value: whatever it is now, nobody can have relied on another.</summary>
+    /// <summary>Marks a property that had no value in the release. Any current value is compatible with it.</summary>
     private const string Nothing = "null";
 
     public static string Of(string subject, object? value) => $"{subject}{Is}{value}";
 
-    /// <summary>What is gone or says something else, each with the fact as it was. What is new is nobody's loss.</summary>
+    /// <summary>Returns the old facts that were removed or changed. New facts are compatible.</summary>
     public static IEnumerable<(string Fact, string Wrong)> Lost(IEnumerable<string> then, IEnumerable<string> now)
     {
         var known = new Dictionary<string, string>();
@@ -38,8 +40,8 @@ internal static partial class Facts
     }
 
     /// <summary>
-    /// The kinds of all values within, <c>.members[].id = string</c>, and words themselves: programs compare with them. Elements of a list
-    /// count together.
+    /// Lists the type of every nested value: <c>.members[].id = string</c>. Keyword-like strings are listed by value, because programs
+    /// compare them. All elements of a list share one path.
     /// </summary>
     public static IEnumerable<string> Shape(string subject, JsonNode? node)
     {
@@ -62,7 +64,7 @@ internal static partial class Facts
         return kinds.Select(k => Of($"{subject} .{k.Key}", k.Value));
     }
 
-    /// <summary>The values themselves.</summary>
+    /// <summary>Lists every nested value.</summary>
     public static IEnumerable<string> Values(string subject, JsonNode? node) => node switch
     {
         JsonObject all => all.SelectMany(p => Values($"{subject}.{p.Key}", p.Value)),

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What the comparison of what programs see lets pass, and what it does not: each by one change.</summary>
+/// <summary>Tests which interface changes the comparison accepts and rejects, one change at a time.</summary>
 public sealed class FactsTests
 {
     private static readonly Func<string, IEnumerable<string>> Http = json => Facts.Shape("GET /census", JsonNode.Parse(json));

@@ -11,10 +11,10 @@ using MySqlHa.Supervision;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>One thing that agents store or send, with the code that reads and writes it.</summary>
-/// <param name="File">Where its samples are, below a release's folder.</param>
-/// <param name="Family">Its type, or that of which all of its kinds are.</param>
-/// <param name="Who">Who reads what today's agent writes.</param>
+/// <summary>A format that agents store or send, with its reader and writer.</summary>
+/// <param name="File">The sample file, relative to a release's folder.</param>
+/// <param name="Family">The format's type, or the base type of its kinds.</param>
+/// <param name="Who">Describes the programs that read the current agent's output.</param>
 internal sealed record Format(string File, Type Family, Func<byte[], object> Read, Func<object, byte[]> Write, string Who)
 {
     private const string Peers = "agents of that release in the same ring";
@@ -45,12 +45,12 @@ internal sealed record Format(string File, Type Family, Func<byte[], object> Rea
         Json("stored/sandbox.txt", SandboxJson.Default.SandboxSettings, "./sandbox of that release"),
     ];
 
-    /// <summary>What a real cluster said or kept of the same; only some kinds have such samples.</summary>
+    /// <summary>The file with samples recorded from a real cluster. Only some formats have one.</summary>
     public string Real => $"real/{Path.GetFileName(File)}";
 
     public static Format Of(string file) => All.Single(f => f.File == file);
 
-    /// <summary>Of each kind one value in which all is said, as many more as it has words, and one with as little as can be.</summary>
+    /// <summary>For each kind: one fully populated value, variants that cover its enum values, and one minimal value.</summary>
     public IEnumerable<Sample> Specimens()
     {
         var (seen, mostWords) = (new HashSet<string>(), 12);
@@ -65,7 +65,7 @@ internal sealed record Format(string File, Type Family, Func<byte[], object> Rea
         bool IsNews(string kind, byte[] bytes) =>
             JsonDrift.Walk(JsonDrift.Split(bytes).Json, new HashSet<string>())
                 .Select(p => $"{kind} {p.Place} {(p.Node is JsonObject or JsonArray ? "" : p.Node?.ToJsonString())}")
-                .Where(seen.Add).ToList() is { Count: > 0 }; // all of them are noted, not only the first
+                .Where(seen.Add).ToList() is { Count: > 0 }; // ToList records all paths, not only the first
     }
 
     private static Format Json<T>(string file, JsonTypeInfo<T> type, string who)

@@ -6,9 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Released;
 
 /// <summary>
-/// Today's agent reads whole what each release stored and sent, and what it writes of the same says the same to that release: both are
-/// shown by reading a sample and writing it again. What the sample does not use may not be in it, but for properties that the release
-/// skips.
+/// The current agent must read everything that each release stored and sent, and its own output must mean the same to that release. A round
+/// trip of each sample checks both. The output may add only properties that the release ignores.
 /// </summary>
 public sealed class FormatTests
 {
@@ -28,7 +27,7 @@ public sealed class FormatTests
         Repository.None(Drifts(release, Format.All.Single(f => f.File == file || f.Real == file), samples));
     }
 
-    /// <summary>A writer that leaves defaults out must mean the same defaults as the reader.</summary>
+    /// <summary>A writer that omits default values must use the same defaults as the reader.</summary>
     [Fact]
     public void What_is_nought_arrives_as_nought()
     {

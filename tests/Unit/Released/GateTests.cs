@@ -12,8 +12,8 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Released;
 
 /// <summary>
-/// While a member understands no more than a release did, nobody sends a command, a request or any other message that it would refuse,
-/// whatever operators ask for: a follower that refuses an entry of the log gets none behind it either.
+/// While a member runs an older release, no operator request may cause a command, request or other message that it would refuse. A follower
+/// that refuses a log entry receives no later entries either.
 /// </summary>
 public sealed class GateTests
 {
@@ -23,7 +23,7 @@ public sealed class GateTests
 
     public static IEnumerable<object[]> Releases { get; } = Release.All.Select(r => new object[] { r.Name });
 
-    /// <summary>Requests that lead to something; of the other kinds one is made of its type.</summary>
+    /// <summary>Requests that have an effect. Requests of the other kinds are generated from their types.</summary>
     private static readonly OperatorRequest[] Sensible =
     [
         new ConfigRequest(0, ImmutableSortedDictionary<string, string>.Empty.Add("max_connections", "500"), null, null, DryRun: false),
@@ -52,7 +52,7 @@ public sealed class GateTests
         Assert.True(commands >= 12, $"{commands} commands were sent; not {string.Join(", ", known.Except(sent))}");
     }
 
-    /// <summary>As rolling restarts once were: what came behind a release is held back as long as members do not know it.</summary>
+    /// <summary>Uses rolling restarts as an example of a newer command, which is withheld until all members support it.</summary>
     [Theory]
     [InlineData(MemberReport.Rollings, true)]
     [InlineData(MemberReport.Rollings - 1, false)]
@@ -66,7 +66,7 @@ public sealed class GateTests
         return [.. Sensible, .. others.OrderBy(r => r is RemoveRequest)];
     }
 
-    /// <summary>All kinds that three members send, of which the others hear that they understand so much.</summary>
+    /// <summary>Returns all message kinds that three members send if they report the given protocol level.</summary>
     private static SortedSet<string> Sent(int level, Func<NodeId, IEnumerable<OperatorRequest>> asked)
     {
         var sent = new SortedSet<string>(StringComparer.Ordinal);
@@ -97,7 +97,7 @@ public sealed class GateTests
         .. Sample.Parse(release.Lines("stored/commands.txt")).Select(s => $"command {JsonDrift.Split(s.Bytes).Json!["t"]!.ToJsonString()}"),
     ];
 
-    /// <summary>The kind of a message, and of all that it carries.</summary>
+    /// <summary>Returns the kinds of a message and of all nested messages.</summary>
     private static IEnumerable<string> KindsIn(byte[] frame)
     {
         var (head, json) = JsonDrift.Split(frame);

@@ -8,13 +8,13 @@ using MySqlHa.Tests.Unit.Api;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>Every answer of a node over HTTP: status, headers that clients go by, and the kinds of the values in its body.</summary>
+/// <summary>Every HTTP response of a node: status, headers that clients rely on, and the value types in the body.</summary>
 internal sealed class HttpFacts(RunningApi api)
 {
     private static readonly string[] Headers =
         ["Content-Type", "Cache-Control", "Allow", "Location", "Vary", "WWW-Authenticate", "Retry-After"];
 
-    /// <summary>For what a body must have.</summary>
+    /// <summary>Values for the required properties of request bodies.</summary>
     private static readonly JsonObject Values = new()
     {
         ["count"] = 3, ["address"] = "127.0.61.9", ["votes"] = true, ["forMilliseconds"] = 60_000, ["node"] = SampleCluster.Id2.Hex,
@@ -87,7 +87,7 @@ internal sealed class HttpFacts(RunningApi api)
         api.Client.DefaultRequestHeaders.Authorization = token;
     }
 
-    /// <summary>Bodies under /v1 are described by its document, which has facts of its own.</summary>
+    /// <summary>Records one response. Bodies under /v1 are skipped, because the facts of the OpenAPI document cover them.</summary>
     private async Task LookAsync(
         HttpMethod method, string path, string when, string? accept = null, string? body = null,
         string media = "application/json")

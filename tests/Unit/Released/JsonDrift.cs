@@ -4,14 +4,14 @@ using System.Text.Json.Nodes;
 namespace MySqlHa.Tests.Unit.Released;
 
 /// <summary>
-/// Whether bytes that today's writer made say the same to a released reader as its own did: a head as it was, and behind it JSON with
-/// every property as it was. A new property is none of its business where it skips what it does not know.
+/// Checks that the current writer's bytes mean the same to a released reader as the release's own: the same header, followed by JSON with
+/// every property unchanged. A new property is allowed if the reader ignores unknown properties in that object.
 /// </summary>
-/// <param name="known">Places of the properties that the release had, in any sample of the kind.</param>
-/// <param name="closed">Places of objects to which nothing may be added: maps, or what the release takes only as it knows it.</param>
+/// <param name="known">Paths of the properties that the release had, in any sample of the kind.</param>
+/// <param name="closed">Paths of objects that allow no new properties: maps, and objects that the release parses strictly.</param>
 internal sealed class JsonDrift(IReadOnlySet<string> known, IReadOnlySet<string> closed)
 {
-    /// <summary>Where System.Text.Json looks for the kind: it has to be first.</summary>
+    /// <summary>Type discriminators, which System.Text.Json requires to be the first property.</summary>
     private static readonly string[] Discriminators = ["t", "verb"];
 
     public static (byte[] Head, JsonNode? Json) Split(byte[] bytes)
@@ -28,7 +28,7 @@ internal sealed class JsonDrift(IReadOnlySet<string> known, IReadOnlySet<string>
             : [$"it begins with '{ReadableBytes.ToText(now.Head)}' instead of '{ReadableBytes.ToText(then.Head)}'"];
     }
 
-    /// <summary>The objects and the properties of a value, each with its place: members.*.address, epochs[].</summary>
+    /// <summary>The objects and the properties of a value, each with its path: members.*.address, epochs[].</summary>
     public static IEnumerable<(string Place, JsonNode? Node)> Walk(
         JsonNode? node, IReadOnlySet<string> maps, string place = "") => node switch
         {

@@ -3,14 +3,14 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What the comparison of stored and sent data lets pass, and what it does not: each by one change of a message.</summary>
+/// <summary>Tests which message changes the comparison accepts and rejects, one change at a time.</summary>
 public sealed class JsonDriftTests
 {
     private const string Then = """{"t":"report","lag":3,"tags":{"zone":"a"},"steps":[{"node":"b","end":null}]}""";
 
     private static readonly HashSet<string> Maps = ["tags"];
 
-    /// <summary>What the kind had in other samples: this one leaves <c>priority</c> out.</summary>
+    /// <summary>The properties of this kind in all samples. This sample omits <c>priority</c>.</summary>
     private static readonly HashSet<string> Known = ["lag", "tags", "steps", "steps[].node", "steps[].end", "priority"];
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class JsonDriftTests
     public void Another_head_fails() => Assert.Contains(@"it begins with '\x04'", Assert.Single(
         new JsonDrift(Known, Maps).Between([3, .. Encoding.UTF8.GetBytes(Then)], [4, .. Encoding.UTF8.GetBytes(Then)])));
 
-    /// <summary>A command in an entry of the log, for one.</summary>
+    /// <summary>For example, a command in a log entry.</summary>
     [Fact]
     public void JSON_within_JSON_is_compared_as_such()
     {

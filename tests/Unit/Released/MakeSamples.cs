@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>Makes the samples of a release, where <c>tests/release-samples</c> asks for them. Run at the commit that is released.</summary>
+/// <summary>Generates a release's samples for <c>tests/release-samples</c>. Run it at the released commit.</summary>
 [Trait("Length", "samples")]
 public sealed class MakeSamples
 {
@@ -57,7 +57,7 @@ public sealed class MakeSamples
     }
 }
 
-/// <summary>Runs only where samples are asked for.</summary>
+/// <summary>Runs only if samples are requested.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class SamplesFactAttribute : FactAttribute
 {

@@ -8,7 +8,7 @@ using Built = MySqlHa.Tests.Clusters.Rolling.Release;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>The released programs themselves judge what today's agent writes: all kinds that they know, with everything in it.</summary>
+/// <summary>The released agents decode the current agent's output: every kind that they know, fully populated.</summary>
 public sealed class OldReaderTests
 {
     private delegate object Reader(ReadOnlySpan<byte> bytes);
@@ -57,7 +57,7 @@ public sealed class OldReaderTests
         }
     }
 
-    /// <summary>As a follower gets a command of the log.</summary>
+    /// <summary>Wraps a log command in the frame in which a follower receives it.</summary>
     private static byte[] InFrame(byte[] command) =>
         PeerCodec.Encode(new RaftFrame("c0ffee", new AppendRequest(9, 4, 3, [new LogEntry(5, 4, EntryKind.Command, command)], 4, 1)));
 }

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace MySqlHa.Tests.Unit.Released;
 
 /// <summary>
-/// An OpenAPI document without its prose. Of lists that only say what may be there (words, properties that are never missing) each
-/// element is a fact; a body that needs more than before is another one.
+/// An OpenAPI document without its prose. In lists that may grow (enum values, required response properties), each element is a fact. A
+/// request's required properties are one fact, so adding one is a breaking change.
 /// </summary>
 internal static class OpenApiFacts
 {

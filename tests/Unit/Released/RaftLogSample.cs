@@ -25,7 +25,7 @@ internal static class RaftLogSample
         File.WriteAllBytes(file, File.ReadAllBytes(file)[..^9]);
     }
 
-    /// <summary>What is read from a folder; the file is mended by it, as an agent's start does.</summary>
+    /// <summary>Describes the log in a folder. Opening it repairs the file, as at an agent's start.</summary>
     public static IEnumerable<string> Of(string folder)
     {
         using var log = RaftLogFile.Open(folder);

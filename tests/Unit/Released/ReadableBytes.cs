@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>Bytes as a line that people can read and that gives them back: printable ASCII as it is, <c>\x1f</c> for the rest.</summary>
+/// <summary>A readable, reversible one-line encoding: printable ASCII unchanged, and <c>\x1f</c> for other bytes.</summary>
 internal static class ReadableBytes
 {
     public static string ToText(ReadOnlySpan<byte> bytes)

@@ -15,8 +15,8 @@ using MySqlHa.Tests.Unit.Transport;
 namespace MySqlHa.Tests.Unit.Released;
 
 /// <summary>
-/// Three real nodes that are founded, asked for things, lose a leader and get another. One is then replaced by a recorder with its id, and
-/// of another one all small files are kept. Keys and passwords in them are those of a cluster that is no more.
+/// Runs three real nodes through cluster creation, operator requests and a failover. Then saves one node's small files, and replaces
+/// another with a recorder that has its id. The keys and passwords in those files belong to this discarded cluster.
 /// </summary>
 internal sealed class RealRun(string home) : IAsyncDisposable
 {
@@ -54,7 +54,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
             var leader = await run.WholeAsync();
             var view = Encoding.UTF8.GetBytes((await leader.ViewAsync()).GetRawText());
             MakeSamples.Write(Format.Of("sent/view.txt").Real, Sample.ToText([Sample.Of("a view", view, Format.Of("sent/view.txt"))]));
-            await leader.StopAsync(); // as an upgrade does: mysqld leads on
+            await leader.StopAsync(); // as in an upgrade, mysqld keeps leading
             Keep(leader, Path.Combine(target, Node));
             leader.Start();
             leader = await run.WholeAsync();
@@ -66,7 +66,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
         MakeSamples.Write(State, JsonSerializer.Serialize(StateOf(kept), FailoverJson.Default.ClusterState));
     }
 
-    /// <summary>The replicated state that a node comes to by its log.</summary>
+    /// <summary>Rebuilds the replicated state from a node's log.</summary>
     public static ClusterState StateOf(string raft)
     {
         using var log = RaftLogFile.Open(raft);
@@ -99,7 +99,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
         return leader!;
     }
 
-    /// <summary>Until it is done: right behind another request it may be refused.</summary>
+    /// <summary>Retries until the command succeeds, because it may be refused right after another request.</summary>
     private async Task AskAsync(string words)
     {
         var leader = await WholeAsync();
@@ -123,7 +123,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
             "another epoch", async () => (await leader.ViewAsync()).GetProperty("epoch").GetInt64() > epoch, within: 60);
     }
 
-    /// <summary>Takes a follower's place in the ring, says nothing, and keeps one of each kind of message that comes.</summary>
+    /// <summary>Replaces a follower in the ring, sends nothing, and records one incoming message of each kind.</summary>
     private static async Task RecordAsync(AgentNode follower)
     {
         var id = NodeId.Parse(File.ReadAllText(Path.Combine(follower.Data, "state/node-id")).Trim());

@@ -8,14 +8,14 @@ internal sealed record Release(string Name, string Folder)
 {
     private static readonly string Home = Path.Combine(Repository.Root, "tests", "Unit", "Released");
 
-    /// <summary>Every release that there are samples of, oldest first.</summary>
+    /// <summary>Every release that has samples, oldest first.</summary>
     public static IReadOnlyList<Release> All { get; } =
     [
         .. Directory.EnumerateDirectories(Home).Select(d => Path.GetFileName(d))
             .Where(d => System.Version.TryParse(d, out _)).OrderBy(System.Version.Parse).Select(Named),
     ];
 
-    /// <summary>Changes that are intended and break nobody, as the tests print them; lines with # say why.</summary>
+    /// <summary>Intended, non-breaking changes, as the tests print them. Lines that start with # give the reason.</summary>
     public static IReadOnlySet<string> Approved { get; } =
         File.ReadLines(Path.Combine(Home, "approved.txt")).Where(l => l.Length > 0 && l[0] != '#').ToHashSet();
 

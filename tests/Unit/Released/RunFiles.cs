@@ -6,7 +6,7 @@ using MySqlHa.Supervision;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What an agent and its guard tell each other, and the next agent, within one boot.</summary>
+/// <summary>The files that an agent shares with its guard and the next agent. They are valid for one boot.</summary>
 internal static class RunFiles
 {
     public const string Folder = "stored/run";
@@ -25,7 +25,7 @@ internal static class RunFiles
         lease.Write(Order.FenceAt);
     }
 
-    /// <summary>What today's code reads in the boot in which they were written.</summary>
+    /// <summary>Reads the files with the current code, as if in the boot in which they were written.</summary>
     public static (GuardDeadline? Order, GuardStatus? Sign, Instant Lease) Read(string folder)
     {
         var path = Path.Combine(folder, "lease");

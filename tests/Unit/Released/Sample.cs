@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What a release wrote.</summary>
-/// <param name="Name">Its kind, for people.</param>
-/// <param name="Closed">Places of objects to which nothing may be added: the release's reader refuses that, or takes it for data.</param>
+/// <summary>A message or record that a release wrote.</summary>
+/// <param name="Name">A readable name of its kind.</param>
+/// <param name="Closed">Paths of objects in which the release's reader refuses new properties or treats them as data.</param>
 internal sealed record Sample(string Name, byte[] Bytes, IReadOnlySet<string> Closed)
 {
     private const string Refused = "which the release refused itself";
@@ -13,10 +13,10 @@ internal sealed record Sample(string Name, byte[] Bytes, IReadOnlySet<string> Cl
 
     public string Kind => Name.Split(',')[0];
 
-    /// <summary>False: it can be written, but never could be read, so that nobody relies on it.</summary>
+    /// <summary>False if the release could write this sample but not read it, so that nothing depends on it.</summary>
     public bool Counts => !Name.EndsWith(Refused, StringComparison.Ordinal);
 
-    /// <summary>With the reader of now asked what it skips.</summary>
+    /// <summary>Creates a sample, and probes in which objects the current reader ignores unknown properties.</summary>
     public static Sample Of(string name, byte[] bytes, Format format)
     {
         var (head, json) = JsonDrift.Split(bytes);

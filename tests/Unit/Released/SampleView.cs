@@ -3,7 +3,7 @@ using MySqlHa.Tests.Unit.Api;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What a node knows of a cluster in which everything is the matter that a picture can tell of.</summary>
+/// <summary>A cluster view with every condition that a view can report.</summary>
 internal static class SampleView
 {
     public const string File = "shown/view.json";
@@ -26,7 +26,7 @@ internal static class SampleView
         Rolling = Specimen.Of<RollingView>(full: true),
     };
 
-    /// <summary>As the release's own agent answered it, with what <c>/view</c> leaves out.</summary>
+    /// <summary>The view that the release's agent returned, plus the fields that <c>/view</c> omits.</summary>
     public static ClusterView Of(Release release)
     {
         var phases = Specimen.Of<EpochPhases>(full: true);

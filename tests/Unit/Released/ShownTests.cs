@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>Programs that were written against a release find all that it showed, with the same meaning. What is new passes.</summary>
+/// <summary>Everything that a release exposed to programs must still exist with the same meaning. Additions are allowed.</summary>
 internal static class Shown
 {
     public static IEnumerable<object[]> By(IEnumerable<Surface> surfaces) =>

@@ -12,15 +12,15 @@ using MySqlHa.Gossip;
 namespace MySqlHa.Tests.Unit.Released;
 
 /// <summary>
-/// A value of any type that is stored or sent, made of the type alone, so that no new kind can be forgotten. The same type always gives the
-/// same value, and each property another one, so that two that changed places are seen.
+/// Generates a value of any stored or sent type by reflection, so that no new kind can be forgotten. A type always gives the same value.
+/// Each property gets a different value, so that swapped properties are detected.
 /// </summary>
-/// <param name="full">Everything that can be said is said; else as little as the type allows.</param>
+/// <param name="full">If true, every property is set; otherwise as few as the type allows.</param>
 internal sealed class Specimen(bool full)
 {
     private const string Uuid = "11111111-aaaa-11ef-8000-000000000001";
 
-    /// <summary>What readers compare with each other, or look into.</summary>
+    /// <summary>Fixed values for properties that readers cross-check or parse.</summary>
     private static readonly Dictionary<string, object> Numbers = new()
     {
         ["Term"] = 9L, ["LastTerm"] = 7L, ["LastIndex"] = 8L, ["PrevIndex"] = 4L, ["PrevTerm"] = 3L, ["SeenEpoch"] = 0L,
@@ -41,15 +41,15 @@ internal sealed class Specimen(bool full)
 
     public static T Of<T>(bool full) => (T)new Specimen(full).Make(typeof(T), typeof(T).Name)!;
 
-    /// <summary>Every kind of a closed family, by name; the type itself where it is none.</summary>
+    /// <summary>The concrete subclasses of an abstract type, sorted by name, or the type itself if it is concrete.</summary>
     public static IReadOnlyList<Type> KindsOf(Type family) => !family.IsAbstract ? [family] :
     [
         .. family.Assembly.GetTypes().Where(t => t.IsSubclassOf(family) && !t.IsAbstract).OrderBy(t => t.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>One value of every kind, and of what carries another family one for each kind of that: RaftFrame TimeoutNow.</summary>
+    /// <summary>One value of every kind. A kind that wraps another family gets one per nested kind: RaftFrame TimeoutNow.</summary>
     /// <param name="word">Which value each enumeration has, counted from its end.</param>
-    /// <param name="about">Whoever is named is this one; null: nodes that there are not.</param>
+    /// <param name="about">The value of every node id. If null, ids of non-existent nodes are used.</param>
     public static IEnumerable<(string Kind, object Value)> Every(Type family, bool full, int word = 0, NodeId? about = null) =>
         from kind in KindsOf(family)
         let carried = kind.GetProperties().Select(p => p.PropertyType).FirstOrDefault(t => t.IsAbstract && t.IsClass && t != typeof(Type))
@@ -57,11 +57,11 @@ internal sealed class Specimen(bool full)
         let specimen = new Specimen(full) { _within = within, _word = word, _somebody = about }
         select (within is null ? kind.Name : $"{kind.Name} {within.Name}", specimen.Make(kind, kind.Name)!);
 
-    /// <summary>Every kind with all numbers 0, no switch on and each first word: what writers like to leave out.</summary>
+    /// <summary>Every kind with 0, false and the first enum value throughout, which serialisers tend to omit.</summary>
     public static IEnumerable<object> Noughts(Type family) =>
         KindsOf(family).Select(kind => new Specimen(full: true) { _nought = true }.Make(kind, kind.Name)!);
 
-    /// <param name="name">Of the property that it is for.</param>
+    /// <param name="name">The name of the property that receives the value.</param>
     public object? Make(Type type, string name)
     {
         if (Nullable.GetUnderlyingType(type) is { } inner)
@@ -123,14 +123,14 @@ internal sealed class Specimen(bool full)
     private static bool Allowed(ParameterInfo parameter) =>
         !parameter.ParameterType.IsValueType && new NullabilityInfoContext().Create(parameter).WriteState == NullabilityState.Nullable;
 
-    /// <summary>Of what is written.</summary>
+    /// <summary>Whether the serialiser ignores the property.</summary>
     private static bool IsLeftOut(PropertyInfo property) =>
         property.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
 
     private static bool IsCopy(ConstructorInfo constructor, Type type) =>
         constructor.GetParameters() is [var one] && one.ParameterType == type;
 
-    /// <summary>One element; of a list of records that a bare value may leave out, too: readers may want one.</summary>
+    /// <summary>Creates a collection with one element, even for a minimal value, because readers may require one.</summary>
     private object Collection(Type type, string name)
     {
         var inside = type.GetGenericArguments();
@@ -160,7 +160,7 @@ internal sealed class Specimen(bool full)
         return type.GetMethod("SetItem")!.Invoke(empty, elements)!;
     }
 
-    /// <summary>One of each kind, as a leader of term 9 sends them behind entry 4.</summary>
+    /// <summary>One of each kind, as a leader of term 9 sends them after entry 4.</summary>
     private static ImmutableArray<LogEntry> Entries(bool full) =>
     [
         new(5, 3, EntryKind.Noop, ReadOnlyMemory<byte>.Empty),
@@ -171,7 +171,7 @@ internal sealed class Specimen(bool full)
     private static ReadOnlyMemory<byte> StateBytes(bool full) =>
         JsonSerializer.SerializeToUtf8Bytes(Of<ClusterState>(full), FailoverJson.Default.ClusterState);
 
-    /// <summary>100 to 999, of the name alone.</summary>
+    /// <summary>Derives a number from 100 to 999 from the name.</summary>
     private static long NumberOf(string name) =>
         100 + (Encoding.UTF8.GetBytes(name).Aggregate(7L, (sum, b) => ((sum * 31) + b) % 9973) % 900);
 }

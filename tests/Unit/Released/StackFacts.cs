@@ -6,7 +6,7 @@ using Pulumi.Utilities;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>What Pulumi knows a stack by: its configuration's keys, its outputs, and each resource with type, name and parent.</summary>
+/// <summary>A stack's identifiers in Pulumi: configuration keys, outputs, and each resource with type, name and parent.</summary>
 internal static class StackFacts
 {
     public static IEnumerable<string> OfConfiguration()
@@ -45,7 +45,7 @@ internal static class StackFacts
         return facts.Distinct();
     }
 
-    /// <summary>The names by which the engine finds it in an older state: its own, and each that it or a parent had before.</summary>
+    /// <summary>The names by which the engine finds a resource in an older state: its own, and its and its parents' aliases.</summary>
     private static async Task<IReadOnlyList<(string Resource, string Parent)>> IdentitiesAsync(
         RecordedResource one, IReadOnlyList<RecordedResource> all)
     {

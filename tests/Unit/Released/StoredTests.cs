@@ -12,7 +12,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>Today's agent opens whole what a node of each release left on its disk.</summary>
+/// <summary>The current agent must read everything that a node of each release left on its disk.</summary>
 [Collection(PulumiCollection.Name)]
 public sealed class StoredTests
 {
@@ -66,7 +66,7 @@ public sealed class StoredTests
         Assert.Equal(cluster, DataDirectory.OwnerOf(Of("mysql")).Cluster);
     }
 
-    /// <summary>They count within one boot only: an agent that is upgraded reads what the one before wrote a moment ago.</summary>
+    /// <summary>Run files are valid for one boot only, but an upgraded agent reads those that its predecessor just wrote.</summary>
     [Theory]
     [MemberData(nameof(Releases))]
     public void What_counts_until_the_next_boot_is_read_within_the_same(string name)

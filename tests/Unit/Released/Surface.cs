@@ -5,12 +5,12 @@ using MySqlHa.Tests.Unit.Cli;
 
 namespace MySqlHa.Tests.Unit.Released;
 
-/// <summary>One thing that programs rely on without a line of ours in them.</summary>
-/// <param name="File">Where its facts are, below a release's folder.</param>
+/// <summary>A public interface that external programs rely on without using our code.</summary>
+/// <param name="File">The file with its facts, relative to a release's folder.</param>
 /// <param name="Who">Which program would break.</param>
 internal sealed record Surface(string File, string Who, Func<Release, Task<IEnumerable<string>>> Look)
 {
-    /// <summary>Options are shared between commands, so that one thing at a time is done with them.</summary>
+    /// <summary>These run one at a time, because commands share their option objects.</summary>
     public static readonly IReadOnlyList<Surface> OfCommands =
     [
         Of("shown/commands.txt", "scripts that call mysqlha or ./sandbox", _ => CommandFacts.Of(CommandLineRun.Root, "mysqlha", [])),
@@ -39,7 +39,7 @@ internal sealed record Surface(string File, string Who, Func<Release, Task<IEnum
     public async Task<string> TextAsync(Release release) =>
         string.Join('\n', (await Look(release)).Distinct().Order(StringComparer.Ordinal)) + "\n";
 
-    /// <summary>What is wrong, each with what to do about it.</summary>
+    /// <summary>Returns each incompatibility, with instructions.</summary>
     public async Task<IEnumerable<string>> AgainstAsync(Release release) =>
         from lost in Facts.Lost(release.Lines(File), await Look(release))
         let line = $"{release.Name}/{File}: {lost.Fact}"

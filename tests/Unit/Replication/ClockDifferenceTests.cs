@@ -29,7 +29,7 @@ public sealed class ClockDifferenceTests
         Assert.Equal(9, After(seconds: 3, _ => (9 * Second) + 2_000) / Second);
     }
 
-    /// <summary>After a reconnect an hour's transactions come ten times as fast as they were committed; or a third faster.</summary>
+    /// <summary>After a reconnect an hour's transactions arrive 10 times as fast as they were committed, or a third faster.</summary>
     [Theory]
     [InlineData(10)]
     [InlineData(1.33)]

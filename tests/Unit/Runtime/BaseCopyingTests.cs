@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Unit.Runtime;
 
 public sealed class BaseCopyingTests
 {
-    /// <summary>At the interval, and once for each gap in the archived log, which no other backup can close.</summary>
+    /// <summary>A copy is due after the interval, and once for each gap in the archived log, which no other backup can close.</summary>
     [Theory]
     [InlineData(null, "", "", true)]
     [InlineData(23.0, "", "", false)]

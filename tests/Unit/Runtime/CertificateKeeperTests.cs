@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Runtime;
 
-/// <summary>The files by which mysqld shows itself: what changes them, and what does not.</summary>
+/// <summary>Tests when mysqld's certificate files are regenerated.</summary>
 public sealed class CertificateKeeperTests : IDisposable
 {
     private static readonly RingKey Old = RingKey.Create("old");

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Runtime;
 
-/// <summary>The file of the ring's keys is read again while the agent runs.</summary>
+/// <summary>The agent reloads the ring key file while it runs.</summary>
 public sealed class RingKeyWatchTests : IDisposable
 {
     private static readonly RingKey Old = RingKey.Create("old");

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Runtime;
 
-/// <summary>A socket that never greets stands for the server's, and real processes on one processor stand for its threads.</summary>
+/// <summary>Simulates the server with a socket that never greets, and its threads with real processes on one processor.</summary>
 public sealed class SignsOfLifeTests : IDisposable
 {
     private const string Loops = "while :; do :; done";
@@ -68,7 +68,7 @@ public sealed class SignsOfLifeTests : IDisposable
         Assert.False(await GivesSignAsync(pid, Timing.Lease));
     }
 
-    /// <summary>A real loop would not do here, because on a busy machine it waits for a processor too.</summary>
+    /// <summary>Uses fixed times, because on a busy machine a real loop also waits for a processor.</summary>
     [Theory]
     [InlineData(0, true)]
     [InlineData(90, true)]
@@ -100,7 +100,7 @@ public sealed class SignsOfLifeTests : IDisposable
         await _signs.WaitAsync(seen, pid, CancellationToken.None);
         while (await _seen.WaitAsync(0))
         {
-            // A second sign may have come before the wait ended.
+            // A second sign may have arrived before the wait ended.
         }
 
         return await seen;

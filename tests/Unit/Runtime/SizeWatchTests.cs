@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Runtime;
 
-/// <summary>What of a data directory a clone copies, and what it replaces.</summary>
+/// <summary>Tests which files of a data directory count as copied by a clone, and which as replaced.</summary>
 public sealed class SizeWatchTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("mha-size-").FullName;

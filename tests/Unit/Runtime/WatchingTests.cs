@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Runtime;
 
-/// <summary>What is looked at beside the loop goes on where a look fails: nobody else would notice a full disk.</summary>
+/// <summary>Background checks must continue after an error, because nothing else would detect a full disk.</summary>
 public sealed class WatchingTests
 {
     private const long MiB = 1 << 20;
@@ -18,7 +18,7 @@ public sealed class WatchingTests
         using var ends = new CancellationTokenSource();
         var looks = 0;
         var watching = Watching.UntilCancelledAsync("the sky", TimeSpan.FromMilliseconds(1), Look, log, ends.Token);
-        await Eventually.HoldsAsync("it goes on", () => Volatile.Read(ref looks) > 6);
+        await Eventually.HoldsAsync("the checks continue", () => Volatile.Read(ref looks) > 6);
         await ends.CancelAsync();
         await watching.WaitAsync(TimeSpan.FromSeconds(15));
         string[] reasons = [.. log.Lines.Select(l => l.Text[(l.Text.LastIndexOf(':') + 2)..])];
@@ -45,7 +45,7 @@ public sealed class WatchingTests
         var told = new ConcurrentQueue<DiskNoted>();
         var free = new ConcurrentQueue<long>([100 * MiB, -1, 20 * MiB, -1, 40 * MiB]);
         var watching = DiskWatch.WatchAsync("/srv", Free, told.Enqueue, log, ends.Token);
-        await Eventually.HoldsAsync("full, and not any more", () => told.Count == 2, seconds: 30);
+        await Eventually.HoldsAsync("the full disk and its recovery are reported", () => told.Count == 2, seconds: 30);
         await ends.CancelAsync();
         await watching.WaitAsync(TimeSpan.FromSeconds(15));
         Assert.Equal(["the disk of /srv is full (20 MiB free)", ""], told.Select(t => t.Problem));

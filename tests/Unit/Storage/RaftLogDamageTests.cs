@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Storage;
 
-/// <summary>What a crash, a bad disk or a wrong file does to a log: cut, or refused, never wrong data.</summary>
+/// <summary>After a crash, a disk error or a wrong file, a log is truncated or refused. It never yields wrong data.</summary>
 public sealed class RaftLogDamageTests : IDisposable
 {
     private readonly TemporaryDirectory _temporary = new();

@@ -142,7 +142,7 @@ public sealed class RaftLogFileTests : IDisposable
     }
 
     /// <summary>
-    /// The disk of Linux' fsync(2): after a sync that failed the bytes are in memory, clean, and no later sync writes them.
+    /// Models fsync(2) on Linux: after a failed sync, the pages stay cached and marked clean, and no later sync writes them.
     /// </summary>
     [Theory]
     [InlineData(1)]
@@ -219,7 +219,7 @@ public sealed class RaftLogFileTests : IDisposable
         var deadline = Stopwatch.StartNew();
         while (!condition())
         {
-            Assert.True(deadline.Elapsed < TimeSpan.FromSeconds(20), "it did not come true in 20 s");
+            Assert.True(deadline.Elapsed < TimeSpan.FromSeconds(20), "the condition was not met within 20 s");
             await Task.Delay(10);
         }
     }

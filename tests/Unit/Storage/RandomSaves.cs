@@ -4,7 +4,7 @@ using MySqlHa.Consensus;
 
 namespace MySqlHa.Tests.Unit.Storage;
 
-/// <summary>Outputs as a core could ask for them, drawn from a seed, and the states they add up to.</summary>
+/// <summary>Generates valid Raft outputs from a seed, and tracks the resulting state.</summary>
 internal sealed class RandomSaves(int seed)
 {
     private static readonly NodeId[] Members = [.. Enumerable.Range(1, 3).Select(i => NodeId.From([.. Enumerable.Repeat((byte)i, 16)]))];

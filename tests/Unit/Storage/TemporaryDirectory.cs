@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Unit.Storage;
 
-/// <summary>A directory of one test, gone afterwards.</summary>
+/// <summary>A temporary directory that is deleted on disposal.</summary>
 internal sealed class TemporaryDirectory : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("mysqlha-storage-").FullName;

@@ -9,11 +9,11 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Telemetry;
 
-/// <summary>A change of leader as it comes to a collector, over HTTP and by gRPC, decoded as collectors do.</summary>
+/// <summary>Exports the trace of a leader change over HTTP and gRPC, and decodes it as a collector does.</summary>
 public sealed class ChangeTraceTests
 {
     private const string Method = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
-    private static readonly ClusterView View = SampleCluster.SeenByFollower; // node 2, which controls
+    private static readonly ClusterView View = SampleCluster.SeenByFollower; // node 2, the controller
 
     private readonly EventHistory _book = new(100);
     private readonly RecordedLog _log = new();
@@ -40,7 +40,7 @@ public sealed class ChangeTraceTests
         Assert.Equal(
             (View.ClusterId, "mysql.production"), (trace.Resource["mysqlha.cluster_id"], trace.Resource["mysqlha.service_group"]));
 
-        // Open 46 ms after mysqld's end, and opened at 13:00:01: so it ended at 13:00:00.954.
+        // The epoch opened at 13:00:01, 46 ms after mysqld exited, so mysqld exited at 13:00:00.954.
         var zero = Epoch.OpenedAt.AddMilliseconds(-46);
         Assert.Equal(["change of leader", "detect", "close", "open", "writable", "established"], spans.Select(s => s.Name));
         Assert.Equal([0, 0, 4, 12, 46, 110], spans.Select(s => (int)(s.Start - zero).TotalMilliseconds));
@@ -74,7 +74,7 @@ public sealed class ChangeTraceTests
         var ids = receiver.Requests.Select(r => OtlpTrace.Of(r.Body).Spans[0].TraceId).ToList();
         Assert.Equal(ids[0], ids[1]);
         Assert.NotEqual(ids[0], ids[2]);
-        // By agents of before too, which made it so.
+        // Older agents compute the same id.
         Assert.Equal("c461b6c74749485cb8c00f506117cdbb", ids[0]);
     }
 
@@ -102,21 +102,21 @@ public sealed class ChangeTraceTests
         await using var receiver = new Receiver("127.0.61.44:9700", grpc) { Answer = n => n < 2 ? status : grpc ? 0 : 200 };
         var follows = new EventHistory(100);
         await using var one = Start(receiver.Host, grpc);
-        // Node 1, which does not control.
+        // Node 1 is not the controller.
         await using var other = EventPublisher.Start(
             follows, () => SampleCluster.SeenByLeader, [], Target(receiver.Host, grpc), _log, TimeSpan.FromMilliseconds(10))!;
         Tell(follows);
         Tell(_book);
 
-        // It is counted before it is logged.
+        // The counter is updated before the log.
         await receiver.UntilAsync(
-            "it is taken", _ => Count(one, "sent") == 1 && _log.All.Contains("accepts events again", StringComparison.Ordinal));
+            "the trace is accepted", _ => Count(one, "sent") == 1 && _log.All.Contains("accepts events again", StringComparison.Ordinal));
         Assert.Equal(3, receiver.Requests.Count);
         Assert.Equal((2, 0, 0), (Count(one, "failed"), Count(one, "given_up"), Count(one, "refused")));
         Assert.Equal(0, Count(other, "sent"));
-        // The very same, its spans too: a collector that took it and did not get to say so knows them.
+        // Retries are identical, including the spans, so a collector whose response was lost can recognise duplicates.
         Assert.All(receiver.Requests, r => Assert.Equal(receiver.Requests.First().Body, r.Body));
-        Assert.Contains($"The collector at http://127.0.61.44:9700 does not accept an event: {why}; it is tried for an hour", _log.All);
+        Assert.Contains($"The collector at http://127.0.61.44:9700 does not accept an event: {why}; the agent tries for an hour", _log.All);
         Assert.Contains("accepts events again", _log.All);
     }
 
@@ -135,9 +135,9 @@ public sealed class ChangeTraceTests
         }
 
         await using var receiver = new Receiver(Host, grpc);
-        await receiver.UntilAsync("it is taken", _ => Count(teller, "sent") == 1);
+        await receiver.UntilAsync("the trace is accepted", _ => Count(teller, "sent") == 1);
         Assert.Equal("change of leader", OtlpTrace.Of(receiver.Requests.Single().Body).Spans[0].Name);
-        Assert.Contains("does not accept an event: it does not answer (ConnectionError); it is tried for an hour", _log.All);
+        Assert.Contains("does not accept an event: it does not answer (ConnectionError); the agent tries for an hour", _log.All);
     }
 
     [Theory]
@@ -155,10 +155,10 @@ public sealed class ChangeTraceTests
         await using var teller = Start(receiver.Host, grpc);
         Tell(_book);
         Tell(_book);
-        await receiver.UntilAsync("the next is taken", _ => Count(teller, "sent") == 1);
+        await receiver.UntilAsync("the next trace is accepted", _ => Count(teller, "sent") == 1);
         Assert.Equal(DeliveryQueue.MostRefusals + 1, receiver.Requests.Count);
         Assert.Equal((5, 1, 1), (Count(teller, "failed"), Count(teller, "given_up"), Count(teller, "refused")));
-        Assert.Contains($"refused phases (the trace of epoch 7) 5 times (it answers {why}): given up", _log.All);
+        Assert.Contains($"refused phases (the trace of epoch 7) 5 times (it answers {why}): the event is dropped", _log.All);
     }
 
     [Theory]
@@ -174,11 +174,11 @@ public sealed class ChangeTraceTests
         await using var receiver = new Receiver("127.0.61.47:9700", grpc) { Answer = n => n < Times ? status : grpc ? 0 : 200 };
         await using var teller = Start(receiver.Host, grpc);
         Tell(_book);
-        await receiver.UntilAsync("it is taken", _ => Count(teller, "sent") == 1);
+        await receiver.UntilAsync("the trace is accepted", _ => Count(teller, "sent") == 1);
         Assert.Equal((Times, 0, 0), (Count(teller, "failed"), Count(teller, "given_up"), Count(teller, "refused")));
     }
 
-    /// <summary>One that speaks the other protocol: a mistake that is told.</summary>
+    /// <summary>The collector expects gRPC and gets HTTP, or the reverse.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -202,12 +202,12 @@ public sealed class ChangeTraceTests
         var headers = ImmutableSortedDictionary<string, string>.Empty.Add("X-Key", "hidden=a, b%20c").Add("User-Agent", "own");
         await using var teller = Start(receiver.Host, grpc, headers);
         Tell(_book);
-        await receiver.UntilAsync("it is taken", _ => Count(teller, "sent") == 1);
+        await receiver.UntilAsync("the trace is accepted", _ => Count(teller, "sent") == 1);
         Assert.All(receiver.Requests, r => Assert.Equal(("hidden=a, b%20c", "own"), (r.Headers["x-key"], r.Headers["user-agent"])));
         Assert.DoesNotContain("hidden", _log.All);
     }
 
-    /// <summary>The agent stops within its time, whatever a collector does.</summary>
+    /// <summary>The agent stops in time, regardless of the collector.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -217,7 +217,7 @@ public sealed class ChangeTraceTests
         await using var receiver = new Receiver("127.0.61.50:9700", grpc) { Held = never.Task };
         var teller = Start(receiver.Host, grpc);
         Tell(_book);
-        await receiver.UntilAsync("it is asked", r => r.Count == 1);
+        await receiver.UntilAsync("the request arrives", r => r.Count == 1);
         var since = Stopwatch.GetTimestamp();
         await teller.DisposeAsync();
         Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.Zero, Try.Timeout / 2);

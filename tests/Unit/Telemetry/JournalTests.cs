@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Telemetry;
 
-/// <summary>What journald is told, read from a socket of the test as journald reads it.</summary>
+/// <summary>Reads journal entries from a test socket and parses them as journald does.</summary>
 public sealed class JournalTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("mysqlha-journal-").FullName;
@@ -78,7 +78,7 @@ public sealed class JournalTests : IDisposable
         NodeLog.Recovered(logger, new string('x', JournalEntry.LongestValue * 2));
         Assert.InRange(Next()["MESSAGE"].Length, JournalEntry.LongestValue, JournalEntry.LongestValue + 1);
 
-        // Nobody reads: the socket's queue is full soon.
+        // Without a reader, the socket's queue soon fills up.
         for (var i = 0; i < 5000; i++)
         {
             NodeLog.Stopping(logger);

@@ -4,11 +4,11 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Telemetry;
 
-/// <summary>What a collector reads of a request to take traces, by the numbers of fields in OpenTelemetry's trace.proto.</summary>
+/// <summary>A trace export request, decoded by the field numbers in OpenTelemetry's trace.proto.</summary>
 internal sealed record OtlpTrace(
     ImmutableDictionary<string, object> Resource, string Scope, string ScopeVersion, ImmutableArray<OtlpSpan> Spans)
 {
-    /// <summary>Of one resource and one scope: more is not sent.</summary>
+    /// <summary>Expects exactly one resource and one scope.</summary>
     public static OtlpTrace Of(byte[] request)
     {
         var resource = Assert.Single(Messages(Fields(request), 1));
@@ -60,7 +60,7 @@ internal sealed record OtlpTrace(
     }
 }
 
-/// <param name="ParentId">Empty: it is the root.</param>
+/// <param name="ParentId">Empty for the root span.</param>
 /// <param name="Kind">1: internal.</param>
 /// <param name="Status">1: ok.</param>
 internal sealed record OtlpSpan(

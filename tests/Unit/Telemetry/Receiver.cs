@@ -11,10 +11,10 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Telemetry;
 
-/// <summary>A real server, of HTTP or of gRPC, that keeps what is posted and answers as it is told.</summary>
+/// <summary>A real HTTP or gRPC server that records requests and returns the status that the test chooses.</summary>
 internal sealed class Receiver : IAsyncDisposable
 {
-    /// <summary>Before each message of gRPC: whether it is compressed, and its length.</summary>
+    /// <summary>The size of gRPC's message prefix: a compression flag and the length.</summary>
     private const int Frame = 5;
 
     private readonly WebApplication _app;
@@ -22,7 +22,7 @@ internal sealed class Receiver : IAsyncDisposable
     private readonly bool _grpc;
 
     /// <param name="host">An address of this machine, with a port.</param>
-    /// <param name="grpc">HTTP/2 without TLS, as collectors have it on 4317; else HTTP/1.1.</param>
+    /// <param name="grpc">If true, HTTP/2 without TLS, as on a collector's port 4317; otherwise HTTP/1.1.</param>
     public Receiver(string host, bool grpc = false)
     {
         (Host, _grpc, Answer) = (host, grpc, _ => grpc ? 0 : 200);
@@ -34,18 +34,18 @@ internal sealed class Receiver : IAsyncDisposable
         _app.Start();
     }
 
-    /// <param name="Body">Of gRPC the message in its frame.</param>
+    /// <param name="Body">For gRPC, the message without its prefix.</param>
     public sealed record Request(string Path, IReadOnlyDictionary<string, string> Headers, byte[] Body);
 
     public string Host { get; }
 
-    /// <summary>In the order in which they came.</summary>
+    /// <summary>In order of arrival.</summary>
     public ConcurrentQueue<Request> Requests { get; } = new();
 
-    /// <summary>Status, of HTTP or of gRPC, by the number of the request, from 0.</summary>
+    /// <summary>Maps a request's zero-based number to its HTTP or gRPC status.</summary>
     public Func<int, int> Answer { get; set; }
 
-    /// <summary>No answer goes out before its end.</summary>
+    /// <summary>Responses wait until this task completes.</summary>
     public Task Held { get; set; } = Task.CompletedTask;
 
     public async Task<IReadOnlyList<Request>> UntilAsync(string what, Func<IReadOnlyList<Request>, bool> condition, double within = 20)
@@ -59,7 +59,7 @@ internal sealed class Receiver : IAsyncDisposable
                 return all;
             }
 
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < within, $"not within {within} s: {what}; {all.Length} came");
+            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < within, $"not within {within} s: {what}; {all.Length} arrived");
             await Task.Delay(20);
         }
     }
@@ -98,7 +98,7 @@ internal sealed class Receiver : IAsyncDisposable
         var said = status.ToString(CultureInfo.InvariantCulture);
         if (status != 0)
         {
-            // As servers do it that have no more to say.
+            // A response without a body carries the status in its headers.
             context.Response.Headers["grpc-status"] = said;
             return;
         }

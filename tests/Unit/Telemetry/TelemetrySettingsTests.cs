@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Telemetry;
 
-/// <summary>OpenTelemetry's variables, where the key is not given.</summary>
+/// <summary>OpenTelemetry's environment variables apply if the configuration key is not set.</summary>
 public sealed class TelemetrySettingsTests
 {
     [Theory]

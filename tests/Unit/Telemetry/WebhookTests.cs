@@ -16,7 +16,7 @@ public sealed class WebhookTests
     private const string Secret = "a-secret-of-the-test";
     private readonly EventHistory _book = new(100);
     private readonly RecordedLog _log = new();
-    private ClusterView _view = SampleCluster.SeenByFollower; // node 2, which controls
+    private ClusterView _view = SampleCluster.SeenByFollower; // node 2, the controller
 
     [Fact]
     public async Task An_event_is_posted_signed_and_says_all_that_the_event_says()
@@ -48,7 +48,7 @@ public sealed class WebhookTests
         await using var teller = Start(receiver, "/hook?token=" + "hidden");
         Add(Node("a"), Node("b"));
 
-        var all = await receiver.UntilAsync("both are taken", r => r.Count == 5);
+        var all = await receiver.UntilAsync("both are accepted", r => r.Count == 5);
         Assert.Equal(["a", "a", "a", "a", "b"], all.Select(r => r.Headers["MySqlHa-Event"]));
         _ = Assert.Single(all.Take(4).Select(r => r.Headers["MySqlHa-Id"]).Distinct());
         await receiver.UntilAsync("it is counted", _ => teller.Counters.Single(c => c.Key == "webhooks_sent").Value == 2);
@@ -76,12 +76,12 @@ public sealed class WebhookTests
         await receiver.UntilAsync("it is counted", _ => Count(teller, "sent") == 1);
         Assert.Equal((5L, 1L, 1L), (Count(teller, "failed"), Count(teller, "given_up"), Count(teller, "refused")));
         var words = _log.All;
-        Assert.Contains($"does not accept an event: it answers {status}; it is tried 5 times in all", words, StringComparison.Ordinal);
+        Assert.Contains($"does not accept an event: it answers {status}; the agent tries 5 times in all", words, StringComparison.Ordinal);
         Assert.Contains("The webhook at http://127.0.61.35:9700 refused refused (", words, StringComparison.Ordinal);
-        Assert.Contains($") 5 times (it answers {status}): given up, and the next is sent", words, StringComparison.Ordinal);
+        Assert.Contains($") 5 times (it answers {status}): the event is dropped, and the next is sent", words, StringComparison.Ordinal);
     }
 
-    /// <summary>Too busy, too early, broken, elsewhere: that may pass, however often it is said.</summary>
+    /// <summary>Overload, too early, server errors and redirects count as transient, however often they occur.</summary>
     [Theory]
     [InlineData(408)]
     [InlineData(425)]
@@ -95,20 +95,20 @@ public sealed class WebhookTests
         await using var receiver = new Receiver("127.0.61.36:9700") { Answer = n => n < Times ? status : 204 };
         await using var teller = Start(receiver);
         Add(Node("a"), Node("b"));
-        var all = await receiver.UntilAsync("both are taken", r => r.Count == Times + 2);
+        var all = await receiver.UntilAsync("both are accepted", r => r.Count == Times + 2);
         Assert.Equal([.. Enumerable.Repeat("a", Times + 1), "b"], all.Select(r => r.Headers["MySqlHa-Event"]));
         await receiver.UntilAsync("it is counted", _ => Count(teller, "sent") == 2);
         Assert.Equal((0L, 0L), (Count(teller, "given_up"), Count(teller, "refused")));
     }
 
-    /// <summary>Between its refusals it was away: that counts as none.</summary>
+    /// <summary>The receiver is unavailable between its refusals. Those attempts do not count as refusals.</summary>
     [Fact]
     public async Task Only_refusals_are_counted_as_such()
     {
         await using var receiver = new Receiver("127.0.61.37:9700") { Answer = n => n == 8 ? 204 : n % 2 == 0 ? 404 : 503 };
         await using var teller = Start(receiver);
         Add(Node("a"));
-        await receiver.UntilAsync("it is taken", _ => Count(teller, "sent") == 1);
+        await receiver.UntilAsync("the event is accepted", _ => Count(teller, "sent") == 1);
         Assert.Equal((8L, 0L), (Count(teller, "failed"), Count(teller, "refused")));
     }
 
@@ -127,14 +127,15 @@ public sealed class WebhookTests
     public async Task A_receiver_that_is_not_there_costs_a_bounded_queue_and_nobody_waits()
     {
         var target = new WebhookTarget(new Uri("http://127.0.61.34:9/"), [], []);
-        await using var teller = EventPublisher.Start(_book, () => _view, [target], traces: null, _log, TimeSpan.FromMilliseconds(10))!;
+        await using var teller = EventPublisher.Start(
+            _book, () => _view, [target], traces: null, _log, TimeSpan.FromMilliseconds(10))!;
         for (var i = 0; i < DeliveryQueue.MostWaiting + 500; i++)
         {
             Add(Node("a"));
         }
 
         await WaitAsync(() => teller.Counters.Single(c => c.Key == "webhooks_failed").Value > 2);
-        // The book keeps a thousand, so the teller may have missed some; what it saw and did not keep is counted.
+        // The history keeps 1,000 events, so the publisher may have missed some. It counts those that it saw and dropped.
         var given = teller.Counters.Single(c => c.Key == "webhooks_given_up").Value;
         Assert.InRange(given, 0, 500);
         const string Told = "http://127.0.61.34:9 does not accept an event: it does not answer";
@@ -161,7 +162,7 @@ public sealed class WebhookTests
         Assert.Equal(["own"], Codes(desk.Tell([One("own", EventScope.Node, 30, 7)])));
     }
 
-    /// <summary>As a receiver does it.</summary>
+    /// <summary>Verifies the signature as a receiver would.</summary>
     internal static bool IsSigned(Receiver.Request request, string secret, int within = 60)
     {
         var parts = request.Headers["MySqlHa-Signature"].Split(',').Select(p => p.Split('=', 2)).ToDictionary(p => p[0], p => p[1]);

@@ -30,7 +30,7 @@ public sealed class MysqldCertificateTests
         Assert.True((shown.NotAfter - shown.NotBefore).TotalDays < 825);
     }
 
-    /// <summary>One of the ring's certificates is never taken for another.</summary>
+    /// <summary>Certificates of the ring's authority are valid only for their own purpose.</summary>
     [Fact]
     public void It_opens_nothing_on_the_ring_and_no_members_certificate_passes_for_a_server()
     {
@@ -75,7 +75,7 @@ public sealed class MysqldCertificateTests
         Assert.False(made.Serves(Next, Hosts, Now));
     }
 
-    /// <summary>Clients have from the first step of a rotation to the last one to get the next authority.</summary>
+    /// <summary>Clients can install the new authority at any time between the first and the last step of a rotation.</summary>
     [Fact]
     public void It_stays_with_its_authority_for_as_long_as_the_ring_accepts_that()
     {
@@ -88,7 +88,7 @@ public sealed class MysqldCertificateTests
 
     private static X509Certificate2 Shown(MysqldCertificate certificate) => X509Certificate2.CreateFromPem(certificate.Pem);
 
-    /// <summary>As drivers do: dates, use and authority.</summary>
+    /// <summary>Checks the dates, key usage and authority, as drivers do.</summary>
     private static bool Verifies(X509Certificate2 shown, RingKey key, DateTime at)
     {
         using var chain = new X509Chain();

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace MySqlHa.Tests.Unit.Transport;
 
-/// <summary>Passes tcp on to a node and keeps every byte of both directions.</summary>
+/// <summary>Forwards TCP to a node and records every byte in both directions.</summary>
 internal sealed class RecordingProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener;

@@ -109,7 +109,7 @@ public sealed class RingExchangeTests
         Assert.True(texts.SequenceEqual(two.Frames.Select(f => f.Text)));
     }
 
-    /// <summary>As <c>peers: [db2:9638]</c> has it. The first ones are lost: nobody waits for the resolver.</summary>
+    /// <summary>As with <c>peers: [db2:9638]</c>. The first datagrams are lost, because sending does not wait for DNS.</summary>
     [Fact]
     public async Task A_peer_is_reached_by_its_name_and_a_node_sends_itself_nothing()
     {

@@ -30,17 +30,17 @@ public sealed class RingIdentityTests
         using var selfSigned = TestCertificates.SelfSigned($"CN={Peer.Hex}");
         Assert.Equal(RingRefusal.OtherKey, identity.Judge(selfSigned).Refusal);
 
-        // An authority that has the ring's name, and its certificate.
+        // A certificate from another authority that has the same name as the ring's.
         using var impostor = TestCertificates.SelfSigned(Key.Authority.Subject, authority: true);
         using var issuedByImpostor = TestCertificates.IssuedBy(impostor, $"CN={Peer.Hex}");
         Assert.Equal(RingRefusal.OtherKey, identity.Judge(issuedByImpostor).Refusal);
 
-        // A member's certificate is no authority.
+        // A member's certificate cannot issue others.
         using var member = TestCertificates.OfRing(Key, $"CN={RingPeer.NewId().Hex}");
         using var issuedByMember = TestCertificates.IssuedBy(member, $"CN={Peer.Hex}");
         Assert.Equal(RingRefusal.OtherKey, identity.Judge(issuedByMember).Refusal);
 
-        // The authority itself is no node.
+        // The authority's own certificate does not identify a node.
         Assert.NotNull(identity.Judge(Key.Authority).Refusal);
 
         using var nameless = TestCertificates.OfRing(Key, "CN=db1");

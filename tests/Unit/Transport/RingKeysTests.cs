@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Transport;
 
-/// <summary>Files with one to three keys, and what the steps of a rotation make of them.</summary>
+/// <summary>Files with one to three keys, and how the rotation steps change them.</summary>
 public sealed class RingKeysTests : IDisposable
 {
     private static readonly RingKey A = RingKey.Create("a");
@@ -38,7 +38,7 @@ public sealed class RingKeysTests : IDisposable
         static string Refused(string text) => Assert.Throws<FormatException>(() => RingKeys.Parse(text)).Message;
         string Text(params RingKey[] keys) => string.Concat(keys.Select(k => k.ToFileText()));
         Assert.Equal("4 ring keys; allowed: 1 to 3", Refused(Text(A, B, C, D)));
-        Assert.Equal($"ring key {A} is there twice; allowed: each once", Refused(Text(A, B, A)));
+        Assert.Equal($"ring key {A} appears twice; allowed: each once", Refused(Text(A, B, A)));
         Assert.StartsWith("not a ring key: the first line", Refused(""), StringComparison.Ordinal);
         Assert.StartsWith("not a ring key: the first line", Refused("x\n" + Text(A, B)), StringComparison.Ordinal);
         Assert.StartsWith("key 2 of 2: not a complete ring key", Refused(Text(A, B).TrimEnd()[..^20]), StringComparison.Ordinal);

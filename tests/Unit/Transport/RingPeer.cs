@@ -39,7 +39,7 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
 
     internal RecordedLog Log { get; } = new();
 
-    /// <summary>What arrived other than the greetings of <see cref="ReachAsync"/>.</summary>
+    /// <summary>The received frames, except the greetings of <see cref="ReachAsync"/>.</summary>
     internal ConcurrentQueue<(NodeId From, string Text)> Frames { get; } = [];
 
     internal ConcurrentQueue<string> Greetings { get; } = [];
@@ -48,10 +48,10 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
 
     internal ConcurrentQueue<(NodeId From, long At)> Arrivals { get; } = [];
 
-    /// <summary>A thread of the pool has delivered something.</summary>
+    /// <summary>Whether a thread-pool thread has delivered a message.</summary>
     internal bool UsedPool { get; private set; }
 
-    /// <summary>Done with each frame before it counts as received; the link reads on behind it.</summary>
+    /// <summary>Called for each frame before it is recorded. Reading resumes after it returns.</summary>
     internal Action Reading { get; set; } = () => { };
 
     internal static NodeId NewId() => NodeId.From(RandomNumberGenerator.GetBytes(16));
@@ -62,14 +62,14 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
         _transport.Send(to.Id, to.Host, to.Port, Encoding.UTF8.GetBytes(text));
     }
 
-    /// <summary>Every frame given so far is counted as sent or dropped: it may arrive a moment before it is.</summary>
+    /// <summary>Waits until every submitted frame is counted as sent or dropped. A frame may arrive before it is counted.</summary>
     internal Task CountedAsync() => Eventually.HoldsAsync(
-        "every frame given is counted",
+        "every submitted frame is counted",
         () => Counters.FramesSent + Counters.FramesDropped == Interlocked.Read(ref _given));
 
     internal void SendDatagram(RingPeer to, string text) => _transport.SendDatagram(to.Host, to.Port, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Sends a fresh text until it arrives: frames may be lost while a link is made.</summary>
+    /// <summary>Sends a unique text until it arrives, because frames may be lost while the link connects.</summary>
     internal async Task ReachAsync(RingPeer to)
     {
         var text = $"{Greeting}{Guid.NewGuid()}";
@@ -82,7 +82,7 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
             });
     }
 
-    /// <summary>Between two frames of a peer.</summary>
+    /// <summary>The longest gap between two frames from a peer.</summary>
     internal TimeSpan LongestSilence(RingPeer of)
     {
         var at = Arrivals.Where(a => a.From == of.Id).Select(a => a.At).ToList();

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Transport;
 
-/// <summary>What a node finds at an address before it asks whoever is there to come.</summary>
+/// <summary>A node probes an address before it invites the agent there to join.</summary>
 #pragma warning disable CA1001 // xunit disposes of it by IAsyncLifetime
 public sealed class RingProbeTests : IAsyncLifetime
 #pragma warning restore CA1001

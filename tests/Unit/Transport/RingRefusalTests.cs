@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Transport;
 
-/// <summary>What does not belong to the ring is refused, counted and logged once, while members go on talking.</summary>
+/// <summary>Foreign traffic is refused, counted and logged once, while members keep communicating.</summary>
 #pragma warning disable CA1001 // xunit disposes of them by IAsyncLifetime
 public sealed class RingRefusalTests : IAsyncLifetime
 #pragma warning restore CA1001
@@ -157,7 +157,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
             }
 
             await Eventually.HoldsAsync(
-                "the crowd is cut down",
+                "the excess connections are closed",
                 () => _node.Counters.Refused(RingRefusal.HandshakesTooMany) >= 2 * PeerListener.MaxHandshakes);
             await MembersStillTalkAsync();
         }
@@ -213,7 +213,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
         }
         catch (System.Security.Authentication.AuthenticationException)
         {
-            // Told so within the handshake.
+            // The server refused during the handshake.
         }
 
         await RefusedOnceInLogAsync(_node, RingRefusal.HandshakeVersion, 1);
@@ -226,7 +226,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
         copy.Transport.Send(RingPeer.NewId(), _node.Host, _node.Port, "x"u8.ToArray());
         copy.SendDatagram(_node, "x");
         await RefusedOnceInLogAsync(copy, RingRefusal.OwnId, 1);
-        // It is counted before it is logged.
+        // The counter is updated before the log.
         await Eventually.HoldsAsync(
             "the datagram is refused",
             () => _node.Counters.Refused(RingRefusal.DatagramOwnId) == 1

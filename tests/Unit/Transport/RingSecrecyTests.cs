@@ -46,7 +46,7 @@ public sealed class RingSecrecyTests
         Assert.Equal(-1, first.AsSpan().IndexOf("secret"u8));
         Assert.Equal(-1, first.AsSpan().IndexOf(Convert.FromHexString(one.Id.Hex)));
         Assert.False(first.AsSpan(DatagramFormat.HeaderBytes).SequenceEqual(second.AsSpan(DatagramFormat.HeaderBytes)));
-        // And the tap did hold the message: a member can open it.
+        // Confirm that the captured datagram contains the message: a member can decrypt it.
         using var opener = new DatagramOpener(RingKeys.Of(Key), RingPeer.NewId());
         Assert.Null(opener.Open(first, out var payload));
         Assert.Equal(Payload, payload);

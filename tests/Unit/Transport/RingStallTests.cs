@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Transport;
 
-/// <summary>A peer that does not take what it is sent costs this node neither time nor memory.</summary>
+/// <summary>A peer that stops reading must neither block this node nor exhaust its memory.</summary>
 public sealed class RingStallTests
 {
     private static readonly RingKey Key = RingKey.Create("test");
@@ -27,14 +27,14 @@ public sealed class RingStallTests
             one.Transport.Send(silent.Id, silent.Host, silent.Port, frame);
         }
 
-        // A caller who waited for the peer would be held up for two seconds again and again.
+        // A blocking send would stall repeatedly for two seconds.
         Assert.InRange(Stopwatch.GetElapsedTime(since).TotalSeconds, 0, 5);
-        // 100 MiB were given, 16 MiB wait, and the kernel holds a few more.
+        // 100 MiB were submitted, 16 MiB are queued, and the kernel holds a few more.
         Assert.InRange(one.Counters.FramesDropped, 200, 400);
         await one.ReachAsync(good);
         await Eventually.HoldsAsync(
             "the connection is dropped",
-            () => one.Log.Lines.Any(l => l.Id == 2002 && l.Text.Contains("it accepted no data for 2 s", StringComparison.Ordinal)),
+            () => one.Log.Lines.Any(l => l.Id == 2002 && l.Text.Contains("the peer accepted no data for 2 s", StringComparison.Ordinal)),
             seconds: 30);
         Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds >= 1.5, "it was dropped before its two seconds were over");
         await one.ReachAsync(good);
@@ -45,7 +45,7 @@ public sealed class RingStallTests
     {
         await using var one = new RingPeer(Key, "127.0.31.31");
         await using var good = new RingPeer(Key, "127.0.31.32");
-        // Listens, and its queue of connections is full: the kernel ignores further attempts, as a filter does.
+        // A listener with a full backlog: the kernel ignores further connection attempts, like a packet filter.
         using var deaf = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         deaf.Bind(new IPEndPoint(IPAddress.Parse("127.0.31.34"), 0));
         deaf.Listen(0);
@@ -54,7 +54,7 @@ public sealed class RingStallTests
 
         one.Transport.Send(RingPeer.NewId(), "127.0.31.34", ((IPEndPoint)deaf.LocalEndPoint!).Port, "x"u8.ToArray());
         await one.ReachAsync(good);
-        // It is counted before it is logged.
+        // The counter is updated before the log.
         await Eventually.HoldsAsync(
             "the frame is given up",
             () => one.Counters.FramesDropped > 0

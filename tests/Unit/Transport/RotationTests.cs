@@ -6,13 +6,13 @@ using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Unit.Transport;
 
-/// <summary>A ring gets another key while it runs: three passes over its nodes, in any order within each.</summary>
+/// <summary>Rotates the key of a running ring in three passes. Each pass visits the nodes in any order.</summary>
 public sealed class RotationTests(ITestOutputHelper output)
 {
     private static readonly RingKey Old = RingKey.Create("old");
     private static readonly RingKey New = RingKey.Create("new");
 
-    /// <summary>A node's keys before the rotation, and behind each of its steps.</summary>
+    /// <summary>A node's keys before the rotation, and after each of its steps.</summary>
     private static readonly RingKeys[] States = [RingKeys.Of(Old), RingKeys.Of(Old, New), RingKeys.Of(New, Old), RingKeys.Of(New)];
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class RotationTests(ITestOutputHelper output)
             // A frame that waits for two seconds is dropped.
             Assert.All(peers, p => Assert.Equal(
                 (0, 0, 0), (p.Counters.FramesDropped, p.Counters.ConnectionsRefused, p.Counters.DatagramsRefused)));
-            // Accepting closes nothing. Using makes a node's own connections anew, finishing those that the peer had proven by the old key.
+            // "Accept" closes nothing. "Use" reconnects a node's outgoing links, and "finish" those whose peer used the old key.
             Assert.All(peers, p => Assert.InRange(p.Counters.Connects, (nodes - 1) + 1, (nodes - 1) * 3));
             var longest = pairs.Select(p => p.To.LongestSilence(p.From)).Max();
             output.WriteLine($"{nodes} nodes, {sent} frames each way, longest silence of a link {longest.TotalMilliseconds:0} ms");
@@ -92,7 +92,7 @@ public sealed class RotationTests(ITestOutputHelper output)
         slow.Reading = () =>
         {
             Assert.True(goesOn.Wait(TimeSpan.FromSeconds(15)));
-            Thread.SpinWait(5_000); // whoever cuts it short finds it in the middle
+            Thread.SpinWait(5_000); // reads slowly, so that an early close would lose frames
         };
         await node.CountedAsync();
         var (dropped, connects) = (node.Counters.FramesDropped, node.Counters.Connects);
@@ -104,18 +104,18 @@ public sealed class RotationTests(ITestOutputHelper output)
         await node.CountedAsync();
         Assert.Equal(dropped, node.Counters.FramesDropped);
         node.Transport.Use(States[2]);
-        // The rest of that time is for the peer to read, on a busy machine too.
+        // Leave most of the drain time for the peer to read, even on a busy machine.
         var early = SpinWait.SpinUntil(() => node.Counters.Connects > connects, LinkLimits.Drain / 10);
         goesOn.Set();
 
-        Assert.False(early, "the connection was made anew while the old one was not read to its end");
+        Assert.False(early, "the node reconnected before the old connection was drained");
         await Eventually.HoldsAsync("all arrives", () => slow.Frames.Count == Many);
         Assert.Equal(Enumerable.Range(0, Many).Select(i => $"{i}"), slow.Frames.Select(f => f.Text));
         await node.Transport.Renewing;
         Assert.Equal(connects + 1, node.Counters.Connects);
     }
 
-    /// <summary>By their steps: two that are one step apart talk, two that are further apart do not.</summary>
+    /// <summary>The arguments are the rotation steps that the two nodes have reached.</summary>
     [Theory]
     [InlineData(0, 0)]
     [InlineData(0, 1)]
@@ -141,7 +141,7 @@ public sealed class RotationTests(ITestOutputHelper output)
             return;
         }
 
-        // Who accepts less is who refuses, whoever connects; the other one is told to look.
+        // The node that accepts fewer keys refuses, whichever side connects. The other node also logs the hint.
         var (refuses, refused) = one == 0 ? (a, b) : (b, a);
         await Eventually.HoldsAsync("it is refused", () =>
         {
@@ -228,7 +228,7 @@ public sealed class RotationTests(ITestOutputHelper output)
         }
 
         Assert.Equal(heard.Count, heard.Distinct().Count());
-        // The old key, the new one, and the old one again: back there, it draws another.
+        // Three salts: for the old key, the new key, and the return to the old key.
         Assert.Equal(3, heard.Select(h => h.Salt).Distinct().Count());
         Assert.All(heard.GroupBy(h => h.Salt), g => Assert.Single(g.Select(h => h.Key).Distinct()));
     }
@@ -250,7 +250,7 @@ public sealed class RotationTests(ITestOutputHelper output)
             Assert.Null(opener.Open(next.Seal("4"u8), out _));
         }
 
-        // Sealed by one key, and said to be by the other.
+        // Sealed with one key, but labelled with the other key's id.
         var mixed = next.Seal("5"u8);
         DatagramFormat.KeyId(Old).CopyTo(mixed, DatagramFormat.KeyIdAt);
         Assert.Equal(RingRefusal.DatagramForged, opener.Open(mixed, out _));

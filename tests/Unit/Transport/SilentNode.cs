@@ -5,7 +5,7 @@ using MySqlHa.Transport;
 
 namespace MySqlHa.Tests.Unit.Transport;
 
-/// <summary>A true member that accepts connections and never reads a frame from them.</summary>
+/// <summary>An authenticated member that accepts connections and never reads a frame from them.</summary>
 internal sealed class SilentNode : IAsyncDisposable
 {
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

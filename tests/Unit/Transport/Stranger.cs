@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MySqlHa.Tests.Unit.Transport;
 
-/// <summary>Someone who connects to a ring's port without being a transport.</summary>
+/// <summary>A raw TCP client of a ring port.</summary>
 internal sealed class Stranger : IDisposable
 {
     private readonly TcpClient _client;
@@ -19,7 +19,7 @@ internal sealed class Stranger : IDisposable
 
     internal NetworkStream Stream => _client.GetStream();
 
-    /// <summary>True when the other side closes the connection, in good order or not.</summary>
+    /// <summary>True if the peer closes or resets the connection.</summary>
     internal async Task<bool> IsHungUpOnAsync(Stream? stream = null)
     {
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(10));
@@ -42,7 +42,7 @@ internal sealed class Stranger : IDisposable
         }
     }
 
-    /// <summary>TLS as a client; the stream is good for reading and writing even where the server is about to refuse.</summary>
+    /// <summary>Runs the client's TLS handshake. The stream is usable even if the server is about to refuse.</summary>
     internal async Task<SslStream> SpeakTlsAsync(string serverName, string? protocol, X509Certificate2? certificate)
     {
         var tls = new SslStream(Stream, leaveInnerStreamOpen: true);
@@ -52,7 +52,7 @@ internal sealed class Stranger : IDisposable
             EnabledSslProtocols = SslProtocols.Tls13,
             ApplicationProtocols = protocol is null ? null : [new SslApplicationProtocol(protocol)],
             ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
-#pragma warning disable CA5359 // a stranger takes whatever the server shows
+#pragma warning disable CA5359 // this test client accepts any server certificate
             RemoteCertificateValidationCallback = (_, _, _, _) => true,
 #pragma warning restore CA5359
         });

@@ -5,7 +5,7 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Commands;
 
-/// <summary><c>./sandbox VERB --machines</c>: the stack of <c>infra/</c> on machines of this host, and what one does to them.</summary>
+/// <summary><c>./sandbox VERB --machines</c>: the stack of <c>infra/</c> on machines of this host, and commands to manage them.</summary>
 public static class MachinesCommand
 {
     private static readonly Option<string> Home = new("--home")
@@ -17,7 +17,7 @@ public static class MachinesCommand
 
     private static readonly Argument<string> Node = new("node") { Description = "leader or a node's number, from 1" };
 
-    /// <summary>Wrong words end with 2 and one line for each mistake; the help says what is typed.</summary>
+    /// <summary>Usage errors exit with 2 and print one line each. The help shows commands as users type them.</summary>
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter error)
     {
         var root = Build();
@@ -25,7 +25,7 @@ public static class MachinesCommand
         if (parse.Action is ParseErrorAction)
         {
             await error.WriteAsync(string.Concat(parse.Errors.Select(e => $"machines: {e.Message}\n")));
-            await error.WriteLineAsync("'./sandbox --help --machines', and --help after a command, say what there is.");
+            await error.WriteLineAsync("For usage, run './sandbox --help --machines', or add --help after a command.");
             return 2;
         }
 
@@ -62,7 +62,7 @@ public static class MachinesCommand
     {
         var options = new UpOptions();
         return Does(
-            options.AddTo(new Command("up", "Makes or changes machines and cluster as configured; then tells the outputs")),
+            options.AddTo(new Command("up", "Creates or updates the machines and the cluster, then prints the outputs")),
             (desk, parsed, cancellation) => desk.UpAsync(options.Read(parsed), preview: false, cancellation));
     }
 
@@ -70,7 +70,7 @@ public static class MachinesCommand
     {
         var options = new UpOptions();
         return Does(
-            options.AddTo(new Command("preview", "What up would do")),
+            options.AddTo(new Command("preview", "Shows what up would do")),
             (desk, parsed, cancellation) => desk.UpAsync(options.Read(parsed), preview: true, cancellation));
     }
 
@@ -78,16 +78,16 @@ public static class MachinesCommand
     {
         var json = new Option<bool>("--json") { Description = "For scripts" };
         return Does(
-            new Command("status", "Each machine, and who leads") { json },
+            new Command("status", "Lists the machines and their roles") { json },
             (desk, parsed, cancellation) => desk.StatusAsync(parsed.GetValue(json), cancellation));
     }
 
     private static Command Outputs()
     {
-        var secrets = new Option<bool>("--show-secrets") { Description = "With the secret ones" };
+        var secrets = new Option<bool>("--show-secrets") { Description = "Includes secret outputs" };
         var json = new Option<bool>("--json") { Description = "For scripts" };
         return Does(
-            new Command("outputs", "The stack's outputs of the last up") { secrets, json },
+            new Command("outputs", "Prints the stack's outputs of the last up") { secrets, json },
             (desk, parsed, _) => Task.FromResult(desk.Outputs(parsed.GetValue(secrets), parsed.GetValue(json))));
     }
 
@@ -99,7 +99,7 @@ public static class MachinesCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         return Does(
-            new Command("ssh", "A session on a machine, as its user with sudo") { Node, words },
+            new Command("ssh", "Opens a session on a machine, as its user with sudo") { Node, words },
             (desk, parsed, cancellation) => desk.SshAsync(parsed.GetRequiredValue(Node), parsed.GetValue(words) ?? [], cancellation));
     }
 
@@ -112,20 +112,20 @@ public static class MachinesCommand
         (desk, parsed, cancellation) => desk.StartAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command Remove() => Does(
-        new Command("delete", "Deletes a machine with its disk, behind the stack's back; its data volume stays") { Node },
+        new Command("delete", "Deletes a machine with its disk, without updating the stack; its data volume stays") { Node },
         (desk, parsed, cancellation) => desk.DeleteAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command Heal() => Does(
-        new Command("heal", "Ends the fault that a machine was made with") { Node },
+        new Command("heal", "Removes a machine's injected fault") { Node },
         (desk, parsed, cancellation) => desk.HealAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command ConsoleText() => Does(
-        new Command("console", "What a machine wrote on its console") { Node },
+        new Command("console", "Prints a machine's console output") { Node },
         (desk, parsed, cancellation) => desk.ConsoleAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command Down()
     {
-        var force = new Option<bool>("--force") { Description = "Whatever the stack's state says, protected or damaged" };
+        var force = new Option<bool>("--force") { Description = "Ignores the stack's state, even if protected or damaged" };
         return Does(
             new Command("down", "Destroys the stack; leaves no machine, volume, interface, mount or process of it") { force },
             (desk, parsed, cancellation) => desk.DownAsync(parsed.GetValue(force), cancellation));

@@ -9,7 +9,7 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Commands;
 
-/// <summary>What the commands do. Exit codes as the commands give them.</summary>
+/// <summary>Implements the commands. Each method returns the exit code.</summary>
 public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
 {
     private const string DefaultNetwork = "10.20.0.0/16";
@@ -31,7 +31,7 @@ public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
                 }
             }
 
-            throw new MachinesException($"no tools/machine-root above {AppContext.BaseDirectory}: this is run in the repository");
+            throw new MachinesException($"no tools/machine-root above {AppContext.BaseDirectory}: run this command in the repository");
         }
     }
 
@@ -44,7 +44,7 @@ public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
         {
             await _root.InstallToolsAsync();
             await File.WriteAllTextAsync(place.SettingsFile, JsonSerializer.Serialize(configuration, Indented), cancellation);
-            // A network that is none is for the program to refuse, with all else that is wrong.
+            // The program rejects an invalid network, together with any other errors.
             if (IPNetwork.TryParse(network, out var parsed))
             {
                 await new MachineNetwork(place).UpAsync(parsed);
@@ -94,7 +94,7 @@ public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
 
         if (nodes.Length == 0)
         {
-            await writer.WriteLineAsync("there are no machines: up makes them");
+            await writer.WriteLineAsync("there are no machines: run up to create them");
         }
 
         foreach (var (machine, role) in nodes)
@@ -128,7 +128,7 @@ public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
     {
         var machine = await FindAsync(node, cancellation);
         var key = (string?)new StateFile(place.StateFile).Outputs["sshPrivateKey"]?["secret"]
-            ?? throw new MachinesException("no up has come to its end yet, so the key is not known here");
+            ?? throw new MachinesException("the ssh key is not known before an up has completed: run up");
         var file = Path.Combine(place.Home, "ssh.key");
         await SecretFile.WriteAsync(file, key);
         var start = new ProcessStartInfo("ssh");
@@ -191,7 +191,7 @@ public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
     private StackRun Run(Func<EngineLog, IReadOnlyDictionary<string, IProvider>> providers) =>
         new(options => new ClusterStack(null, options), new StateFile(place.StateFile), providers, writer);
 
-    /// <summary>What the machines need to be like, what was said at earlier ups, and what is said now; the later wins.</summary>
+    /// <summary>Merges the defaults for local machines, the values of earlier ups and the given values. Later ones win.</summary>
     private Dictionary<string, string> Configuration(IReadOnlyDictionary<string, string> given)
     {
         var x64 = RuntimeInformation.OSArchitecture == Architecture.X64;
@@ -230,11 +230,11 @@ public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
                 }
             }
 
-            throw new MachinesException("no machine leads now; status says what each is");
+            throw new MachinesException("no machine leads now; run status to see their roles");
         }
 
-        var names = all.Count == 0 ? "it has none, up makes them" : $"{string.Join(", ", all.Select(m => m.Record.Name))} are";
+        var names = all.Count == 0 ? "run up to create them" : $"use one of {string.Join(", ", all.Select(m => m.Record.Name))}";
         return all.FirstOrDefault(m => m.Record.Name == $"node{node}" || m.Record.Name == node)
-            ?? throw new MachinesException($"'{node}' is no machine of this stack: {names}");
+            ?? throw new MachinesException($"'{node}' is not a machine of this stack: {names}");
     }
 }

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace MySqlHa.Machines.Commands;
 
-/// <summary>What a node says that it is.</summary>
+/// <summary>Queries a node's role.</summary>
 internal static class NodeRole
 {
     public const string Leader = "leader";

@@ -29,7 +29,7 @@ internal sealed class UpOptions
 
     private readonly Option<string[]> _fault = new("--fault")
     {
-        Description = "NODE=no-network|full-disk|wrong-architecture|no-sshd|slow-boot: a machine that is made with it, until heal",
+        Description = "NODE=no-network|full-disk|wrong-architecture|no-sshd|slow-boot: a fault for a new machine, until heal",
     };
 
     public Command AddTo(Command command)
@@ -40,7 +40,7 @@ internal sealed class UpOptions
             {
                 foreach (var token in result.Tokens.Where(t => t.Value.IndexOf('=', StringComparison.Ordinal) < 1))
                 {
-                    result.AddError($"{pairs.Name} {token.Value}: a pair with '=' is needed");
+                    result.AddError($"{pairs.Name} {token.Value}: use the form NAME=VALUE");
                 }
             });
         }
@@ -49,7 +49,7 @@ internal sealed class UpOptions
         {
             foreach (var token in result.Tokens.Where(t => t.Value.Split('=', 2) is [_, var word] && !FaultWords.ContainsKey(word)))
             {
-                result.AddError($"--fault {token.Value}: {string.Join(", ", FaultWords.Keys)} are allowed");
+                result.AddError($"--fault {token.Value}: use one of {string.Join(", ", FaultWords.Keys)}");
             }
         });
         command.Options.Add(_nodes);

@@ -3,9 +3,7 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>
-/// What backups need in AWS. Were it only written down, the agents would look for the real S3: so it is refused, with what to do instead.
-/// </summary>
+/// <summary>Rejects the AWS resources for backups. If they were only recorded, the agents would contact the real S3.</summary>
 public sealed class AbsentProvider : IProvider
 {
     public static IReadOnlyList<string> Types { get; } =
@@ -18,7 +16,7 @@ public sealed class AbsentProvider : IProvider
     ];
 
     private static MachinesException Refusal =>
-        new("backup.to 'new': there is no S3 without AWS: none, or a bucket of a service that the machines reach, is allowed");
+        new("backup.to 'new': there is no S3 without AWS: set backup.to to none or to a reachable bucket");
 
     public bool MustReplace(string input, ResourceState old, JsonObject inputs) => false;
 

@@ -3,7 +3,7 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary><c>aws:ec2/eip:Eip</c>: here a machine's own address, which it keeps; there is no other way to it.</summary>
+/// <summary><c>aws:ec2/eip:Eip</c>: returns the machine's fixed private address, the only route to it here.</summary>
 public sealed class AddressProvider(MachinePlace place) : IProvider
 {
     public bool MustReplace(string input, ResourceState old, JsonObject inputs) => input is "domain";

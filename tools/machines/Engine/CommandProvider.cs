@@ -3,7 +3,7 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>A command resource: which of its commands is run when. Where it is run is its kind's affair.</summary>
+/// <summary>Decides which command of a command resource runs when. Subclasses decide where it runs.</summary>
 /// <param name="type">Pulumi's type token of the kind.</param>
 public abstract class CommandProvider(string type, EngineLog log) : IProvider
 {
@@ -21,7 +21,7 @@ public abstract class CommandProvider(string type, EngineLog log) : IProvider
 
     public Task<ResourceState?> ReadAsync(ResourceState old) => Task.FromResult<ResourceState?>(old);
 
-    /// <param name="said">Takes each line it says, and whether that was an error.</param>
+    /// <param name="said">Receives each output line, and whether it is from standard error.</param>
     protected abstract Task<ShellResult> RunAsync(
         string command, JsonObject inputs, Action<string, bool> said, CancellationToken cancellation);
 
@@ -33,7 +33,7 @@ public abstract class CommandProvider(string type, EngineLog log) : IProvider
         }
 
         var result = await RunAsync(command, inputs, Logging(inputs, ResourceState.TitleOf(type, name)), cancellation);
-        // With all that it said where it failed, whatever is logged: as the provider does.
+        // Like the real provider, a failure includes all output regardless of the logging option.
         return result.Good
             ? new JsonObject { ["stdout"] = Cut(result.Out), ["stderr"] = Cut(result.Error) }
             : throw new MachinesException(

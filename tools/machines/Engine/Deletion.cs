@@ -3,12 +3,10 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>How resources go: what rests on another one goes first.</summary>
+/// <summary>Deletes resources, dependents first.</summary>
 internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IProvider> providers, EngineLog log, bool preview)
 {
-    /// <summary>
-    /// Something protected is told of, and what it rests on stays with it; all else goes. Any other failure ends it.
-    /// </summary>
+    /// <summary>Reports and keeps protected resources, keeps their dependencies, and deletes the rest. Any other failure aborts.</summary>
     public async Task AllAsync(IReadOnlyList<ResourceState> resources, CancellationToken cancellation)
     {
         var going = resources.Where(r => !r.Replaced).Select(r => r.Urn).ToHashSet();
@@ -22,7 +20,7 @@ internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IPro
             else if (resource.Treatment.Protect && !resource.Replaced)
             {
                 kept.Add(resource);
-                log.Line($" !  {resource.Title}: protected, and the program has it no longer; it is not deleted");
+                log.Line($" !  {resource.Title}: protected, and no longer in the program; it is not deleted");
             }
             else if (preview)
             {
@@ -37,16 +35,16 @@ internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IPro
 
         if (kept.FirstOrDefault(k => k.Treatment.Protect && !k.Replaced) is { } first)
         {
-            throw new MachinesException($"{first.Title}: protected, and the program has it no longer; it is not deleted");
+            throw new MachinesException($"{first.Title}: protected, and no longer in the program; it is not deleted");
         }
     }
 
     /// <summary>
-    /// Deletes one whose successor is to be made after that, and before it all that its end would have replaced too: an input of them
-    /// comes from it that no provider can change.
+    /// Deletes a resource before its replacement is created. First deletes the dependents that must be replaced too, because they take an
+    /// immutable input from it.
     /// </summary>
-    /// <param name="isRegistered">What was seen in this run already does not rest on it any more.</param>
-    /// <param name="goOn">Throws where nothing more may begin.</param>
+    /// <param name="isRegistered">Resources already registered in this run no longer depend on the old one.</param>
+    /// <param name="goOn">Throws if no new operation may start.</param>
     public async Task<ResourceState> BeforeReplacementAsync(ResourceState old, Func<string, bool> isRegistered, Action goOn)
     {
         var going = new HashSet<string?> { old.Urn };
@@ -123,7 +121,7 @@ internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IPro
         log.Did("-", resource.Title, "deleted", clock.Elapsed);
     }
 
-    /// <summary>What rests on another one before it; else the last made first.</summary>
+    /// <summary>Dependents first; otherwise newest first.</summary>
     private static List<ResourceState> InOrder(IEnumerable<ResourceState> resources)
     {
         var left = resources.OrderByDescending(r => r.Order).ToList();

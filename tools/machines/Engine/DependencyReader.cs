@@ -6,7 +6,7 @@ using Pulumi.Utilities;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>Which resources the arguments of another one come from. The SDK tells its engine, and not its mocks.</summary>
+/// <summary>Finds the resources that a resource's arguments depend on. The SDK reports them to its engine but not to mocks.</summary>
 internal static class DependencyReader
 {
     private const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
@@ -14,7 +14,7 @@ internal static class DependencyReader
     private static readonly ConcurrentDictionary<Type, IReadOnlyList<(string Name, Func<object, object?> Get)>> Members = new();
     private static readonly ConcurrentDictionary<Type, MethodInfo?> Readers = new();
 
-    /// <summary>By the name of the input; all of them are known, or never will be in this run.</summary>
+    /// <summary>Dependencies by input name. Each input has resolved by now, or stays unknown in this run.</summary>
     public static async Task<IReadOnlyDictionary<string, HashSet<Resource>>> OfInputsAsync(ResourceArgs args)
     {
         var all = new Dictionary<string, HashSet<Resource>>();
@@ -98,7 +98,7 @@ internal static class DependencyReader
            where member is PropertyInfo or FieldInfo
            let input = member.GetCustomAttribute<InputAttribute>()
            where input is not null
-           // Its name is the SDK's own affair.
+           // Name is internal, so use reflection.
            let name = (string)typeof(InputAttribute).GetProperty("Name", All)!.GetValue(input)!
            select (name, Getter(member)),
     ]);

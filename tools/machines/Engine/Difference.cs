@@ -3,11 +3,11 @@ using System.Text.Json.Nodes;
 namespace MySqlHa.Machines.Engine;
 
 /// <summary>
-/// What a program's options say of differences, by paths: <c>tags.Name</c>; <c>triggers[*]</c> and <c>triggers</c> are the same.
+/// Applies diff options to property paths like <c>tags.Name</c>; <c>triggers[*]</c> and <c>triggers</c> are the same.
 /// </summary>
 internal static class Difference
 {
-    /// <summary>What is ignored is as it was; something new there is left out.</summary>
+    /// <summary>Restores the old values at ignored paths, and drops values that are new there.</summary>
     public static JsonObject WithIgnored(JsonObject wanted, JsonObject old, IEnumerable<string> paths)
     {
         var inputs = wanted.DeepClone().AsObject();
@@ -19,7 +19,7 @@ internal static class Difference
         return inputs;
     }
 
-    /// <summary>Whether a change of these top-level inputs is one at this path; <c>*</c>: at any.</summary>
+    /// <summary>Whether the changed top-level inputs differ at this path; <c>*</c> matches any change.</summary>
     public static bool At(string path, IReadOnlyList<string> changed, JsonObject old, JsonObject wanted)
     {
         var steps = Steps(path);

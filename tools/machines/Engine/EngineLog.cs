@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>Progress for people, a line for each thing that happened, as Pulumi writes it; and the count of all.</summary>
+/// <summary>Prints progress like Pulumi, one line per event, and counts the outcomes.</summary>
 public sealed class EngineLog(TextWriter writer)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _counts = [];
 
-    /// <summary>How often each word was said: created, updated, replaced, deleted, unchanged, retained.</summary>
+    /// <summary>How often an outcome occurred: created, updated, replaced, deleted, unchanged, retained.</summary>
     public int Count(string word)
     {
         lock (_lock)
@@ -33,7 +33,7 @@ public sealed class EngineLog(TextWriter writer)
         }
     }
 
-    /// <summary>What a resource said for itself.</summary>
+    /// <summary>Prints a line of a resource's own output.</summary>
     public void Said(string title, string text) => Line($"    {title}: {text}");
 
     public void Line(string text)

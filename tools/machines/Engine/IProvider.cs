@@ -2,16 +2,18 @@ using System.Text.Json.Nodes;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>What makes resources of some type. Each act is over, or has failed, when its task ends.</summary>
+/// <summary>Manages resources of one type. Each operation has finished or failed when its task ends.</summary>
 public interface IProvider
 {
-    /// <summary>Whether a change of this input can only be had by another resource.</summary>
+    /// <summary>Whether changing this input requires a replacement.</summary>
     bool MustReplace(string input, ResourceState old, JsonObject inputs);
 
-    /// <summary>Outputs are what it adds to the inputs. Throws <see cref="UnfinishedException"/> where it is there all the same.</summary>
+    /// <summary>
+    /// Returns the outputs beyond the inputs. Throws <see cref="UnfinishedException"/> if the resource exists despite a failure.
+    /// </summary>
     Task<(string Id, JsonObject Outputs)> CreateAsync(string name, JsonObject inputs, StateFile state, CancellationToken cancellation);
 
-    /// <summary>Throws <see cref="UnfinishedException"/> where the new inputs are the resource's all the same.</summary>
+    /// <summary>Throws <see cref="UnfinishedException"/> if the new inputs took effect despite a failure.</summary>
     Task<JsonObject> UpdateAsync(ResourceState old, JsonObject inputs, CancellationToken cancellation);
 
     /// <summary>Idempotent.</summary>
@@ -20,6 +22,6 @@ public interface IProvider
     /// <summary>For a refresh: inputs and outputs as they are now; null: it is gone.</summary>
     Task<ResourceState?> ReadAsync(ResourceState old);
 
-    /// <summary>Outputs that a preview can tell of a resource that would be changed in place.</summary>
+    /// <summary>The outputs that are known in the preview of an in-place update.</summary>
     JsonObject Foreseen(ResourceState old) => [];
 }

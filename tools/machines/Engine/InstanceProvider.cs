@@ -4,15 +4,15 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary><c>aws:ec2/instance:Instance</c>: a machine. Made, as on EC2, when it boots, whether its sshd answers or not.</summary>
+/// <summary><c>aws:ec2/instance:Instance</c>: a machine. As on EC2, creation ends at boot, without waiting for sshd.</summary>
 /// <param name="network">The network that the machines are in; its first address is the host's.</param>
-/// <param name="faults">What is wrong with a machine from its first boot, by the name of its node.</param>
+/// <param name="faults">Faults to inject from the first boot, by node name.</param>
 public sealed class InstanceProvider(
     MachinePlace place, MachineRoot root, string network, IReadOnlyDictionary<string, MachineFault> faults) : IProvider
 {
     private const int DefaultRootGigabytes = 8;
 
-    // What EC2 changes on a machine that is there.
+    // Inputs that EC2 updates in place.
     private static readonly string[] Changeable =
     [
         "tags", "vpcSecurityGroupIds", "metadataOptions", "disableApiTermination", "monitoring", "iamInstanceProfile", "instanceType",
@@ -78,7 +78,7 @@ public sealed class InstanceProvider(
         ["primaryNetworkInterfaceId"] = string.Create(CultureInfo.InvariantCulture, $"eni-{id[2..]}"),
     };
 
-    /// <summary>The program calls the machine of a node after it, with this ending.</summary>
+    /// <summary>The program names a machine after its node, with this suffix.</summary>
     private static string NodeOf(string name) => name.EndsWith("-machine", StringComparison.Ordinal) ? name[..^"-machine".Length] : name;
 
     private static IReadOnlyList<string> PublicKeys(JsonObject inputs, StateFile state)

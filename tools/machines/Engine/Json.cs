@@ -8,10 +8,10 @@ using Pulumi;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>Between what mocks see (numbers as double, immutable lists and maps, assets) and what a state file keeps.</summary>
+/// <summary>Converts between mock values (numbers as double, immutable lists and maps, assets) and the state file's JSON.</summary>
 internal static class Json
 {
-    /// <summary>The marks of an asset in a state file: its text or path, and the hash of its content.</summary>
+    /// <summary>The keys of an asset in a state file: its text or path, and the hash of its content.</summary>
     public const string AssetText = "asset:text";
     public const string AssetPath = "asset:path";
     public const string AssetHash = "asset:hash";
@@ -26,7 +26,7 @@ internal static class Json
         AssetOrArchive asset => FromAsset(asset),
         IDictionary map => FromMap(map),
         IEnumerable list => new JsonArray([.. list.Cast<object?>().Select(From)]),
-        _ => throw new InvalidOperationException($"{value.GetType().FullName} is nothing that a state can keep"),
+        _ => throw new InvalidOperationException($"{value.GetType().FullName} cannot be stored in the state"),
     };
 
     public static JsonObject FromInputs(ImmutableDictionary<string, object> inputs) => FromMap(inputs);
@@ -75,7 +75,7 @@ internal static class Json
 
     private static JsonObject FromAsset(AssetOrArchive asset)
     {
-        // The SDK keeps it to itself, under this name; a provider gets it by the wire.
+        // Value is internal in the SDK, so use reflection. A real provider receives it over RPC.
         var value = (string)typeof(AssetOrArchive).GetProperty("Value", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(asset)!;
         return asset is StringAsset
             ? new JsonObject { [AssetText] = value, [AssetHash] = Hash(Encoding.UTF8.GetBytes(value)) }

@@ -3,7 +3,7 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>On this machine.</summary>
+/// <summary>Runs commands on this machine.</summary>
 public sealed class LocalCommandProvider(EngineLog log) : CommandProvider("command:local:Command", log)
 {
     protected override Task<ShellResult> RunAsync(

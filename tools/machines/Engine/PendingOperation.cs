@@ -1,5 +1,5 @@
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>Something that was begun: what a killed run leaves in the state.</summary>
+/// <summary>An operation in progress. A killed run leaves it in the state.</summary>
 /// <param name="Verb">creating, updating or deleting.</param>
 public sealed record PendingOperation(string Urn, string Verb);

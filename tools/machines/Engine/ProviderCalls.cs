@@ -16,7 +16,7 @@ internal static class ProviderCalls
         {
             case "aws:ssm/getParameter:getParameter":
                 var name = (string)arguments["name"];
-                // Every image is the one root that machines start from. The same name, the same id.
+                // All images map to the shared machine root. The id is a hash of the name.
                 var image = "ami-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..17];
                 return ImmutableDictionary<string, object>.Empty
                     .Add("id", name).Add("name", name).Add("value", image).Add("insecureValue", image).Add("type", "String");
@@ -24,7 +24,7 @@ internal static class ProviderCalls
                 return ImmutableDictionary<string, object>.Empty
                     .Add("id", "machines").Add("names", ImmutableArray.Create<object>("machines-a", "machines-b", "machines-c"));
             case "aws:ec2/getVpc:getVpc":
-                // Whichever is asked for, the machines are in the one network of this host.
+                // Every VPC id maps to this host's one network.
                 return ImmutableDictionary<string, object>.Empty.Add("id", arguments["id"]).Add("cidrBlock", "10.0.0.0/8");
             case "aws:ebs/getEbsVolumes:getEbsVolumes":
                 return Ids(state, Volume, arguments);
@@ -47,7 +47,7 @@ internal static class ProviderCalls
             case "aws:ec2/getEips:getEips":
                 return Of("allocationIds", state.Resources.Where(r => r.Type == "aws:ec2/eip:Eip").Select(r => r.Id));
             case "aws:lb/getLbs:getLbs":
-                // One that loses a zone is not replaced here.
+                // A load balancer that loses a zone is not replaced here.
                 return Of("arns", []);
             case "aws:servicequotas/getServiceQuota:getServiceQuota":
                 return ImmutableDictionary<string, object>.Empty.Add("value", 1000.0);
@@ -56,7 +56,7 @@ internal static class ProviderCalls
         }
     }
 
-    /// <summary>By id and by tag; what has any other state than to be there is not known here.</summary>
+    /// <summary>Filters by id and tag only. Resources have no status here.</summary>
     private static ImmutableDictionary<string, object> Ids(StateFile state, string type, ImmutableDictionary<string, object> arguments)
     {
         bool Passes(ResourceState resource, string filter, IReadOnlyList<string> values) => filter switch

@@ -35,7 +35,7 @@ public static class Providers
         return all;
     }
 
-    /// <summary>Those that need no machine of ours.</summary>
+    /// <summary>The providers that need no local machines.</summary>
     public static Dictionary<string, IProvider> Commands(EngineLog log) => new()
     {
         ["command:remote:Command"] = new RemoteCommandProvider(log),

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace MySqlHa.Machines.Engine;
 
 /// <summary>
-/// What has no counterpart on one machine, the network and its firewall above all: only recorded, with an id like the real one. All
-/// machines share one bridge, so what a security group would refuse is not refused here, and nothing answers at a load balancer's name.
+/// Records resources that have no local counterpart, mainly the network and firewall, under realistic ids. All machines share one bridge,
+/// so security groups block nothing, and nothing answers at a load balancer's name.
 /// </summary>
 public sealed class RecordedProvider(string type) : IProvider
 {
@@ -35,7 +35,7 @@ public sealed class RecordedProvider(string type) : IProvider
         string name, JsonObject inputs, StateFile state, CancellationToken cancellation)
     {
         var (prefix, _) = Known[type];
-        // A key pair's id is its name, and the name is made up where the program gives none.
+        // A key pair's id is its name, and the name is generated if the program gives none.
         var keyName = (string?)inputs["keyName"] ?? RecordedProvider.NewId(name + "-")[..(name.Length + 8)];
         var id = prefix.Length > 0 ? NewId(prefix) : keyName;
         var isArn = prefix.StartsWith(Balancing, StringComparison.Ordinal);

@@ -3,7 +3,7 @@ using Pulumi.Utilities;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>A resource that the program asks for, with what its options say.</summary>
+/// <summary>A resource that the program registered, with its options.</summary>
 /// <param name="Parent">Null: the stack.</param>
 internal sealed record Registration(
     string Project, string Stack, string Urn, Resource Resource, Registration? Parent, ResourceArgs Args, ResourceOptions Options,
@@ -13,8 +13,8 @@ internal sealed record Registration(
 
     public string Name { get; } = Resource.GetResourceName();
 
-    /// <summary>URNs that it may have had before, its parents' former ones among them.</summary>
-    /// <param name="isParent">Whether something that was made has this one as its parent: then that parent has no other name.</param>
+    /// <summary>The resource's possible former URNs, including those derived from its parents' aliases.</summary>
+    /// <param name="isParent">Whether an existing resource has this URN as its parent. If so, that parent's aliases are ignored.</param>
     public async Task<IReadOnlyList<string>> AliasesAsync(Func<string, bool> isParent)
     {
         var own = new List<string>();

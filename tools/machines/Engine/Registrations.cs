@@ -4,7 +4,7 @@ using Pulumi;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>Notes each resource with its options as it is registered, by a transformation: the SDK's way to see all of them.</summary>
+/// <summary>Records each resource with its options as it is registered, by a transformation: the SDK's way to see all of them.</summary>
 public sealed class Registrations(string project, string stack)
 {
     private readonly ConcurrentDictionary<Resource, Registration> _all = new(ReferenceEqualityComparer.Instance);
@@ -37,7 +37,7 @@ public sealed class Registrations(string project, string stack)
         return null;
     }
 
-    /// <summary>Mocks are told type and name alone.</summary>
+    /// <summary>Looks up by type and name, which is all that mocks receive.</summary>
     internal Registration Of(string type, string name) => _named.GetValueOrDefault((type, name)) switch
     {
         [var one] => one,
@@ -46,7 +46,7 @@ public sealed class Registrations(string project, string stack)
             $"{ResourceState.TitleOf(type, name)}: two parents have a resource of this type and name, and mocks cannot tell them apart"),
     };
 
-    /// <summary>URNs of the resources that providers make: those themselves, and of a component all below it.</summary>
+    /// <summary>The URNs of the custom resources among these, with components expanded to their descendants.</summary>
     internal IEnumerable<string> Made(IEnumerable<Resource> resources)
     {
         var asked = resources.ToHashSet<Resource>(ReferenceEqualityComparer.Instance);

@@ -3,7 +3,7 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>Over ssh.</summary>
+/// <summary>Runs commands over ssh.</summary>
 public sealed class RemoteCommandProvider(EngineLog log) : CommandProvider("command:remote:Command", log)
 {
     protected override async Task<ShellResult> RunAsync(

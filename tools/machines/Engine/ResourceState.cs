@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>A resource as it was made.</summary>
-/// <param name="Order">Grows with each one made.</param>
-/// <param name="Replaced">Another has taken its place, and it is to be deleted.</param>
+/// <summary>The stored state of a resource.</summary>
+/// <param name="Order">The creation sequence number.</param>
+/// <param name="Replaced">The resource has been replaced and awaits deletion.</param>
 public sealed record ResourceState(
     string Type,
     string Name,
@@ -15,23 +15,23 @@ public sealed record ResourceState(
     int Order,
     bool Replaced = false)
 {
-    /// <summary>Null in a state of before they were kept: type and name say whose it is then.</summary>
+    /// <summary>Null in older state files, in which type and name identify the resource.</summary>
     public string? Urn { get; init; }
 
     /// <summary>The parent's URN; null: the stack.</summary>
     public string? Parent { get; init; }
 
-    /// <summary>URNs of all that it rests on, by its inputs or its options.</summary>
+    /// <summary>URNs of all dependencies, from inputs or options.</summary>
     public IReadOnlyList<string> Dependencies { get; init; } = [];
 
-    /// <summary>URNs of what each input rests on.</summary>
+    /// <summary>URNs of each input's dependencies.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> InputDependencies { get; init; } =
         new Dictionary<string, IReadOnlyList<string>>();
 
-    /// <summary>It is gone already, and another is to take its place.</summary>
+    /// <summary>The resource has been deleted and awaits its replacement.</summary>
     public bool PendingReplacement { get; init; }
 
-    /// <summary>What went wrong after it was made or changed; the next run goes on with it.</summary>
+    /// <summary>An error that occurred after creation or update. The next run resumes the operation.</summary>
     public string? Unfinished { get; init; }
 
     /// <summary>As Pulumi shows a type: <c>aws:ec2:Instance</c> for <c>aws:ec2/instance:Instance</c>.</summary>

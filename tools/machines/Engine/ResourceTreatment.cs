@@ -1,8 +1,6 @@
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>
-/// What a program's options say of a resource, as far as this engine heeds them. Mocks do not see options; a transformation does.
-/// </summary>
+/// <summary>The resource options that this engine supports. Mocks do not see options; a transformation does.</summary>
 public sealed record ResourceTreatment
 {
     public bool IsComponent { get; init; }
@@ -19,6 +17,6 @@ public sealed record ResourceTreatment
     /// <summary>Paths.</summary>
     public IReadOnlyList<string> IgnoreChanges { get; init; } = [];
 
-    /// <summary>The URN of the resource whose end is the end of this one too.</summary>
+    /// <summary>The URN of the resource whose deletion also deletes this one.</summary>
     public string? DeletedWith { get; init; }
 }

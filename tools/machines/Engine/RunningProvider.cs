@@ -3,7 +3,7 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary><c>aws:ec2transitgateway/instanceState:InstanceState</c>: a machine is started where it is off.</summary>
+/// <summary><c>aws:ec2transitgateway/instanceState:InstanceState</c>: starts a machine if it is off.</summary>
 public sealed class RunningProvider(MachinePlace place, MachineRoot root) : IProvider
 {
     public bool MustReplace(string input, ResourceState old, JsonObject inputs) => input == "instanceId";
@@ -22,7 +22,7 @@ public sealed class RunningProvider(MachinePlace place, MachineRoot root) : IPro
 
     public Task DeleteAsync(ResourceState old, CancellationToken cancellation) => Task.CompletedTask;
 
-    /// <summary>What is off is to be started: here the same as to be made anew.</summary>
+    /// <summary>Reports the resource as gone if the machine is off, so that recreating it starts the machine.</summary>
     public Task<ResourceState?> ReadAsync(ResourceState old) =>
         Task.FromResult(Machine.Find(place, old.Id) is { IsRunning: true } ? old : null);
 }

@@ -5,8 +5,8 @@ using MySqlHa.Machines.Hosts;
 namespace MySqlHa.Machines.Engine;
 
 /// <summary>
-/// A connection as <c>Pulumi.Command</c> makes one from its arguments, by this machine's ssh client: dialled until the limit of errors,
-/// the host's key checked where it is given and not otherwise. Commands and copies run over it as sessions.
+/// Emulates a <c>Pulumi.Command</c> connection with the local ssh client. Dials up to the error limit, and checks the host key only if one
+/// is given. Commands and copies run as sessions over it.
 /// </summary>
 public sealed class SshConnection : IDisposable
 {
@@ -50,7 +50,7 @@ public sealed class SshConnection : IDisposable
         }
     }
 
-    /// <summary>Throws, naming the host, where the last attempt allowed has failed.</summary>
+    /// <summary>Throws with the host's name if the last attempt fails.</summary>
     public static async Task<SshConnection> DialAsync(JsonObject connection, CancellationToken cancellation)
     {
         var limit = (int)((double?)connection["dialErrorLimit"] ?? 10);
@@ -59,12 +59,12 @@ public sealed class SshConnection : IDisposable
         {
             for (var (attempt, pause) = (1, 0.1); ; attempt++, pause = Math.Min(pause * 1.5, 5))
             {
-                // The first session, which all others share; it stays in the background until it is told to end.
+                // The master connection, which all sessions share. It stays in the background until disposal.
                 var dialled = await Shell.RunAsync(
                     "bash",
                     [
                         "-c", "log=$1; shift; ssh \"$@\" </dev/null >\"$log\" 2>&1 || { cat \"$log\" >&2; exit 1; }", "dial",
-                        // It passes on a variable of a session only if it might send it itself.
+                        // The master forwards a session's variable only if its own SendEnv allows it.
                         Path.Combine(ssh._folder, "log"), .. ssh._options, "-o", "ControlMaster=yes", "-o", "SendEnv=*", "-f", "-N",
                         .. ssh.Target,
                     ],
@@ -91,16 +91,16 @@ public sealed class SshConnection : IDisposable
     }
 
     /// <summary>Runs a command in the user's login shell.</summary>
-    /// <param name="environment">Sent by ssh itself. Throws where sshd does not take a name, as the provider does.</param>
+    /// <param name="environment">Sent by ssh itself. Throws if sshd rejects a name, as the provider does.</param>
     public async Task<ShellResult> RunAsync(
         string command, JsonObject? environment, string? stdin, Action<string, bool>? line, CancellationToken cancellation)
     {
-        // In its environment and not among its arguments, which anyone on this machine can read.
+        // Pass values in ssh's environment, because any local user can read its arguments.
         var variables = (environment ?? []).Select(p => KeyValuePair.Create(p.Key, (string?)p.Value ?? "")).ToList();
         List<string> options = [.. _options, .. variables.SelectMany(v => new[] { "-o", $"SendEnv={v.Key}" })];
         foreach (var (name, _) in variables)
         {
-            // ssh does not wait for an answer to it; the provider does, and fails.
+            // ssh ignores a rejected variable, but the real provider fails.
             var asked = await Shell.RunAsync(
                 "ssh", [.. options, .. Target, $"printenv {name}"], environment: variables, cancellation: cancellation);
             if (!asked.Good)
@@ -147,7 +147,7 @@ public sealed class SshConnection : IDisposable
         return path;
     }
 
-    /// <summary>The way through a jump host. Its words have no spaces: paths and names of this run.</summary>
+    /// <summary>The ProxyCommand for a jump host. This run's paths and names contain no spaces, so they are not quoted.</summary>
     private string ProxyCommand(JsonObject proxy)
     {
         var (host, port) = ((string)proxy["host"]!, (int)((double?)proxy["port"] ?? 22));

@@ -24,7 +24,7 @@ public static class StackConfiguration
         return all;
     }
 
-    /// <summary>Whether the project asks for a look at what is still there at the beginning of each up.</summary>
+    /// <summary>Whether the project refreshes the state before each up.</summary>
     public static bool Refreshes(string projectFile) =>
         Load(projectFile) is { } root
         && root.Children.TryGetValue("options", out var node) && node is YamlMappingNode options
@@ -40,7 +40,7 @@ public static class StackConfiguration
         }
         catch (YamlException e)
         {
-            throw new MachinesException($"{file} is no YAML: {e.Message}", e);
+            throw new MachinesException($"{file} is not valid YAML: {e.Message}", e);
         }
 
         return yaml.Documents.Count > 0 ? yaml.Documents[0].RootNode as YamlMappingNode : null;
@@ -50,7 +50,7 @@ public static class StackConfiguration
     {
         YamlMappingNode map => map.Children.ToDictionary(p => ((YamlScalarNode)p.Key).Value!, p => Plain(p.Value)),
         YamlSequenceNode list => list.Select(Plain).ToList(),
-        // Unquoted numbers and words of truth are such; a quoted one is text.
+        // Unquoted numbers and booleans keep their types; quoted ones are strings.
         YamlScalarNode { Style: ScalarStyle.Plain, Value: "true" or "false" } flag => flag.Value == "true",
         YamlScalarNode { Style: ScalarStyle.Plain } scalar
             when double.TryParse(scalar.Value, System.Globalization.CultureInfo.InvariantCulture, out var number) => number,

@@ -10,9 +10,9 @@ using Pulumi.Utilities;
 namespace MySqlHa.Machines.Engine;
 
 /// <summary>
-/// Takes the place of Pulumi's engine for the types that a provider is given for: compares what the program registers with what was
-/// made before, and makes, changes or replaces it. What is no longer registered is deleted after the run, last made first.
-/// A failure ends nothing that is under way, and begins nothing new; what was made is kept, so that the next run goes on.
+/// Stands in for Pulumi's engine for the types that have a provider. Compares registered resources with the state, and creates, updates or
+/// replaces them. Unregistered resources are deleted after the run, newest first. After a failure, running operations finish but none
+/// start; the state is kept, so the next run resumes.
 /// </summary>
 /// <param name="call">Answers the providers' functions: the token and the arguments.</param>
 internal sealed class StackEngine(
@@ -20,19 +20,19 @@ internal sealed class StackEngine(
     Func<string, ImmutableDictionary<string, object>, object> call) : IMocks
 {
     private readonly ConcurrentDictionary<string, bool> _registered = new();
-    // What the program has met again, by the order of its making: it may have had another URN until now.
+    // Existing resources that were registered again, keyed by creation order because their URN may have changed.
     private readonly ConcurrentDictionary<int, bool> _met = new();
     private readonly ConcurrentQueue<string> _failures = new();
     private readonly ConcurrentDictionary<string, JsonObject> _outputs = new();
     private readonly List<Task> _underWay = [];
-    // Parents of what was there before this run.
+    // Parents of the resources that existed before this run.
     private readonly HashSet<string> _parents = [.. state.Resources.Select(r => r.Parent).OfType<string>()];
     private bool _closed;
 
     /// <summary>One sentence each.</summary>
     public IReadOnlyList<string> Failures => [.. _failures];
 
-    /// <summary>What the stack has said its outputs are. A secret one is an object with a property <c>secret</c>.</summary>
+    /// <summary>The stack's registered outputs. A secret one is an object with a property <c>secret</c>.</summary>
     public JsonObject Outputs => _outputs.GetValueOrDefault("stack") ?? [];
 
     private Deletion Deletion => new(state, providers, log, preview);
@@ -75,7 +75,7 @@ internal sealed class StackEngine(
         }
     }
 
-    /// <summary>Begins nothing more, and waits for what is under way. A program ends at its first failure, and does not.</summary>
+    /// <summary>Blocks new operations and waits for running ones. The program itself exits at its first failure without waiting.</summary>
     public async Task SettleAsync()
     {
         Task[] underWay;
@@ -104,7 +104,7 @@ internal sealed class StackEngine(
             _ = output.Apply(value => read.TrySetResult(Json.From(value)));
             if (preview)
             {
-                continue; // an unknown one would never come
+                continue; // an unknown output never resolves
             }
 
             var value = await read.Task;
@@ -114,7 +114,7 @@ internal sealed class StackEngine(
         _outputs["stack"] = outputs;
     }
 
-    /// <summary>After a run without failures: deletes what no program wants any more, and what was replaced.</summary>
+    /// <summary>After a successful run, deletes unregistered and replaced resources.</summary>
     public async Task DeleteTheRestAsync(CancellationToken cancellation)
     {
         bool IsWanted(ResourceState resource) => _met.ContainsKey(resource.Order) || _registered.ContainsKey(resource.Urn ?? "");
@@ -126,7 +126,7 @@ internal sealed class StackEngine(
         await Deletion.AllAsync([.. state.Resources.Where(r => r.Replaced || !IsWanted(r))], cancellation);
     }
 
-    /// <summary>Deletes all. Throws before anything is touched where something is protected.</summary>
+    /// <summary>Deletes all resources. Throws before deleting any if one is protected.</summary>
     public async Task DestroyAsync(CancellationToken cancellation)
     {
         var all = state.Resources;
@@ -139,7 +139,7 @@ internal sealed class StackEngine(
         await Deletion.AllAsync(all, cancellation);
     }
 
-    /// <summary>Takes over what is there now, and forgets what is no longer there.</summary>
+    /// <summary>Updates the state from the real resources, and drops those that are gone.</summary>
     public async Task RefreshAsync()
     {
         foreach (var resource in state.Resources.Where(r => !r.PendingReplacement))
@@ -158,7 +158,7 @@ internal sealed class StackEngine(
         }
     }
 
-    /// <summary>Throws where nothing new may begin.</summary>
+    /// <summary>Throws if no new operation may start.</summary>
     private void ThrowIfOver()
     {
         if (_closed || state.IsCut || !_failures.IsEmpty)
@@ -184,7 +184,7 @@ internal sealed class StackEngine(
             return await MakeAsync(provider, wanted, old, "+-", "replaced");
         }
 
-        // What is ignored stays as it was; a replacement, though, is made as the program has it now.
+        // Ignored inputs keep their old values, but a replacement uses the program's current ones.
         var kept = Difference.WithIgnored(inputs, old.Inputs, asked.Treatment.IgnoreChanges);
         var changed = Json.Changed(old.Inputs, kept);
         var now = wanted with { Id = old.Id, Inputs = kept, Outputs = old.Outputs, Order = old.Order };
@@ -254,7 +254,7 @@ internal sealed class StackEngine(
     private async Task<(string? Id, object State)> ReplaceAsync(
         IProvider provider, ResourceState old, ResourceState wanted, IReadOnlyList<string> changed)
     {
-        // To take the protection away and replace it may be one run.
+        // One run may both unprotect and replace a resource.
         if (old.Treatment.Protect && wanted.Treatment.Protect)
         {
             throw new MachinesException($"protected, and a change of {string.Join(", ", changed)} would replace it");
@@ -300,7 +300,7 @@ internal sealed class StackEngine(
     }
 
     private static ImmutableDictionary<string, object> Known(JsonObject inputs, JsonObject outputs) =>
-        // An asset is no value that a program could read back.
+        // A program cannot read an asset back.
         Json.To(inputs).RemoveRange(inputs.Where(p => p.Value is JsonObject map && map.ContainsKey(Json.AssetHash)).Select(p => p.Key))
             .SetItems(Json.To(outputs));
 }

@@ -10,7 +10,7 @@ using Pulumi.Testing;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>One <c>up</c>, <c>preview</c> or <c>destroy</c> of a program, told as Pulumi tells it.</summary>
+/// <summary>One <c>up</c>, <c>preview</c> or <c>destroy</c> of a program, with output like Pulumi's.</summary>
 /// <param name="program">Makes the program's stack. Called anew for each run.</param>
 public sealed class StackRun(
     Func<StackOptions, Stack> program,
@@ -28,18 +28,18 @@ public sealed class StackRun(
     public Func<string, ImmutableDictionary<string, object>, object> Call { get; init; } =
         (token, arguments) => ProviderCalls.Answer(token, arguments, state);
 
-    /// <summary>True: all is as the program wants it (in a preview: nothing but the difference was told).</summary>
+    /// <summary>Returns true on success. A preview only prints the differences.</summary>
     /// <param name="configuration">Keys without the project's name; lists and maps as JSON.</param>
-    /// <param name="refresh">Whether it is looked first at what is still there.</param>
+    /// <param name="refresh">Whether to refresh the state first.</param>
     public async Task<bool> UpAsync(
         IReadOnlyDictionary<string, string> configuration, bool preview, bool refresh, CancellationToken cancellation)
     {
         var clock = Stopwatch.StartNew();
         var log = new EngineLog(writer);
         var registrations = new Registrations(Project, Stack);
-        // A preview looks at what is there too, and keeps nothing of it.
+        // A preview also refreshes, but on a copy of the state.
         var engine = new StackEngine(preview ? state.Copy() : state, providers(log), registrations, log, preview, Call);
-        // By environment: how a program's configuration comes, with an engine and with mocks.
+        // A program reads its configuration from the environment, with an engine and with mocks.
         static string WithBag(string key) => key.Contains(':', StringComparison.Ordinal) ? key : $"{Project}:{key}";
         var bags = configuration.ToDictionary(p => WithBag(p.Key), p => p.Value);
         Environment.SetEnvironmentVariable("PULUMI_CONFIG", JsonSerializer.Serialize(bags));
@@ -53,7 +53,7 @@ public sealed class StackRun(
             }
             else
             {
-                // As Pulumi's engine: after a refresh it says nothing of them.
+                // Like Pulumi's engine, warn of pending operations only without a refresh.
                 WarnOf(state.Pending, log);
             }
 
@@ -72,14 +72,14 @@ public sealed class StackRun(
         {
             await engine.SettleAsync();
             failures.AddRange(engine.Failures);
-            // What the engine did not see fail: the program itself.
+            // Add failures of the program itself, which the engine did not see.
             string[] seen = [SkippedException.Sentence, .. failures];
             failures.AddRange(Sentences(e).Where(s => !seen.Any(f => s.Contains(f, StringComparison.Ordinal))));
         }
 
         if (state.IsCut)
         {
-            return false; // nobody hears of a killed run
+            return false; // a killed run reports nothing
         }
 
         if (failures.Count == 0 && !preview)
@@ -119,7 +119,7 @@ public sealed class StackRun(
         return good;
     }
 
-    /// <summary>The stack's outputs for people: a secret is not shown.</summary>
+    /// <summary>Prints the stack's outputs with secrets hidden.</summary>
     public static void Tell(EngineLog log, JsonObject outputs)
     {
         if (outputs.Count == 0)
@@ -150,7 +150,7 @@ public sealed class StackRun(
         _ => [Sentence(failure.Message)],
     };
 
-    /// <summary>The SDK tells of what a program threw with its type and all its frames; people want to know what it said.</summary>
+    /// <summary>Strips the exception type and stack trace that the SDK adds to a program's error.</summary>
     private static string Sentence(string message)
     {
         if (!message.StartsWith("Running program '", StringComparison.Ordinal) || message.Split(":\n", 2) is not [_, var told])

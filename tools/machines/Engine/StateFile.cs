@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace MySqlHa.Machines.Engine;
 
-/// <summary>What was made, between runs. It holds secrets: the file's mode is 0600, and it is written whole after each change.</summary>
+/// <summary>The state between runs. It holds secrets: the file's mode is 0600, and it is written whole after each change.</summary>
 public sealed class StateFile
 {
     private static readonly JsonSerializerOptions Json = new() { WriteIndented = true };
@@ -14,7 +14,7 @@ public sealed class StateFile
     private readonly List<PendingOperation> _pending = [];
     private int _order;
 
-    /// <param name="path">Null: nothing is written, and all is forgotten with this object.</param>
+    /// <param name="path">Null keeps the state in memory only.</param>
     public StateFile(string? path)
     {
         _path = path;
@@ -38,13 +38,13 @@ public sealed class StateFile
         Outputs = other.Outputs;
     }
 
-    /// <summary>The stack's outputs of the last run that came to its end; secret ones are objects with a property <c>secret</c>.</summary>
+    /// <summary>The stack's outputs of the last completed run; secret ones are objects with a property <c>secret</c>.</summary>
     public JsonObject Outputs { get; private set; } = [];
 
     /// <summary>Whether the run that writes it was killed: nothing more is written, and nothing new may begin.</summary>
     public bool IsCut { get; private set; }
 
-    /// <summary>In the order of their making, with those that wait for their deletion.</summary>
+    /// <summary>The resources in creation order, including those that await deletion.</summary>
     public IReadOnlyList<ResourceState> Resources
     {
         get
@@ -56,7 +56,7 @@ public sealed class StateFile
         }
     }
 
-    /// <summary>What is under way, or was when a run was killed.</summary>
+    /// <summary>Operations in progress, or interrupted by a kill.</summary>
     public IReadOnlyList<PendingOperation> Pending
     {
         get
@@ -68,12 +68,12 @@ public sealed class StateFile
         }
     }
 
-    /// <summary>As it is now, in memory: what happens to the copy does not happen to this one.</summary>
+    /// <summary>An independent in-memory copy.</summary>
     public StateFile Copy() => new(this);
 
     public void Cut() => IsCut = true;
 
-    /// <summary>Whom the program means: by its URN, by one that it had before, or, in an old state, by type and name.</summary>
+    /// <summary>Finds a resource by its URN, by an alias, or, in an old state, by type and name.</summary>
     public ResourceState? Find(string urn, IReadOnlyList<string> aliases)
     {
         lock (_lock)
@@ -85,7 +85,7 @@ public sealed class StateFile
         }
     }
 
-    /// <summary>Something begins. Returned: what ends it, also where it has failed.</summary>
+    /// <summary>Records a pending operation. Dispose the result to clear it, also after a failure.</summary>
     public IDisposable Begin(string urn, string verb)
     {
         var operation = new PendingOperation(urn, verb);
@@ -94,7 +94,7 @@ public sealed class StateFile
     }
 
     /// <summary>
-    /// As Pulumi's state: what was being made may be there without being known, and is kept in mind until somebody says what became of it.
+    /// Like Pulumi, keeps pending creations until someone resolves them, because the resource may exist without being in the state.
     /// </summary>
     public void ForgetPendingChanges()
     {
@@ -104,7 +104,7 @@ public sealed class StateFile
         }
     }
 
-    /// <summary>A new one; what it takes the place of waits for its deletion, or is forgotten where it is gone already.</summary>
+    /// <summary>Adds a resource. The one that it replaces is marked for deletion, or dropped if already deleted.</summary>
     public void Add(ResourceState made, ResourceState? old) => Write(() =>
     {
         if (old is not null)
@@ -119,7 +119,7 @@ public sealed class StateFile
         _resources.Add(Own(made) with { Order = ++_order });
     });
 
-    /// <summary>The same one, changed.</summary>
+    /// <summary>Updates a resource in place.</summary>
     public void Change(ResourceState from, ResourceState to) => Write(() =>
     {
         _ = _resources.RemoveAll(r => r.Order == from.Order);

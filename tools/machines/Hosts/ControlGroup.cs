@@ -26,7 +26,7 @@ internal sealed class ControlGroup(string folder)
         }
     }
 
-    /// <summary>SIGKILL to all at once. Throws where some are left after 20 seconds.</summary>
+    /// <summary>Sends SIGKILL to all processes at once. Throws if any remain after 20 seconds.</summary>
     public async Task KillAsync()
     {
         if (!Directory.Exists(Folder))

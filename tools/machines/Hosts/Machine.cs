@@ -6,8 +6,8 @@ using System.Text.Json;
 namespace MySqlHa.Machines.Hosts;
 
 /// <summary>
-/// One machine: systemd in a container of its own, started from the shared root with a disk of its own on top, at an address on the
-/// place's bridge. What this process does is over at once; a machine runs on when it ends.
+/// One machine: a systemd container with its own disk layered over the shared root, and an address on the place's bridge. The machine keeps
+/// running after this process exits.
 /// </summary>
 public sealed class Machine
 {
@@ -35,7 +35,7 @@ public sealed class Machine
 
     public bool IsRunning => Group.HasProcesses;
 
-    /// <summary>By which the world reaches it; null: it has none, as long as it is stopped and has no Elastic IP.</summary>
+    /// <summary>The public address; null if the machine is stopped and has no Elastic IP.</summary>
     public string? PublicAddress =>
         _addresses.All.FirstOrDefault(a => a.Machine == Record.Id && (a.Elastic is not null || IsRunning))?.Address;
 
@@ -55,7 +55,7 @@ public sealed class Machine
 
     public static Machine? Find(MachinePlace place, string id) => All(place).FirstOrDefault(m => m.Record.Id == id);
 
-    /// <summary>Makes its disk; <see cref="BootAsync"/> is the next step. Throws where the address is taken, as EC2 does.</summary>
+    /// <summary>Creates the disk; <see cref="BootAsync"/> is the next step. Throws if the address is taken, as EC2 does.</summary>
     public static async Task<Machine> CreateAsync(MachinePlace place, MachineRecord record)
     {
         if (All(place).FirstOrDefault(m => m.Record.Address == record.Address) is { } other)
@@ -77,7 +77,7 @@ public sealed class Machine
         return machine;
     }
 
-    /// <summary>Starts it and returns; nothing in it need be up yet.</summary>
+    /// <summary>Starts the machine without waiting for its services.</summary>
     public async Task BootAsync(string root)
     {
         if (IsRunning)
@@ -117,7 +117,7 @@ public sealed class Machine
             await PlugAsync(volume);
         }
 
-        // Its mounts wait for this.
+        // The machine's mounts wait for this file.
         await File.WriteAllTextAsync(RootOf(init) + "/dev/.plugged", "");
         if (Record.Fault == MachineFault.FullDisk)
         {
@@ -125,7 +125,7 @@ public sealed class Machine
         }
     }
 
-    /// <summary>As a power cut: every process ends at once. (What the host's page cache holds is not lost, as it would be.)</summary>
+    /// <summary>Simulates a power cut: kills every process at once. Unlike in a real one, the page cache survives.</summary>
     public async Task PowerOffAsync()
     {
         await Group.KillAsync();
@@ -146,7 +146,7 @@ public sealed class Machine
         await PowerOffAsync();
     }
 
-    /// <summary>Disk and all. Its data volumes stay, without a machine.</summary>
+    /// <summary>Deletes the machine and its root disk. Data volumes are detached and kept.</summary>
     public async Task DeleteAsync()
     {
         await PowerOffAsync();
@@ -174,7 +174,7 @@ public sealed class Machine
     {
         if (FindInit() is not { } init)
         {
-            return; // the next boot brings them
+            return; // the next boot creates the devices
         }
 
         var loop = (await new Volumes(_place).DevicesAsync(Record.Id)).First(d => d.Volume.Id == volume.Id).Loop;
@@ -190,7 +190,7 @@ public sealed class Machine
         }
     }
 
-    /// <summary>Takes them away. Throws where the volume is mounted there.</summary>
+    /// <summary>Removes a volume's devices. Throws if the volume is mounted.</summary>
     public async Task UnplugAsync(VolumeRecord volume)
     {
         if (FindInit() is not { } init)
@@ -209,7 +209,7 @@ public sealed class Machine
         File.Delete(RootOf(init) + Volumes.ById(volume));
     }
 
-    /// <summary>Waits until something greets with ssh's banner on port 22.</summary>
+    /// <summary>Waits for an ssh banner on port 22.</summary>
     public async Task WaitForSshAsync(TimeSpan deadline, CancellationToken cancellation = default)
     {
         if (!await Shell.UntilAsync(() => GreetsAsync(cancellation), deadline, cancellation))
@@ -219,7 +219,7 @@ public sealed class Machine
         }
     }
 
-    /// <summary>Ends its fault. The wrong architecture ends with a boot, the others while it runs.</summary>
+    /// <summary>Removes the injected fault. NoSshd and WrongArchitecture need a reboot.</summary>
     public async Task HealAsync(string root)
     {
         var fault = Record.Fault;
@@ -241,19 +241,19 @@ public sealed class Machine
         }
     }
 
-    /// <summary>The process that is number 1 in the machine, as this host numbers it. Null: it does not run.</summary>
+    /// <summary>The host pid of the machine's init process; null if it is not running.</summary>
     internal int? FindInit() =>
         Group.Processes()
             .Where(pid => IsInit(Status(pid)))
             .Cast<int?>()
             .FirstOrDefault();
 
-    /// <summary>Number 1 of its own, and systemd already: before that, its root may still be the host's.</summary>
+    /// <summary>Whether the process is pid 1 in its namespace and already systemd. Before that, its root may still be the host's.</summary>
     private static bool IsInit(string[] status) =>
         status.Contains("Name:\tsystemd")
         && status.FirstOrDefault(l => l.StartsWith("NSpid:", StringComparison.Ordinal))?.Split('\t') is [_, _, .., "1"];
 
-    /// <summary>A machine's own files, as this host reaches them.</summary>
+    /// <summary>The host path of a machine's root file system.</summary>
     private static string RootOf(int init) => Path.Combine("/proc", init.ToString(CultureInfo.InvariantCulture), "root");
 
     private static string[] Status(int pid)
@@ -306,7 +306,7 @@ public sealed class Machine
         }
     }
 
-    /// <summary>What cloud-init reads at the first boot: the folder of a NoCloud data source.</summary>
+    /// <summary>Writes the NoCloud data source that cloud-init reads at the first boot.</summary>
     private void Seed()
     {
         var seed = Path.Combine(Folder, "seed");
@@ -323,12 +323,12 @@ public sealed class Machine
         File.SetUnixFileMode(seed, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
-    /// <summary>A disk that is still mounted by a machine that is just ending must not be mounted a second time.</summary>
+    /// <summary>Waits until a stopping machine has released its disk, which must not be mounted twice.</summary>
     private async Task ReleasedAsync()
     {
         if (!await Shell.UntilAsync(async () => !IsRunning && await Volumes.LoopAsync(RootImage) is null, TimeSpan.FromSeconds(20)))
         {
-            throw new MachinesException($"{Record.Name} does not let go of its disk {RootImage}");
+            throw new MachinesException($"{Record.Name} does not release its disk {RootImage}");
         }
 
         Group.Remove();

@@ -1,6 +1,6 @@
 namespace MySqlHa.Machines.Hosts;
 
-/// <summary>What is wrong with a machine from its first boot on, until it is healed.</summary>
+/// <summary>A fault injected into a machine from its first boot until it is healed.</summary>
 public enum MachineFault
 {
     None,

@@ -4,15 +4,15 @@ using System.Net;
 namespace MySqlHa.Machines.Hosts;
 
 /// <summary>
-/// A bridge that all machines of a place hang on, and an nft table by which they reach the world behind this host's address. Nothing
-/// else of the host's network is touched, but for forwarding, which is switched off again with the last bridge of any place.
+/// A bridge for all machines of a place, and an nft table for outbound NAT. The only other change to the host's network is IP forwarding,
+/// which is switched off again when the last bridge of any place is removed.
 /// </summary>
 public sealed class MachineNetwork(MachinePlace place)
 {
     private const string Forwarding = "/proc/sys/net/ipv4/ip_forward";
     private const string Prefix = "mha";
 
-    /// <summary>Of the nft table: private addresses by public ones.</summary>
+    /// <summary>The nft map from public to private addresses.</summary>
     internal const string PublicMap = "public";
 
     private string ForwardingWasOff => Path.Combine(place.Home, "forwarding-was-off");
@@ -34,8 +34,8 @@ public sealed class MachineNetwork(MachinePlace place)
     }
 
     /// <summary>
-    /// A /16 under 10/8 of which this host has no address: what a run that was killed left behind may keep its own. Two that ask at
-    /// the same time begin at different ones.
+    /// Finds a /16 in 10/8 that this host does not use; a killed run may still hold one. Concurrent processes start searching at different
+    /// ranges.
     /// </summary>
     public static async Task<IPNetwork> FreeAsync()
     {
@@ -49,7 +49,7 @@ public sealed class MachineNetwork(MachinePlace place)
             ?? throw new MachinesException($"this host has addresses of each network 10.{First}.0.0/16 to 10.{First + Count - 1}.0.0/16");
     }
 
-    /// <summary>Idempotent. Throws where another interface of this host has addresses of the network.</summary>
+    /// <summary>Idempotent. Throws if another interface of this host has addresses of the network.</summary>
     public async Task UpAsync(IPNetwork network)
     {
         if (IsUp)
@@ -99,7 +99,7 @@ public sealed class MachineNetwork(MachinePlace place)
             """);
         if (!rules.Good)
         {
-            throw new MachinesException($"nft took no masquerade for {network}: {rules.LastLine}");
+            throw new MachinesException($"nft rejected the masquerade rule for {network}: {rules.LastLine}");
         }
     }
 

@@ -4,8 +4,8 @@ using System.Text;
 namespace MySqlHa.Machines.Hosts;
 
 /// <summary>
-/// Where the machines of one stack are kept, and what everything of them outside of that folder is called: bridge, links, nft table,
-/// control group. The name comes from the folder, so two stacks never meet.
+/// The folder of one stack's machines, and the name of their bridge, links, nft table and control group. The name derives from the folder,
+/// so two stacks do not collide.
 /// </summary>
 public sealed class MachinePlace
 {
@@ -28,14 +28,14 @@ public sealed class MachinePlace
 
     public string SettingsFile => Path.Combine(Home, "stack.json");
 
-    /// <summary>The control group above those of the machines. On a host of both versions, in the hierarchy of version 2.</summary>
+    /// <summary>The parent of the machines' control groups. On a hybrid host, in the cgroup v2 hierarchy.</summary>
     public string ControlGroup => Path.Combine(
         Directory.Exists("/sys/fs/cgroup/unified") ? "/sys/fs/cgroup/unified" : "/sys/fs/cgroup", Name);
 
-    /// <summary>On a host of both versions: the same groups, without processes, which systemd-nspawn makes in that of version 1.</summary>
+    /// <summary>On a hybrid host, the empty copies of the groups that systemd-nspawn creates in the cgroup v1 hierarchy.</summary>
     public string MirroredGroup => Path.Combine("/sys/fs/cgroup/systemd", Name);
 
-    /// <summary>Only one command at a time may change machines. Throws at once where another one does.</summary>
+    /// <summary>Only one command at a time may change machines. Throws at once if another holds the lock.</summary>
     public IDisposable Lock()
     {
         _ = Directory.CreateDirectory(Home);
@@ -45,7 +45,7 @@ public sealed class MachinePlace
         }
         catch (IOException)
         {
-            throw new MachinesException($"another command works on the machines in {Home}: wait for its end");
+            throw new MachinesException($"another command is using the machines in {Home}: wait until it finishes");
         }
     }
 }

@@ -1,14 +1,15 @@
 namespace MySqlHa.Machines.Hosts;
 
 /// <summary>
-/// The root that machines start from. It is made for the first machine and takes a minute: a wrong configuration is refused before.
+/// The root file system that machines boot from. Building it takes a minute, so it is deferred to the first machine, after the
+/// configuration is validated.
 /// </summary>
 /// <param name="repository">The folder with <c>tools/machine-root</c>.</param>
 public sealed class MachineRoot(string repository)
 {
     private readonly Lazy<Task<string>> _folder = new(() => RunAsync(repository, "--where"));
 
-    /// <summary>Where it is. Throws with the one sentence that says why machines cannot run here.</summary>
+    /// <summary>The root's folder. Throws with the reason if machines cannot run here.</summary>
     public Task<string> FolderAsync() => _folder.Value;
 
     /// <summary>Installs the programs that the root, volumes and networks need. Throws as <see cref="FolderAsync"/>.</summary>

@@ -1,6 +1,6 @@
 namespace MySqlHa.Machines.Hosts;
 
-/// <summary>What could not be done, in one sentence for the person who asked.</summary>
+/// <summary>An error with a one-sentence message for the user.</summary>
 public sealed class MachinesException : Exception
 {
     public MachinesException(string message)

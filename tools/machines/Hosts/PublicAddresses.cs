@@ -5,12 +5,12 @@ using System.Text.Json;
 namespace MySqlHa.Machines.Hosts;
 
 /// <summary>
-/// The public addresses of a place, as on EC2: a machine gets one when it starts, another each time, and has none while it is stopped;
-/// an Elastic IP stays, and takes the place of the other. They lead to a machine by an nft map and are unknown to it.
+/// The public addresses of a place, as on EC2: a machine gets a new one at each start and has none while stopped. An Elastic IP replaces
+/// that address and persists. An nft map translates them, so the machine does not see them.
 /// </summary>
 public sealed class PublicAddresses(MachinePlace place)
 {
-    // The last ones of the machines' own network: whatever becomes of an address, nothing sent to it leaves this host.
+    // Taken from the end of the machines' own network, so that traffic to them never leaves this host.
     private const int First = 100, Count = 150;
 
     private static readonly Lock Gate = new();
@@ -35,7 +35,7 @@ public sealed class PublicAddresses(MachinePlace place)
         }
     }
 
-    /// <summary>Leads an Elastic IP to a machine, stopped or not; null: to none. Idempotent.</summary>
+    /// <summary>Associates an Elastic IP with a machine, stopped or not; null disassociates it. Idempotent.</summary>
     public async Task AssociateAsync(string elastic, string? machine)
     {
         var held = All.FirstOrDefault(a => a.Elastic == elastic)
@@ -128,7 +128,7 @@ public sealed class PublicAddresses(MachinePlace place)
         Write(address);
     }
 
-    /// <summary>No word of one that is not in the map.</summary>
+    /// <summary>Ignores an address that is not in the map.</summary>
     private async Task UnmapAsync(PublicAddress address) => _ = await Shell.RunAsync(
         "nft", ["delete", "element", "ip", place.Name, MachineNetwork.PublicMap, $"{{ {address.Address} }}"]);
 

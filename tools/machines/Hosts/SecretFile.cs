@@ -1,6 +1,6 @@
 namespace MySqlHa.Machines.Hosts;
 
-/// <summary>Files for nobody else's eyes: mode 0600 from their first byte on.</summary>
+/// <summary>Writes files that have mode 0600 from creation.</summary>
 internal static class SecretFile
 {
     public static async Task WriteAsync(string path, string text)

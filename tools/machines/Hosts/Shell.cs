@@ -3,13 +3,13 @@ using System.Text;
 
 namespace MySqlHa.Machines.Hosts;
 
-/// <summary>Programs of this machine, by the machine's own path.</summary>
+/// <summary>Runs programs from this machine's PATH.</summary>
 public static class Shell
 {
     /// <summary>Runs a program to its end.</summary>
-    /// <param name="input">Its standard input; null: nothing is there to read.</param>
+    /// <param name="input">Standard input; null: empty.</param>
     /// <param name="line">Called with each line as it comes, true for standard error.</param>
-    /// <param name="environment">Beside that of this process.</param>
+    /// <param name="environment">Added to this process's environment.</param>
     public static async Task<ShellResult> RunAsync(
         string program,
         IEnumerable<string> arguments,
@@ -53,7 +53,7 @@ public static class Shell
         }
     }
 
-    /// <summary>As <see cref="RunAsync"/>; throws with the program's last words where it does not end with 0.</summary>
+    /// <summary>As <see cref="RunAsync"/>; throws with the program's last line on a non-zero exit code.</summary>
     public static async Task<string> MustAsync(string program, params string[] arguments)
     {
         var result = await RunAsync(program, arguments);
@@ -62,7 +62,7 @@ public static class Shell
             : throw new MachinesException($"{program} {string.Join(' ', arguments)}: {result.LastLine}");
     }
 
-    /// <summary>Looks again every 50 ms until something is so. False: the deadline came first.</summary>
+    /// <summary>Polls a condition every 50 ms. Returns false on timeout.</summary>
     public static async Task<bool> UntilAsync(Func<Task<bool>> so, TimeSpan deadline, CancellationToken cancellation = default)
     {
         var clock = Stopwatch.StartNew();
@@ -90,7 +90,7 @@ public static class Shell
         }
         catch (IOException)
         {
-            // It ended without reading all of it; its exit code tells.
+            // The program exited without reading all input. Its exit code shows any failure.
         }
     }
 

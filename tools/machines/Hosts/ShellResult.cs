@@ -7,7 +7,7 @@ public sealed record ShellResult(int ExitCode, string Out, string Error)
 {
     public bool Good => ExitCode == 0;
 
-    /// <summary>Its last word, for a sentence: the last line of its errors, else of its output.</summary>
+    /// <summary>For error messages: the last line of standard error, or else of standard output.</summary>
     public string LastLine =>
         (Error.Trim().Length > 0 ? Error : Out).Trim().Split('\n')[^1] is { Length: > 0 } line ? line : $"exit code {ExitCode}";
 }

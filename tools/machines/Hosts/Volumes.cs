@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace MySqlHa.Machines.Hosts;
 
 /// <summary>
-/// Data volumes: each a disk of its own, a loop device over a sparse file. They live apart from the machines and outlast them. A
-/// machine sees one under the two names it has on EC2: the NVMe device's, and the one by the volume's id.
+/// Data volumes: loop devices over sparse files, which outlive the machines. As on EC2, a machine sees a volume under two names: the NVMe
+/// device, and a path with the volume's id.
 /// </summary>
 public sealed class Volumes(MachinePlace place)
 {
@@ -26,7 +26,7 @@ public sealed class Volumes(MachinePlace place)
         Resize(id, gigabytes);
     }
 
-    /// <summary>Larger only, as on EC2.</summary>
+    /// <summary>Volumes can only grow, as on EC2.</summary>
     public void Resize(string id, int gigabytes)
     {
         using var image = new FileStream(Image(id), FileMode.OpenOrCreate, FileAccess.Write);
@@ -57,7 +57,7 @@ public sealed class Volumes(MachinePlace place)
         File.Delete(Record(id));
     }
 
-    /// <summary>Notes whose it is. The devices come with <see cref="DevicesAsync"/>.</summary>
+    /// <summary>Records the attachment. <see cref="DevicesAsync"/> creates the devices.</summary>
     public VolumeRecord Give(string id, string machine)
     {
         var volume = Find(id) ?? throw new MachinesException($"there is no volume {id}");
@@ -73,7 +73,7 @@ public sealed class Volumes(MachinePlace place)
         return volume;
     }
 
-    /// <summary>Idempotent. Nothing on the machine may use it any more.</summary>
+    /// <summary>Detaches a volume that the machine no longer uses. Idempotent.</summary>
     public async Task TakeAsync(string id)
     {
         if (Find(id) is { } volume)
@@ -83,7 +83,7 @@ public sealed class Volumes(MachinePlace place)
         }
     }
 
-    /// <summary>The loop device of each volume of a machine, made where it was not there.</summary>
+    /// <summary>The loop device of each volume of a machine, created if missing.</summary>
     public async Task<IReadOnlyList<(VolumeRecord Volume, string Loop)>> DevicesAsync(string machine)
     {
         var devices = new List<(VolumeRecord, string)>();

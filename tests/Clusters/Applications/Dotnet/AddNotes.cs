@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore.Migrations;
 
 namespace Orders;
 
-/// <summary>What a new version of the shop needs: a column more in a table that is there, and a table.</summary>
+/// <summary>A migration that adds a column to an existing table, and a new table.</summary>
 [DbContext(typeof(ShopContext))]
 [Migration("20260101000000_AddNotes")]
 internal sealed class AddNotes : Migration

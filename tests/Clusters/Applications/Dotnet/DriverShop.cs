@@ -2,7 +2,7 @@ using MySqlConnector;
 
 namespace Orders;
 
-/// <summary>With MySqlConnector and its pool.</summary>
+/// <summary>Uses MySqlConnector and its pool.</summary>
 internal sealed class DriverShop(string connections) : IShop
 {
     private const string Name = "dotnet";

@@ -2,7 +2,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Orders;
 
-/// <summary>With EF Core, which runs a transaction again by itself and looks whether the first one was committed after all.</summary>
+/// <summary>Uses EF Core, which retries a transaction after checking whether the first attempt was committed.</summary>
 internal sealed class EntityShop : IShop
 {
     private const string Name = "efcore";

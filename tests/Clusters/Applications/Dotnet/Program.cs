@@ -17,11 +17,11 @@ var connections = new MySqlConnectionStringBuilder
     SslMode = MySqlSslMode.Required,
 }.ConnectionString;
 
-// What the driver raised, whatever EF Core has put around it. A connection that ended is an IOException now and then, and an
-// InvalidOperationException to a transaction that is about to commit.
-static Exception? OfTheDriver(Exception? e) =>
+// Unwraps the driver's exception from those of EF Core. A lost connection sometimes raises an IOException, or an InvalidOperationException
+// if a transaction is about to commit.
+static Exception? FindDriverError(Exception? e) =>
     e is null or MySqlException or IOException or InvalidOperationException { Source: "MySqlConnector" } ? e
-        : OfTheDriver(e.InnerException);
+        : FindDriverError(e.InnerException);
 
 IShop shop = args switch
 {
@@ -36,10 +36,10 @@ for (var number = 1L; ;)
         await shop.TakeOrderAsync(number);
         Console.WriteLine(number++);
     }
-    catch (Exception e) when (OfTheDriver(e) is { } error)
+    catch (Exception e) when (FindDriverError(e) is { } error)
     {
-        var told = error is MySqlException { Number: > 0 } known ? $"{known.Number}" : error.GetType().Name;
-        await Console.Error.WriteLineAsync($"error {told} {error.Message}");
+        var code = error is MySqlException { Number: > 0 } known ? $"{known.Number}" : error.GetType().Name;
+        await Console.Error.WriteLineAsync($"error {code} {error.Message}");
         await Task.Delay(100);
     }
 }

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
-/// <summary>A leader whose log goes to a folder of backups, with a base copy of its first, empty data; and restores of it.</summary>
+/// <summary>A leader that archives its log to a folder, with a base copy of its initial, empty data. Also runs restores.</summary>
 internal sealed class ArchivedServer : IAsyncDisposable
 {
     private readonly BackupKeys _keys = new([BackupKey.Make()]);
@@ -25,7 +25,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
 
     public string Store => Path.Combine(Home, "store");
 
-    /// <summary>Has what <see cref="RestoreAsync"/> made.</summary>
+    /// <summary>The parent of the directories that <see cref="RestoreAsync"/> creates.</summary>
     public string Restored => Path.Combine(Home, "restored");
 
     public TestNode Node { get; private set; }
@@ -52,16 +52,14 @@ internal sealed class ArchivedServer : IAsyncDisposable
 
     public BackupVault Vault(string? store = null) => new(new FolderStorage(store ?? Store), _keys, Cluster);
 
-    /// <summary>The next leader: here the same server, which archives from its log what the archive lacks.</summary>
+    /// <summary>Simulates a new leader on the same server, which archives the transactions that the archive lacks.</summary>
     public void Lead(long epoch, TestNode? successor = null)
     {
         Node = successor ?? _node;
         _archiver = new LogArchiver(Vault(), new LogCutter(Node.Options.DataDirectory), epoch, "8.4.0", TimeProvider.System);
     }
 
-    /// <summary>
-    /// Runs the statements, one after the other over one connection, and archives what they committed. Returns the GTID set then.
-    /// </summary>
+    /// <summary>Runs the statements in order on one connection, archives their transactions and returns the executed GTID set.</summary>
     public async Task<GtidSet> DoAsync(params string[] statements)
     {
         await Node.ClientDoesAsync(statements);
@@ -99,7 +97,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
         new ArchiveReader(Vault(store)).PlanAsync(
             RestorePoint.Parse(point, before, out var why) ?? throw new ArgumentException(why), null, TestNode.Within(120));
 
-    /// <summary>Into a new directory, by small batches, so that there are several.</summary>
+    /// <summary>Restores into a new directory. Batches are small, so that there are several.</summary>
     public async Task<(string Directory, ImmutableArray<string> Notes)> RestoreAsync(
         RestorePlan plan, string? store = null, long batchLength = 20_000)
     {
@@ -108,7 +106,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
         return (directory, await run.RunAsync(plan, new Progress<RestoreProgress>(), TestNode.Within(600)));
     }
 
-    /// <summary>What a query says on restored data, over a server that asks for no password.</summary>
+    /// <summary>Runs a query on restored data, using a server that needs no password.</summary>
     public async Task<ImmutableArray<Row>> AskAsync(string directory, string query)
     {
         var options = new MysqldOptions
@@ -137,7 +135,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
         Directory.Delete(Home, recursive: true);
     }
 
-    /// <summary>A server that rests can be copied as files.</summary>
+    /// <summary>Creates a base copy from the files of a stopped server.</summary>
     private async Task CopyAsync(string data)
     {
         var scratch = Path.Combine(Home, "scratch");

@@ -9,9 +9,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
-/// <summary>
-/// Restores of a real server's archived log: what was there at a moment is there again, and what is missing is never passed over.
-/// </summary>
+/// <summary>Point-in-time restores from a real server's archived log. The data must match, and a gap must never be skipped.</summary>
 [Collection(RealMysqld.RealMysqld.Name)]
 public sealed class RestoringTests(MysqldTemplate template)
 {
@@ -29,7 +27,7 @@ public sealed class RestoringTests(MysqldTemplate template)
             "CREATE EVENT shop.tidy ON SCHEDULE EVERY 1 DAY DO DELETE FROM shop.orders WHERE id < 0",
             "CREATE EVENT shop.off ON SCHEDULE EVERY 1 DAY DISABLE DO DELETE FROM shop.orders WHERE id < 0");
 
-        // A session whose clock is in 2030 hides nothing that was committed behind it.
+        // A session whose clock is in 2030 must not hide later commits.
         _ = await server.DoAsync("SET TIMESTAMP = 1893456000", Insert("future"), "SET TIMESTAMP = DEFAULT", Insert("present"));
         var early = await SumsAsync(server);
         var moment = DateTimeOffset.UtcNow;
@@ -42,7 +40,7 @@ public sealed class RestoringTests(MysqldTemplate template)
         _ = await server.DoAsync($"INSERT INTO shop.large VALUES (1, REPEAT('x', {Mebibytes60}))"); // over several objects
         _ = await server.DoAsync("SET SESSION gtid_next = 'AUTOMATIC:nightly'", Insert("tagged"));
 
-        // The next leader, and a late object of the one before with the same transactions.
+        // A new leader, and a late object from the previous leader with the same transactions.
         var late = await server.LastObjectAsync();
         server.Lead(2);
         var last = await server.DoAsync(Insert("of the next leader"));
@@ -76,13 +74,13 @@ public sealed class RestoringTests(MysqldTemplate template)
             "CREATE EVENT shop.tidy ON SCHEDULE EVERY 1 DAY DO DELETE FROM shop.orders WHERE id < 0",
             "CREATE EVENT shop.off ON SCHEDULE EVERY 1 DAY DISABLE DO DELETE FROM shop.orders WHERE id < 0",
             "CREATE VIEW shop.seen AS SELECT id, MD5('') AS hash FROM shop.orders");
-        _ = (await server.Node.Server.SettleEventsAsync(TestNode.Within(30))).OrThrow(); // it writes down what people disabled
+        _ = (await server.Node.Server.SettleEventsAsync(TestNode.Within(30))).OrThrow(); // records user-disabled events
         _ = await server.DoAsync("XA START 'open'", "INSERT INTO shop.orders VALUES (1)", "XA END 'open'", "XA PREPARE 'open'");
         var plan = await server.PlanAsync("latest");
         var (directory, notes) = await server.RestoreAsync(plan);
         Assert.Contains("XA transaction X'6F70656E',X'',1 was prepared", Assert.Single(notes), StringComparison.Ordinal);
 
-        // As an agent takes data over.
+        // Adopt the data as an agent does.
         var version = (await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(60))).Version;
         ForeignData.RequireFit(directory, version);
         var options = server.Node.Options with
@@ -124,7 +122,7 @@ public sealed class RestoringTests(MysqldTemplate template)
                     .Select(r => r.Text("event")));
             Assert.Equal("0", (await agent.RowAsync("SELECT COUNT(*) AS n FROM mysql.user WHERE User LIKE 'mysqlha_restore%'"))["n"]);
 
-            // People's accounts have their passwords; that for applications is the new cluster's, and what it defined works.
+            // User accounts keep their passwords. The application account has the new cluster's password, and its view works.
             await agent.ExecuteAsync("SET GLOBAL offline_mode = OFF");
             foreach (var (user, password) in ((string, string)[])[("reader", "reader's"), ("app", "the new cluster's")])
             {
@@ -141,7 +139,7 @@ public sealed class RestoringTests(MysqldTemplate template)
         }
     }
 
-    /// <summary>Each binary log counts its transactions anew, which an applier with several workers has to be told.</summary>
+    /// <summary>Each binary log restarts its transaction numbering, and a parallel applier must be notified of that.</summary>
     [Fact]
     public async Task Transactions_of_several_binary_logs_are_replayed()
     {
@@ -203,26 +201,26 @@ public sealed class RestoringTests(MysqldTemplate template)
         await RefusedAsync(
             store => File.Delete(PathOf(store, ObjectNames.Part("first", 1))), GtidSet.Empty, $"{ObjectNames.Part("first", 1)} is missing");
 
-        // With the newest ones gone, it says where the archive ends.
+        // If the newest objects are missing, the plan reports where the archive ends.
         var cut = server.StoreAgain();
         File.Delete(PathOf(cut, Name(5)));
         var plan = await server.PlanAsync("latest", store: cut);
         Assert.Equal(sets[2], plan.Transactions);
         Assert.True(plan.ArchiveEnds < (await server.PlanAsync("latest")).ArchiveEnds);
 
-        // A part that holds something else is only seen when it is read.
+        // A corrupt part is detected only when it is read.
         var changed = server.StoreAgain();
         plan = await server.PlanAsync("latest", store: changed);
         Change(PathOf(changed, ObjectNames.Part("first", 1)), Flipped);
         var damaged = await Assert.ThrowsAsync<BackupDamagedException>(() => server.RestoreAsync(plan, changed));
         Assert.Contains(ObjectNames.Part("first", 1), damaged.Message, StringComparison.Ordinal);
 
-        // A log that says less than its names: the set tells.
+        // The GTID set reveals a log that holds fewer transactions than planned.
         var lies = plan with { Log = plan.Log.RemoveAt(1) };
         var failed = await Assert.ThrowsAsync<RestoreFailedException>(() => server.RestoreAsync(lies));
         Assert.Equal(third, failed.Missing);
 
-        // The paths of a forged manifest lead nowhere.
+        // Path traversal in a forged manifest is refused.
         var manifest = (await BaseCopies.ReadAsync(server.Vault(), "first", CancellationToken.None))!;
         var forged = server.StoreAgain();
         File.Delete(PathOf(forged, ObjectNames.Manifest("first")));
@@ -244,7 +242,7 @@ public sealed class RestoringTests(MysqldTemplate template)
             Assert.Equal(missing, why.Missing);
             if (!missing.IsEmpty)
             {
-                // The moment that is named instead can be had.
+                // The earlier point that the error suggests can be restored.
                 Assert.NotEmpty((await server.PlanAsync(why.Earlier!.Gtid, store: store)).Log);
             }
         }

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
-/// <summary>One schema, or a table of it, comes out of the backups into a server that goes on.</summary>
+/// <summary>Restores one schema or table from the backups into a running server.</summary>
 [Collection(RealMysqld.RealMysqld.Name)]
 public sealed class SchemaRestoreTests(MysqldTemplate template)
 {
@@ -44,7 +44,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template)
             "SELECT DEFAULT_CHARACTER_SET_NAME AS v FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = 'shöp_restored'";
         Assert.Equal(["utf8mb4"], await ReadAsync(server, characters));
 
-        // A table alone can be moved to where it was.
+        // A single restored table can be renamed back into its original schema.
         Assert.Equal(1, await RestoreAsync(server, plan, new SchemaOrder("shöp", ["or`ders"], "one")));
         _ = await server.DoAsync("CREATE DATABASE `shöp`", "RENAME TABLE one.`or``ders` TO `shöp`.`or``ders`");
         Assert.Equal(before, await ReadAsync(server, Rows("shöp")));

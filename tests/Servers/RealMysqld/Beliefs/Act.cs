@@ -1,21 +1,21 @@
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
-/// <summary>What an agent does to a mysqld, what clients do, and what befalls it.</summary>
+/// <summary>An action on a mysqld by an agent or a client, or a fault.</summary>
 internal enum Verb
 {
-    /// <summary>A client commits a row, and is waited for no longer than the others.</summary>
+    /// <summary>A client commits a row. The sequence waits for it no longer than for other steps.</summary>
     Write,
 
     /// <summary>Every part of an agent's promotion: receiver off, W = 1, writable, open to clients.</summary>
     Lead,
 
-    /// <summary>Read-only, by a statement that returned.</summary>
+    /// <summary>Makes the server read-only and waits for that statement to return.</summary>
     Demote,
 
-    /// <summary>Receive from another one, acknowledging.</summary>
+    /// <summary>Replicates from the other server, with acknowledgements.</summary>
     Follow,
 
-    /// <summary>The receiver off, all that is held told, and applied.</summary>
+    /// <summary>Stops the receiver, reports all held transactions and applies them.</summary>
     Promise,
 
     StopApplier,
@@ -25,7 +25,7 @@ internal enum Verb
     Block,
     Unblock,
 
-    /// <summary>The agent ends whoever the applier waits for.</summary>
+    /// <summary>The agent kills the sessions that block the applier.</summary>
     Free,
 
     /// <summary>kill -9.</summary>
@@ -41,26 +41,26 @@ internal enum Verb
     /// <summary>All binary logs but the last expire.</summary>
     Expire,
 
-    /// <summary>Its data is replaced by another one's.</summary>
+    /// <summary>Replaces the server's data with that of the other server.</summary>
     Clone,
 
-    /// <summary>A client prepares an XA transaction; the other number is its name.</summary>
+    /// <summary>A client prepares an XA transaction, identified by <see cref="Act.Other"/>.</summary>
     PrepareXa,
 
-    /// <summary>Another client commits it, on whichever server has it.</summary>
+    /// <summary>Another client commits the XA transaction, on any server that has it.</summary>
     CommitXa,
 
-    /// <summary>A job of reports has the server look at a temporary table.</summary>
+    /// <summary>A reporting job runs ANALYZE on a temporary table.</summary>
     Analyze,
 
     /// <summary>While mysqld is down, the commits that waited and that the other server does not hold are cut from its log.</summary>
     Rewind,
 
-    /// <summary>A setting is changed; the other number is its place in <see cref="SettingChange.All"/>.</summary>
+    /// <summary>Changes a setting; <see cref="Act.Other"/> is the index in <see cref="SettingChange.All"/>.</summary>
     Configure,
 }
 
-/// <summary>One step of a course: who, and of whom.</summary>
+/// <summary>One step of a <see cref="Course"/>: the action, its node, and an optional second node or argument.</summary>
 internal sealed record Act(Verb Verb, int Node, int Other = -1)
 {
     public override string ToString() => Other < 0 ? $"{Verb} {Node}" : $"{Verb} {Node} {Other}";

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
-/// <summary>The table, the model, the courses and docs/protocol.md say the same.</summary>
+/// <summary>The table, the model, the courses and docs/protocol.md are consistent.</summary>
 public sealed class BeliefTableTests
 {
     [Fact]

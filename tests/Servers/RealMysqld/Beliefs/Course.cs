@@ -1,17 +1,17 @@
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
 /// <summary>
-/// A seeded sequence of acts. What may come next is told by the model, so the same seed is the same course on any machine.
+/// A seeded sequence of steps. The model determines the possible next steps, so a seed gives the same sequence on any machine.
 /// </summary>
 internal static class Course
 {
     public const int Servers = 3;
 
-    /// <summary>Behind the first two: a table is there, and on all servers.</summary>
+    /// <summary>The opening steps: server 0 leads and the others follow. The test table exists on all servers.</summary>
     public static readonly IReadOnlyList<Act> Beginning = [new(Verb.Lead, 0), new(Verb.Follow, 1, 0), new(Verb.Follow, 2, 0)];
 
     /// <summary>
-    /// Few short courses come as far as a rewind. This one cuts two commits behind an XA transaction, and changes settings around a start.
+    /// Few short sequences reach a rewind. This one cuts two commits after an XA transaction, and changes settings around a start.
     /// </summary>
     public static readonly IReadOnlyList<Act> WithRewind =
     [
@@ -58,7 +58,7 @@ internal static class Course
     private static IEnumerable<(int Weight, Act Act)> Settings(ModelSide model, int change) =>
         Enumerable.Range(0, Servers).Where(n => model[n].Running).Select(n => (2, new Act(Verb.Configure, n, change)));
 
-    /// <summary>What read-only servers let through. Each XA transaction is ended once.</summary>
+    /// <summary>Statements that read-only servers accept. Each XA transaction is committed at most once.</summary>
     private static IEnumerable<(int Weight, Act Act)> Possible(ModelSide model, List<Act> acts)
     {
         var begun = acts.Count(a => a.Verb == Verb.PrepareXa);
@@ -77,7 +77,8 @@ internal static class Course
 
             for (var xa = 0; xa < begun; xa++)
             {
-                if (mysqld.Branches.Prepared.ContainsKey(ModelSide.Branch(xa)) && !acts.Exists(a => a.Verb == Verb.CommitXa && a.Other == xa))
+                if (mysqld.Branches.Prepared.ContainsKey(ModelSide.Branch(xa))
+                    && !acts.Exists(a => a.Verb == Verb.CommitXa && a.Other == xa))
                 {
                     yield return (4, new Act(Verb.CommitXa, n, xa));
                 }
@@ -85,7 +86,7 @@ internal static class Course
         }
     }
 
-    /// <summary>What an agent would do, or a client, or fate; each by how often.</summary>
+    /// <summary>The possible agent actions, client actions and faults, each with its weight.</summary>
     private static IEnumerable<(int Weight, Act Act)> Possible(ModelSide model)
     {
         for (var n = 0; n < Servers; n++)
@@ -104,7 +105,7 @@ internal static class Course
 
             if (mysqld.RelayLogProblem.Length > 0)
             {
-                // An agent does nothing else to it before.
+                // An agent drops a damaged relay log before any other action.
                 yield return (20, new Act(Verb.DropRelayLog, n));
                 continue;
             }
@@ -170,7 +171,7 @@ internal static class Course
         }
         else
         {
-            // Otherwise no reader is let in, or it waits for the end of an XA transaction.
+            // Otherwise the reader could not log in, or would wait for an XA transaction to end.
             if (!mysqld.Offline && mysqld.Branches.Prepared.Count == 0)
             {
                 yield return (3, new Act(Verb.Block, n));

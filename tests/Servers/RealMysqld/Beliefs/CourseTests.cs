@@ -7,15 +7,15 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
 /// <summary>
-/// The simulator's MySQL is held against MySQL: both go the same random course, and after each act the same has to be seen of them.
-/// A course again: <c>BELIEF_SEED=17 ./test A_random_course</c>; more of them: <c>BELIEF_SECONDS=1800 ./test A_random_course</c>.
+/// Compares the simulated MySQL with real MySQL: both run the same random sequence, and their states must match after each step.
+/// Repeat a seed: <c>BELIEF_SEED=17 ./test A_random_course</c>. Run more seeds: <c>BELIEF_SECONDS=1800 ./test A_random_course</c>.
 /// </summary>
 [Collection(RealMysqld.Name)]
 public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper output)
 {
     private const int Length = 24;
 
-    /// <summary>The same ones each time, as many as a minute has room for. Seed 0 is <see cref="Course.WithRewind"/>.</summary>
+    /// <summary>Runs as many fixed seeds as fit in a minute. Seed 0 is <see cref="Course.WithRewind"/>.</summary>
     [Fact]
     public Task The_first_courses_end_the_same_on_real_servers_and_in_the_model() =>
         PlayAsync(seed: 0, TimeSpan.FromMinutes(1), one: false);
@@ -45,10 +45,10 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
         }
         while (!one && left > TimeSpan.Zero);
         output.WriteLine($"{acts} acts");
-        Assert.True(acts > Course.Beginning.Count + 1, "the machine is too slow to learn anything");
+        Assert.True(acts > Course.Beginning.Count + 1, "the machine is too slow to run enough steps; retry with less load");
     }
 
-    /// <summary>The seed is found with the model alone: the first course on which it matters to the model.</summary>
+    /// <summary>Uses the model alone to find the first seed for which the mutation makes a difference.</summary>
     [Fact]
     public async Task It_finds_an_agent_that_loses_what_was_received_when_it_changes_the_source()
     {
@@ -56,7 +56,8 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
         for (var seed = 1; seed < 500; seed++)
         {
             var course = await Course.DrawAsync(seed, Length);
-            if (await FirstDifferenceAsync(course, careless) is { } at && !course.Take(at + 1).Any(a => a.Verb is Verb.Block or Verb.Clone or Verb.Expire))
+            if (await FirstDifferenceAsync(course, careless) is { } at
+                && !course.Take(at + 1).Any(a => a.Verb is Verb.Block or Verb.Clone or Verb.Expire))
             {
                 output.WriteLine($"seed {seed}, act {at}: {course[at]}");
                 var difference = await CompareAsync(course.Take(at + 1), new ModelSide(), movesWithBothOff: true);
@@ -65,10 +66,10 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
             }
         }
 
-        Assert.Fail("no course in which a follower moves with something to apply");
+        Assert.Fail("no seed makes a follower change its source with unapplied transactions");
     }
 
-    /// <summary>CLONE waits at its end for each commit that is under way on its donor, and that one may wait for who is cloned.</summary>
+    /// <summary>At its end, CLONE waits for each commit in progress on the donor, and such a commit may wait for the recipient.</summary>
     [Fact]
     public async Task It_finds_a_model_whose_clones_do_not_wait_for_commits()
     {
@@ -104,7 +105,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
         return null;
     }
 
-    /// <summary>Null: the same was seen after each act.</summary>
+    /// <summary>Returns the first difference, or null if the states matched after each step.</summary>
     private async Task<string?> CompareAsync(
         IEnumerable<Act> course, ModelSide model, bool movesWithBothOff = false, Action? started = null, Func<bool>? goesOn = null)
     {
@@ -127,7 +128,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
             }
             catch (TimeoutException)
             {
-                return $"after {string.Join(", ", done)}\nMySQL does not come to an end with the last one:\n{await mysql.LookAsync()}";
+                return $"after {string.Join(", ", done)}\nMySQL timed out in the last step:\n{await mysql.LookAsync()}";
             }
 
             var expected = await model.LookAsync();
@@ -135,7 +136,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
             string seen;
             while ((seen = await mysql.LookAsync()) != expected && !deadline.IsCancellationRequested)
             {
-                // InnoDB looks at its transactions anew only if nobody has asked for 0.1 s.
+                // InnoDB refreshes its transaction list only after 0.1 s without a query for it.
                 await Task.Delay(150, CancellationToken.None);
             }
 

@@ -5,6 +5,6 @@ internal interface ISide
 {
     Task DoAsync(Act act);
 
-    /// <summary>What can be seen of them from outside, in words that are the same for both kinds.</summary>
+    /// <summary>Describes the servers' observable state, in the same format for real and simulated servers.</summary>
     Task<string> LookAsync();
 }

@@ -50,7 +50,7 @@ internal sealed class ModelSide : ISide
 
     public static string Branch(int number) => $"x{number}";
 
-    /// <summary>What a rewind keeps: all that the server has committed, and all that the other one holds.</summary>
+    /// <summary>The transactions that a rewind keeps: those committed on this server or held by the other.</summary>
     public GtidSet Kept(int node, int other) => this[node].Executed.Union(this[other].Holds);
 
     private string Text(SimMysqld mysqld) => !mysqld.Running ? "down" : new Sight(

@@ -15,7 +15,7 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
     private long _row;
     private string _answer = "";
 
-    /// <summary>A table on every server that no transaction tells of; then each is closed, as after a start.</summary>
+    /// <summary>Creates a table on every server without logging it, then closes each server as after a start.</summary>
     public async Task PrepareAsync() => await Task.WhenAll(Enumerable.Range(0, Course.Servers).Select(PrepareAsync));
 
     public async Task DoAsync(Act act)
@@ -29,7 +29,8 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
                 break;
             case Verb.PrepareXa:
                 var xa = ModelSide.Branch(act.Other);
-                _clients.Add(node.ClientDoesAsync($"XA START '{xa}'", $"INSERT INTO shop.orders VALUES ({1000 + act.Other})", $"XA END '{xa}'", $"XA PREPARE '{xa}'"));
+                _clients.Add(node.ClientDoesAsync(
+                    $"XA START '{xa}'", $"INSERT INTO shop.orders VALUES ({1000 + act.Other})", $"XA END '{xa}'", $"XA PREPARE '{xa}'"));
                 break;
             case Verb.CommitXa:
                 _clients.Add(node.ClientDoesAsync($"XA COMMIT '{ModelSide.Branch(act.Other)}'"));
@@ -182,7 +183,7 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
         return $"{row.Number("live")} {row.Number("at_start")}";
     }
 
-    /// <summary>A log's age counts in seconds, and it goes with a rotation.</summary>
+    /// <summary>Binary log age is measured in seconds, and expired logs are purged at a rotation.</summary>
     private static async Task ExpireAsync(TestNode node)
     {
         await node.AgentDoesAsync("SET GLOBAL binlog_expire_logs_seconds = 1");
@@ -196,7 +197,6 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
         await node.AgentDoesAsync("SET GLOBAL binlog_expire_logs_seconds = DEFAULT");
     }
 
-    /// <summary>While a commit waits on its donor, a clone does not end: then the server is made anew, empty.</summary>
     /// <summary>
     /// CLONE deletes the binary logs of its recipient, and a receiver that reads them stops with error 13114. An agent starts such a
     /// receiver again; the model does both in one step.
@@ -223,6 +223,7 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
         }
     }
 
+    /// <summary>A clone cannot finish while a commit waits on its donor. In that case the server is recreated empty.</summary>
     private async Task CloneAsync(int number, TestNode donor)
     {
         var node = nodes[number];

@@ -3,7 +3,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
-/// <summary>Names for server_uuids that are the same on both sides: which node's, and its how many-th.</summary>
+/// <summary>Aliases for server_uuids that are the same on both sides: the node's number and a sequence letter.</summary>
 internal sealed partial class Names
 {
     private readonly Dictionary<string, string> _names = [];
@@ -19,7 +19,8 @@ internal sealed partial class Names
     }
 
     public string In(GtidSet set) =>
-        string.Join(' ', Uuid().Replace(set.ToString(), m => _names.GetValueOrDefault(m.Value, "?")).Split(',', StringSplitOptions.TrimEntries).Order(StringComparer.Ordinal));
+        string.Join(' ', Uuid().Replace(set.ToString(), m => _names.GetValueOrDefault(m.Value, "?"))
+            .Split(',', StringSplitOptions.TrimEntries).Order(StringComparer.Ordinal));
 
     [GeneratedRegex("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}")]
     private static partial Regex Uuid();

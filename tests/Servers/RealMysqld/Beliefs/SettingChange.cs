@@ -3,9 +3,9 @@ using MySqlHa.Tests.Simulation;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
-/// <summary>A value that a running server is given.</summary>
+/// <summary>A change of a setting on a running server.</summary>
 /// <param name="Value">Null: the default.</param>
-/// <param name="Kept">The server's next start gets it too.</param>
+/// <param name="Kept">Whether the value also applies after a restart.</param>
 internal sealed record SettingChange(string Name, string? Value, bool Kept)
 {
     public const string Live = "net_retry_count";

@@ -2,11 +2,13 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
-/// <summary>One server as it is seen from outside.</summary>
+/// <summary>The observable state of one server.</summary>
 internal sealed record Sight(
     bool Writable, bool Offline, GtidSet Executed, GtidSet Received, GtidSet Purged, bool Receives, bool Applies, bool Waits, long Prepared)
 {
-    /// <summary>The commits that wait. A course goes on only when the last one is among them, because a rewind depends on that.</summary>
+    /// <summary>
+    /// The waiting commits. A sequence continues only once they include the last commit, because a rewind depends on that.
+    /// </summary>
     public required GtidSet UnderWay { get; init; }
 
     public required string Settings { get; init; }

@@ -8,7 +8,7 @@ public sealed class DumpFilterTests
 {
     private static readonly string Long = new('x', 200_000);
 
-    /// <summary>However the pipe cuts it.</summary>
+    /// <summary>The result does not depend on how the pipe splits the stream.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(7)]

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Unit.Backups.Restoring;
 
-/// <summary>A cluster's history as its archive has it, without any data: one transaction a second, and one source for each epoch.</summary>
+/// <summary>A cluster's archived history without row data: one transaction per second and one GTID source per epoch.</summary>
 internal sealed class History
 {
     public static readonly DateTimeOffset Begin = new(2026, 3, 1, 14, 0, 0, TimeSpan.Zero);
@@ -27,15 +27,15 @@ internal sealed class History
 
     public static DateTimeOffset At(double seconds) => Begin.AddSeconds(seconds);
 
-    /// <summary>Its leader commits so many, one a second, and archives them in one object.</summary>
+    /// <summary>The epoch's leader commits <c>count</c> transactions, one per second, and archives them in one object.</summary>
     public ArchivedObject Commit(long epoch, int count, GtidSet? undone = null) =>
         Add(epoch, [.. Enumerable.Range(0, count).Select(_ => Next(epoch))], undone);
 
-    /// <summary>An object with these transactions, which may be in another one too.</summary>
+    /// <summary>Adds an object with these transactions, which may also be in another object.</summary>
     public ArchivedObject Add(long epoch, ImmutableArray<LoggedTransaction> transactions, GtidSet? undone = null) =>
         Add(epoch, transactions, undone ?? GtidSet.Empty, part: null, partAt: 0);
 
-    /// <summary>One transaction over so many objects, of which one may be left out.</summary>
+    /// <summary>Commits one transaction that spans several objects, optionally omitting one of them.</summary>
     public ImmutableArray<ArchivedObject> CommitLarge(long epoch, int objects, int left = -1)
     {
         var one = Next(epoch);
@@ -76,7 +76,7 @@ internal sealed class History
         return new LoggedTransaction(Source(epoch), number, At(++Seconds));
     }
 
-    /// <summary>A base copy of what is held now.</summary>
+    /// <summary>Adds a base copy of the current GTID set.</summary>
     public StoredCopy Copy(params int[] missingParts)
     {
         var copy = new BaseCopy
@@ -91,7 +91,7 @@ internal sealed class History
 
     public void Delete(ArchivedObject piece) => _log.Remove(piece);
 
-    /// <summary>The same history, and one object is missing.</summary>
+    /// <summary>Returns a copy of this history without the given object.</summary>
     public History Without(ArchivedObject piece)
     {
         var other = new History { Held = Held, Seconds = Seconds };

@@ -10,7 +10,7 @@ public sealed class RestoreFolderTests : IDisposable
 
     public void Dispose() => _home.Delete(recursive: true);
 
-    /// <summary>An agent that is another user could not start a server on root's files.</summary>
+    /// <summary>An agent that runs as another user could not start a server on root's files.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -6,12 +6,12 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Backups.Restoring;
 
 /// <summary>
-/// Histories by chance, with changes of leaders, late objects, losses that an operator accepted, and objects that are missing. Every moment
-/// is asked for: what is planned is what the cluster held then, and whole; what is refused names moments that can be had.
+/// Random histories with leader changes, late objects, accepted data loss and missing objects. Every restore point is requested. A plan
+/// must restore exactly the transactions that the cluster held then; a refusal must suggest points that can be restored.
 /// </summary>
 public sealed class RestoreHistoryTests
 {
-    private readonly Dictionary<string, GtidSet> _held = []; // behind each transaction, on its last leader
+    private readonly Dictionary<string, GtidSet> _held = []; // the GTID set after each transaction, on its last leader
 
     [Fact]
     public async Task Every_moment_is_planned_as_it_was_or_refused_with_one_that_can_be_had()
@@ -61,7 +61,7 @@ public sealed class RestoreHistoryTests
                     epoch++;
                     break;
                 case 3 when history.Log is [.., var last]:
-                    // The next leader has not seen the last object, and archives the same again; or it lacks what that held.
+                    // The next leader either missed the last object and archives its transactions again, or lacks them.
                     epoch++;
                     var (again, before) = (random.Next(2) == 0, history.Held.Minus(last.Head.Holds));
                     var transactions = again ? history.TransactionsOf(last) : [];
@@ -94,12 +94,12 @@ public sealed class RestoreHistoryTests
 
     private static void Check(History history, RestorePlan plan, GtidSet held, string what)
     {
-        Assert.True(plan.Transactions.Equals(held), $"{what}: {plan.Transactions} was planned, and {held} was there");
+        Assert.True(plan.Transactions.Equals(held), $"{what}: {plan.Transactions} was planned, but the cluster held {held}");
         var replayed = plan.Log.Aggregate(GtidSet.Empty, (set, o) => set.Union(o.Head.Holds)).Common(plan.Transactions);
         Assert.True(
             plan.Copy.Copy.Transactions.Union(replayed).Equals(held),
-            $"{what}: the copy and {plan.Log.Length} objects make something else");
-        Assert.True(plan.Copy.MissingParts.IsEmpty && plan.Log.All(history.Log.Contains), $"{what}: something missing is used");
+            $"{what}: the copy and {plan.Log.Length} objects yield a different set");
+        Assert.True(plan.Copy.MissingParts.IsEmpty && plan.Log.All(history.Log.Contains), $"{what}: a missing object is used");
         foreach (var (last, index) in plan.Log.Select((o, i) => (o, i)).Where(o => o.o.Head.PartAt > 0))
         {
             Assert.True(index > 0 && plan.Log[index - 1].Head.Part == last.Head.Part, $"{what}: {last.Name} lacks its beginning");

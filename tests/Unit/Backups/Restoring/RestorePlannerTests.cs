@@ -5,7 +5,7 @@ using static MySqlHa.Tests.Unit.Backups.Restoring.History;
 
 namespace MySqlHa.Tests.Unit.Backups.Restoring;
 
-/// <summary>Which base copy and which part of the log make a moment; and that what is missing is never passed over.</summary>
+/// <summary>Choosing the base copy and log objects for a restore point. Missing transactions are never skipped.</summary>
 public sealed class RestorePlannerTests
 {
     private readonly History _history = new();
@@ -81,11 +81,11 @@ public sealed class RestorePlannerTests
         _ = _history.Commit(1, 3);
         var refused = await Assert.ThrowsAsync<RestoreRefusedException>(() => _history.PlanAsync("2026-03-01T14:00:04Z"));
         Assert.Contains(
-            "the archive ends at 2026-03-01T14:00:03Z; what it has is restored with --to latest", refused.Message,
+            "the archive ends at 2026-03-01T14:00:03Z; restore all of it with --to latest", refused.Message,
                 StringComparison.Ordinal);
         Assert.Equal($"{Source(1)}:3", refused.Earlier?.Gtid);
         _history.Seconds = 30;
-        _ = _history.Commit(1, 0); // an empty object: the archive is known to be whole up to here
+        _ = _history.Commit(1, 0); // an empty object: the archive is known to be complete up to here
         Assert.Equal(3, (await _history.PlanAsync("2026-03-01T14:00:04Z")).Replayed.Count);
     }
 
@@ -101,7 +101,7 @@ public sealed class RestorePlannerTests
         Assert.Equal(Gtids(1, 1, 5).Union(Gtids(2, 1, 3)), (await _history.PlanAsync(new RestorePoint.AtTime(At(5)))).Replayed);
     }
 
-    /// <summary>Version 0.2.0 went on with later ones after a failed write.</summary>
+    /// <summary>After a failed write, version 0.2.0 continued with later transactions.</summary>
     [Fact]
     public async Task Transactions_that_were_archived_after_later_ones_are_replayed_before_them()
     {
@@ -164,7 +164,7 @@ public sealed class RestorePlannerTests
                 $"{Source(1)}:3", (await Assert.ThrowsAsync<RestoreRefusedException>(() => _history.PlanAsync(lost))).Earlier?.Gtid);
         }
 
-        // Known to be whole up to its end, the object before tells of that moment all the same.
+        // The previous object is complete up to its end time, so that time can still be restored.
         Assert.Equal(3, (await _history.PlanAsync("2026-03-01T14:00:03Z")).Replayed.Count);
 
         _ = _history.Copy();
@@ -197,7 +197,7 @@ public sealed class RestorePlannerTests
         var plan = await _history.PlanAsync("latest");
         Assert.Equal((At(3), $"{Source(1)}:3"), (plan.ArchiveEnds, plan.Last?.Gtid));
 
-        // A copy that is newer has more than the log that is left.
+        // A newer copy holds more than the remaining log.
         var copy = _history.Copy();
         plan = await _history.PlanAsync("latest");
         Assert.Equal((copy, copy.Copy.Transactions), (plan.Copy, plan.Transactions));
@@ -231,7 +231,7 @@ public sealed class RestorePlannerTests
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 5);
-        var newer = _history.Copy(); // with what will be given up
+        var newer = _history.Copy(); // holds transactions that are discarded later
         _ = _history.Commit(2, 2, undone: Gtids(1, 4, 5));
         var latest = await _history.PlanAsync("latest");
         Assert.NotEqual(newer, latest.Copy);
@@ -239,7 +239,7 @@ public sealed class RestorePlannerTests
         Assert.Equal(Gtids(1, 1, 5).Union(Gtids(9, 1, 5)), (await _history.PlanAsync("2026-03-01T14:00:05.5Z")).Transactions);
         var before = await _history.PlanAsync($"{Source(1)}:5");
         Assert.Equal((newer, 0), (before.Copy, before.Replayed.Count));
-        Assert.Contains($"gave {Source(1)}:5 up later", Assert.Single(before.Notes), StringComparison.Ordinal);
+        Assert.Contains($"discarded {Source(1)}:5 later", Assert.Single(before.Notes), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -249,7 +249,7 @@ public sealed class RestorePlannerTests
         _ = _history.Commit(1, 3);
         var archived = _history.Held;
         var late = _history.Commit(1, 2);
-        _history.Held = archived; // the new leader read the archive before the late object came, and writes the same again
+        _history.Held = archived; // the new leader read the archive before the late object arrived, and archives it again
         _ = _history.Add(2, [.. _history.TransactionsOf(late), _history.Next(2)]);
         _ = _history.Commit(2, 1);
         List<(string, long)> wanted = [("latest", 7), ($"{Source(1)}:4", 4), ($"{Source(2)}:1", 6), ("2026-03-01T14:00:05Z", 5)];

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Backups.Restoring;
 
-/// <summary>Moments as people type them.</summary>
+/// <summary>Parsing restore points from user input.</summary>
 public sealed class RestorePointTests
 {
     private const string Uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
@@ -25,13 +25,13 @@ public sealed class RestorePointTests
 
     [Theory]
     [InlineData("2026-03-01T14:00:05", false, "lacks its offset from UTC, or Z; allowed: latest; a time")]
-    [InlineData("14:00", false, "'14:00' is no moment; allowed")]
-    [InlineData("2026-02-30T14:00Z", false, "is no moment")]
-    [InlineData($"{Uuid}:1-5", false, "is no moment")]
-    [InlineData($"{Uuid}", false, "is no moment")]
-    [InlineData("", false, "'' is no moment")]
-    [InlineData("latest", true, "a transaction is needed")]
-    [InlineData("2026-03-01T14:00Z", true, "a transaction is needed")]
+    [InlineData("14:00", false, "'14:00' is not a restore point; allowed")]
+    [InlineData("2026-02-30T14:00Z", false, "is not a restore point")]
+    [InlineData($"{Uuid}:1-5", false, "is not a restore point")]
+    [InlineData($"{Uuid}", false, "is not a restore point")]
+    [InlineData("", false, "'' is not a restore point")]
+    [InlineData("latest", true, "is not a transaction")]
+    [InlineData("2026-03-01T14:00Z", true, "is not a transaction")]
     public void What_is_no_moment_is_refused_with_what_is_allowed(string text, bool before, string why)
     {
         Assert.Null(RestorePoint.Parse(text, before, out var told));

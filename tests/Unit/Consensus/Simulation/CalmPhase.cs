@@ -4,8 +4,7 @@ using MySqlHa.Consensus;
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
 /// <summary>
-/// What must hold once the network is whole and all nodes run: the cluster works again, keeps its leader, and notices when it
-/// loses it.
+/// Checks that after the network is healed and all nodes run, the cluster recovers, keeps its leader, and detects the loss of its leader.
 /// </summary>
 internal sealed class CalmPhase(World world)
 {
@@ -29,7 +28,7 @@ internal sealed class CalmPhase(World world)
         Recover();
     }
 
-    /// <summary>A leader that commits, answers reads, and brings every member up to date.</summary>
+    /// <summary>Waits for a leader that commits, answers reads, and brings every member up to date.</summary>
     private void Recover()
     {
         Await("no leader that is ready", () => world.Leader?.Core is { LeaderIsReady: true });
@@ -44,7 +43,7 @@ internal sealed class CalmPhase(World world)
                 return false;
             }
 
-            // A question may die with a short leadership, and a proposal be refused during a transfer.
+            // A read may be lost with a short-lived leader, and a proposal may be refused during a transfer.
             if (askedTerm != core.Term || world.Now >= askAgain)
             {
                 askedTerm = core.Term;
@@ -77,7 +76,7 @@ internal sealed class CalmPhase(World world)
         world.RunUntil(world.Now + 400_000);
         Referee.Require(
             core.Role == RaftRole.Leader && core.Term == term,
-            $"silence: a voter that does not hear {leader.Id} deposed it, although all others heard it");
+            $"leader stickiness: a voter that does not hear {leader.Id} deposed it, although all others heard it");
     }
 
     private void LoseLeaderWhenItIsCutOff()
@@ -99,7 +98,7 @@ internal sealed class CalmPhase(World world)
         Referee.Require(core.Role != RaftRole.Leader, $"CheckQuorum: {leader.Id} still leads, cut off for twice the election timeout");
         if (core.Configuration.Voters.Count >= 3)
         {
-            Await("no new leader for one that is cut off", () => world.Leader?.Core is { LeaderIsReady: true });
+            Await("no new leader after the old one was isolated", () => world.Leader?.Core is { LeaderIsReady: true });
         }
     }
 

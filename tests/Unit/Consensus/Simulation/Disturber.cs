@@ -3,7 +3,7 @@ using MySqlHa.Consensus;
 
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
-/// <summary>Does to a world what its weights allow.</summary>
+/// <summary>Injects random disturbances into a world according to its weights.</summary>
 internal sealed class Disturber(World world, SwarmWeights weights)
 {
     private Random Random => world.Random;

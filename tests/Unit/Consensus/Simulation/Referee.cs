@@ -4,8 +4,8 @@ using MySqlHa.Consensus;
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
 /// <summary>
-/// Sees what every node keeps, applies and answers, and knows nothing of how the core works. Throws <see cref="Violation"/>
-/// the moment one of Raft's promises (extended paper, figure 3) is broken.
+/// Observes what every node persists, applies and answers, independently of the core's implementation. Throws <see cref="Violation"/> as
+/// soon as one of Raft's guarantees (extended paper, figure 3) is broken.
 /// </summary>
 internal sealed class Referee
 {
@@ -54,7 +54,7 @@ internal sealed class Referee
         }
     }
 
-    /// <summary>Log matching: an index and a term name one entry, and with it all before it.</summary>
+    /// <summary>Log matching: an index and a term identify one entry and all entries before it.</summary>
     public void Keeps(NodeId node, LogEntry entry, long prevTerm)
     {
         var seen = (Fingerprint(entry), prevTerm);
@@ -62,14 +62,14 @@ internal sealed class Referee
         {
             Require(
                 _entries[(entry.Index, entry.Term)] == seen,
-                $"log matching: {node} keeps another entry {entry.Index} of term {entry.Term}");
+                $"log matching: {node} persists a different entry {entry.Index} of term {entry.Term}");
         }
     }
 
-    /// <summary>The configuration in force is the newest in the log, also when entries were cut.</summary>
+    /// <summary>The active configuration is the newest in the log, also after a truncation.</summary>
     public void Follows(NodeId node, RaftConfiguration inForce, RaftConfiguration newestInLog) => Require(
         inForce.Voters.SetEquals(newestInLog.Voters) && inForce.Learners.SetEquals(newestInLog.Learners),
-        $"configuration: {node} follows one that is not the newest in its log");
+        $"configuration: {node} uses one that is not the newest in its log");
 
     /// <summary>State machine safety.</summary>
     public void Applies(NodeId node, LogEntry entry, ulong stateAfter, long termOfNode)
@@ -93,18 +93,18 @@ internal sealed class Referee
         Require(snapshot.Index <= Newest, $"state machine safety: {node} restores {snapshot.Index}, which nobody applied");
         Require(
             _history[(int)snapshot.Index - 1].State == StateOf(snapshot),
-            $"state machine safety: the snapshot at {snapshot.Index} on {node} is not what the entries add up to");
+            $"state machine safety: the snapshot at {snapshot.Index} on {node} does not match the applied entries");
     }
 
     public void Asks(NodeId node, long context) => _questions[(node, context)] = Newest;
 
-    /// <summary>Linearizable reads: an answer is no older than anything that was applied anywhere before the question.</summary>
+    /// <summary>Linearizable reads: a read covers every entry that any node had applied before the read began.</summary>
     public void Answers(NodeId node, ReadConfirmed read, long appliedByNode)
     {
         var floor = _questions[(node, read.Context)];
         Require(
             read.Index >= floor,
-            $"linearizable read: {node} answers {read.Index}, but {floor} was applied before the question");
+            $"linearizable read: {node} answers {read.Index}, but {floor} was applied before the read began");
         Require(read.Index <= appliedByNode, $"linearizable read: {node} answers {read.Index} having applied {appliedByNode}");
     }
 

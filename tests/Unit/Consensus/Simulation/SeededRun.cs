@@ -5,7 +5,7 @@ namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 /// <summary>One seed from start to end.</summary>
 internal static class SeededRun
 {
-    /// <summary>What the run did, so that a test can show that runs are not empty. Null violation: all held.</summary>
+    /// <summary>Runs a seed. Returns the violation, if any, and counters that show that the run did real work.</summary>
     public static RunOutcome Play(int seed, RaftRules rules)
     {
         var world = new World(seed, rules);

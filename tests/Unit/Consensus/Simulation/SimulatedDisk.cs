@@ -2,7 +2,7 @@ using MySqlHa.Consensus;
 
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
-/// <summary>A disk that keeps what was synced. Of what was only written, a crash keeps a prefix of its records.</summary>
+/// <summary>A disk on which synced data survives a crash, but only a prefix of the unsynced records does.</summary>
 internal sealed class SimulatedDisk(RaftPersistent start)
 {
     private readonly KeptState _synced = new(start);
@@ -12,7 +12,7 @@ internal sealed class SimulatedDisk(RaftPersistent start)
 
     public long? TermAt(long index) => _synced.TermAt(index);
 
-    /// <summary>The newest that the log holds.</summary>
+    /// <summary>The newest configuration in the log.</summary>
     public RaftConfiguration Configuration()
     {
         var kept = Load();

@@ -3,7 +3,7 @@ using MySqlHa.Consensus;
 
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
-/// <summary>Links that lose, double, delay and reorder, each way on its own.</summary>
+/// <summary>Links that drop, duplicate, delay and reorder messages, independently in each direction.</summary>
 internal sealed class SimulatedNetwork(SwarmWeights weights, Random random)
 {
     private readonly HashSet<(NodeId From, NodeId To)> _cut = [];
@@ -17,7 +17,7 @@ internal sealed class SimulatedNetwork(SwarmWeights weights, Random random)
 
     public bool IsCut(NodeId from, NodeId to) => _cut.Contains((from, to));
 
-    /// <summary>When copies of a message that leaves now arrive; none where it is lost.</summary>
+    /// <summary>The arrival times of the copies of a message sent now; empty if it is dropped.</summary>
     public IEnumerable<long> Arrivals(long now, NodeId from, NodeId to)
     {
         if (IsCut(from, to) || (!Calm && random.NextDouble() < weights.Loss))

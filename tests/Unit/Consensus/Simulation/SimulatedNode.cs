@@ -4,7 +4,7 @@ using MySqlHa.Consensus;
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
 /// <summary>
-/// One node as the product runs it: inputs queue while an output is being synced; then messages leave, entries are applied,
+/// One node as the product runs it: inputs queue while an output is being synced; then messages are sent, entries are applied,
 /// reads are answered. Its clock has its own offset and rate.
 /// </summary>
 internal sealed class SimulatedNode(
@@ -20,10 +20,10 @@ internal sealed class SimulatedNode(
 
     public long Applied { get; private set; }
 
-    /// <summary>Until then nothing happens on this node: it syncs, or is frozen.</summary>
+    /// <summary>The node processes nothing until this time, because it is syncing or frozen.</summary>
     public long BusyUntil { get; private set; }
 
-    /// <summary>Raised with each start, so that timers of an earlier life are known.</summary>
+    /// <summary>Incremented on each start, to recognise timers from before a restart.</summary>
     public int Life { get; private set; }
 
     /// <summary>The last run made something durable.</summary>
@@ -59,7 +59,7 @@ internal sealed class SimulatedNode(
 
     public void Post(Action<RaftCore, Instant> input) => _inbox.Enqueue(input);
 
-    /// <summary>Works until idle or busy; returns what leaves the node.</summary>
+    /// <summary>Runs until the node is idle or blocked, and returns its outgoing messages.</summary>
     public IEnumerable<(NodeId To, RaftMessage Message)> Run(long now, Func<long> syncDelay)
     {
         JustSynced = false;
@@ -113,7 +113,8 @@ internal sealed class SimulatedNode(
 
         foreach (var entry in output.Append)
         {
-            referee.Keeps(Id, entry, disk.TermAt(entry.Index - 1) ?? throw new Violation($"{Id} keeps entry {entry.Index} behind a gap"));
+            referee.Keeps(
+                Id, entry, disk.TermAt(entry.Index - 1) ?? throw new Violation($"{Id} persists entry {entry.Index} after a gap"));
         }
 
         if (core.Role == RaftRole.Leader)
@@ -145,6 +146,6 @@ internal sealed class SimulatedNode(
         }
     }
 
-    /// <summary>An input that compacts the log to what was applied.</summary>
+    /// <summary>Queues an input that compacts the log up to the applied index.</summary>
     public void PostCompact() => Post((core, _) => core.Compact(Applied, Referee.StateBytes(_state)));
 }

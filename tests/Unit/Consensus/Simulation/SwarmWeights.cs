@@ -1,8 +1,8 @@
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
 /// <summary>
-/// What may go wrong in one seed. Each kind is off in about half of the seeds, so that runs differ in kind and not only in
-/// order: a fault that heals another one hides nothing where the other is off.
+/// The faults that one seed may inject. Each kind is disabled in about half of the seeds, so that runs differ in their kinds of fault, not
+/// only in the order. A fault that cancels another one therefore cannot always mask it.
 /// </summary>
 internal sealed record SwarmWeights
 {
@@ -24,7 +24,7 @@ internal sealed record SwarmWeights
 
     public required double Drift { get; init; }
 
-    /// <summary>How likely a node dies just after it synced and sent something.</summary>
+    /// <summary>The probability that a node crashes just after it synced and sent something.</summary>
     public required double DeathAfterSync { get; init; }
 
     /// <summary>Longest time that a node stays down.</summary>
@@ -33,7 +33,7 @@ internal sealed record SwarmWeights
     /// <summary>Proposals at a time.</summary>
     public required int Burst { get; init; }
 
-    /// <summary>Nodes compact their logs when they grow to this.</summary>
+    /// <summary>Nodes compact their logs when they grow to this many entries.</summary>
     public required int CompactAt { get; init; }
 
     public required int EntriesPerMessage { get; init; }
@@ -80,7 +80,7 @@ internal sealed record SwarmWeights
     }
 }
 
-/// <summary>Things that a seed does to its cluster.</summary>
+/// <summary>The faults and operations that a seed applies to its cluster.</summary>
 internal enum Disturbance
 {
     Crash,

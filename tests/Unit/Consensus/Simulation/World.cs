@@ -6,8 +6,8 @@ using MySqlHa.Consensus;
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
 /// <summary>
-/// A cluster in virtual time, everything drawn from one seed: first chaos, then calm, in which it must recover and stay
-/// quiet. What is checked at every step is the <see cref="Referee"/>'s; what must hold in the end is in <see cref="CalmPhase"/>.
+/// A cluster in virtual time, determined by one seed. A chaos phase is followed by a calm phase, in which the cluster must recover and stay
+/// stable. <see cref="Referee"/> checks every step; <see cref="CalmPhase"/> has the final checks.
 /// </summary>
 internal sealed class World
 {
@@ -47,7 +47,7 @@ internal sealed class World
 
     public Random Random => _random;
 
-    /// <summary>The node that leads the newest term, as nodes say.</summary>
+    /// <summary>The node with the newest term among those that consider themselves leader.</summary>
     public SimulatedNode? Leader =>
         Nodes.Values.Where(n => n.Core?.Role == RaftRole.Leader).MaxBy(n => n.Core!.Term);
 
@@ -102,7 +102,7 @@ internal sealed class World
         Post(node, (core, now) => core.Propose(now, data));
     }
 
-    /// <summary>Asks a node for its read index; the number of the question.</summary>
+    /// <summary>Requests a read index from a node and returns the request's id.</summary>
     public long Ask(SimulatedNode node)
     {
         var context = ++_contexts;
@@ -143,7 +143,7 @@ internal sealed class World
         }
     }
 
-    /// <summary>Repeats with exponential gaps until the calm.</summary>
+    /// <summary>Repeats an action at exponentially distributed intervals until the calm phase.</summary>
     private void Every(long mean, Action act) => At(Now + 1 + (long)(-Math.Log(1 - _random.NextDouble()) * mean), () =>
     {
         if (!Calm)
@@ -178,7 +178,7 @@ internal sealed class World
         }
     }
 
-    /// <summary>What a node does of itself when it has worked: compact, or die at the worst moment.</summary>
+    /// <summary>Right after a sync, the node may compact its log or crash at the worst moment.</summary>
     private void Age(SimulatedNode node)
     {
         if (node.Core is not { } core)

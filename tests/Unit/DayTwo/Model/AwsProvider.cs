@@ -4,10 +4,10 @@ using MySqlHa.Machines.Engine;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>Makes what AWS has, as its provider does: which change is one in place, in which steps, and what it says afterwards.</summary>
+/// <summary>Models the AWS provider: which changes are made in place, in which steps, and which outputs result.</summary>
 internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
 {
-    // What is changed in place. Of the types that are not here, the engine's own table says what cannot be.
+    // Inputs that are updated in place. For other types, the engine's own table lists the inputs that force a replacement.
     private static readonly Dictionary<string, string[]> Changeable = new()
     {
         [Types.Volume] = ["size", "type", "iops", "throughput", "tags", "finalSnapshot"],
@@ -70,7 +70,7 @@ internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
 
             if (type == Types.Instance && Refusals.OfType(wanted) is { } refused)
             {
-                // It stays as it is: stopped, with the type that it had.
+                // The instance stays stopped and keeps its old type.
                 throw new UnfinishedException(refused, old.Id, Outputs(old.Id));
             }
 

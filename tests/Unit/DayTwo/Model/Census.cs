@@ -2,12 +2,12 @@ using MySqlHa.Infra.Census;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>Who leads, of those that answer at the address that the program knows.</summary>
+/// <summary>Finds the leader among the nodes that are reachable at the addresses known to the program.</summary>
 internal sealed class Census(Cloud cloud) : ICensus
 {
     public Task<CensusNode> LeaderAsync(IReadOnlyList<CensusNode> nodes, TimeSpan timeout) => Task.FromResult(
         Answering(nodes).FirstOrDefault(node => node.Name == cloud.State.Cluster?.Leader)
-        ?? throw new NoLeaderException($"No node leads after {timeout.TotalSeconds:0} s. The census said last: nothing."));
+        ?? throw new NoLeaderException($"No node leads after {timeout.TotalSeconds:0} s. Last answers: nothing."));
 
     public Task<CensusNode?> MemberAsync(IReadOnlyList<CensusNode> nodes)
     {

@@ -4,8 +4,8 @@ using MySqlHa.Machines.Hosts;
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
 /// <summary>
-/// AWS and the machines in it, in memory: what a provider asks for is done at once or refused in AWS' words. It watches for what must
-/// never happen to a living cluster.
+/// An in-memory model of AWS and its machines. A provider's request is executed at once or refused with AWS's error message. The model
+/// records every violation of a running cluster's invariants.
 /// </summary>
 internal sealed class Cloud(CloudState state)
 {
@@ -19,28 +19,28 @@ internal sealed class Cloud(CloudState state)
 
     public CloudState State { get; private set; } = state;
 
-    /// <summary>What was done, for a test that fails.</summary>
+    /// <summary>The operations so far, for failure messages.</summary>
     public string Course => string.Join('\n', _course);
 
-    /// <summary>What must never happen, and did.</summary>
+    /// <summary>The invariant violations so far.</summary>
     public IReadOnlyList<string> Harm => _harm;
 
-    /// <summary>Whether a program that asks what there is hears of nothing.</summary>
+    /// <summary>Whether look-ups of existing resources return nothing.</summary>
     public bool IsUnknown { get; set; }
 
-    /// <summary>Whether a refusal comes after all else that is under way.</summary>
+    /// <summary>Whether a refusal is delayed until all other running operations have finished.</summary>
     public bool RefusesLate { get; set; }
 
-    /// <summary>The end of names whose resources are created only after all else that is under way; null: none.</summary>
+    /// <summary>Resources with this name suffix are created only after all other running operations; null for none.</summary>
     public string? CreatesLate { get; set; }
 
-    /// <summary>What has come about before a refusal does; null: nothing is waited for.</summary>
+    /// <summary>A refusal is delayed until this condition holds; null for no condition.</summary>
     public Func<CloudState, bool>? RefusesOnce { get; set; }
 
-    /// <summary>Machines that the stack has not stopped.</summary>
+    /// <summary>Machines that were stopped outside the stack.</summary>
     public IReadOnlyList<string> StoppedByOthers { get; private set; } = [];
 
-    /// <summary>Whether a run was killed, so that something may be here of which no state knows.</summary>
+    /// <summary>Whether a run was killed, so resources may exist that are not in the state.</summary>
     public bool WasKilled { get; private set; }
 
     /// <summary>How many operations the last run had.</summary>
@@ -55,7 +55,7 @@ internal sealed class Cloud(CloudState state)
         _course.Add("--- run");
     }
 
-    /// <param name="unfinished">What a failure of something done is to its provider; null: a failure like any other.</param>
+    /// <param name="unfinished">Creates the exception for a failure after the operation took effect; null for the usual one.</param>
     public async Task<T> DoAsync<T>(string verb, string type, string name, Func<T> act, Func<T, Exception>? unfinished = null)
     {
         await Task.Yield();
@@ -87,7 +87,7 @@ internal sealed class Cloud(CloudState state)
                     throw unfinished(done);
                 }
 
-                throw new MachinesException($"InternalError: {operation} failed, as it was to");
+                throw new MachinesException($"InternalError: {operation} failed (injected fault)");
             }
         }
         catch (Exception e) when (e is MachinesException or UnfinishedException)
@@ -105,7 +105,7 @@ internal sealed class Cloud(CloudState state)
         }
     }
 
-    /// <summary>What happens to a machine without the stack.</summary>
+    /// <summary>Applies a change that is made outside the stack.</summary>
     public void Outside(string what, Func<CloudState, CloudState> change)
     {
         lock (_lock)
@@ -116,7 +116,7 @@ internal sealed class Cloud(CloudState state)
         }
     }
 
-    /// <summary>Part of an operation; the agents go along with it at once.</summary>
+    /// <summary>Applies one part of an operation; the agents react at once.</summary>
     public void Change(Func<CloudState, CloudState> change)
     {
         var before = State;
@@ -143,8 +143,8 @@ internal sealed class Cloud(CloudState state)
         }
     }
 
-    /// <summary>Until nothing else has come for a moment.</summary>
-    /// <param name="looks">How many looks in a row have to find nothing: a busy machine needs more time for what is under way.</param>
+    /// <summary>Waits until no new operation has started for a moment.</summary>
+    /// <param name="looks">The number of consecutive idle polls required; running operations take longer on a busy machine.</param>
     private async Task QuietAsync(int looks = 1)
     {
         for (var (seen, same) = (_number, 0); same < looks;)

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>All that there is, so that a living cluster can be had many times without being made again.</summary>
-/// <param name="Hosts">By the machine's id.</param>
-/// <param name="Data">By the volume's id: the cluster whose data is on it.</param>
-/// <param name="Snapshots">Clusters whose data a deleted volume left a snapshot of.</param>
+/// <summary>The complete state of the cloud, so that tests can reuse a running cluster without creating it again.</summary>
+/// <param name="Hosts">The hosts, keyed by machine id.</param>
+/// <param name="Data">Maps a volume id to the cluster whose data is on it.</param>
+/// <param name="Snapshots">Clusters with data in the final snapshot of a deleted volume.</param>
 internal sealed record CloudState(
     ImmutableDictionary<string, Part> Parts,
     ImmutableDictionary<string, Host> Hosts,

@@ -9,7 +9,7 @@ using Shell = MySqlHa.Infra.Plan.Shell;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>Commands here and on machines, and files that go there: what the stack's scripts do, done to the model.</summary>
+/// <summary>Models local commands, remote commands and file copies by applying the scripts' effects to the model.</summary>
 internal sealed partial class Commands(Cloud cloud, string type) : IProvider
 {
     private static readonly string[] Scripts = ["reach", "prepare", "scratch", "stage", "restore", "rollout", "members", "password"];
@@ -29,7 +29,7 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
 
     public Task<ResourceState?> ReadAsync(ResourceState old) => Task.FromResult<ResourceState?>(old);
 
-    /// <summary>Variables in front of a step, by name.</summary>
+    /// <summary>Parses the variable assignments at the start of a step's script.</summary>
     public static IReadOnlyDictionary<string, string> Variables(string step)
     {
         var all = new Dictionary<string, string>();
@@ -59,7 +59,7 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
         return $"-----BEGIN OPENSSH PRIVATE KEY-----\n{key}\n-----END OPENSSH PRIVATE KEY-----\nssh-ed25519 AAAA{key} made";
     }
 
-    /// <summary>Throws as an ssh client does.</summary>
+    /// <summary>Returns the host that the connection reaches, or throws the error of an ssh client.</summary>
     private Host Reached(JsonObject inputs)
     {
         var connection = inputs["connection"]!.AsObject();

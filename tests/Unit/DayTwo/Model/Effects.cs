@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>What follows of what a provider did: for machines, their addresses and their disks.</summary>
+/// <summary>The effects of provider operations on machines, their addresses and their disks.</summary>
 internal static class Effects
 {
     public static CloudState Created(CloudState now, Part part) => part.Type switch
@@ -55,7 +55,7 @@ internal static class Effects
             now = now with { Data = now.Data.Remove(part.Id) };
         }
 
-        // What is nothing without it.
+        // Resources that are deleted along with this one.
         bool GoesWith(Part other) => other.Id == part.Id
             || (part.Type == Types.Instance && (other.Text("instanceId") == part.Id || other.Text("targetId") == part.Id))
             || (part.Type == Types.Balancer && other.Text("loadBalancerArn") == part.Id);
@@ -69,7 +69,7 @@ internal static class Effects
     public static CloudState Stopped(CloudState now, string machine) =>
         now with { Hosts = now.Hosts.SetItem(machine, now.Hosts[machine] with { Runs = false, PublicIp = "" }) };
 
-    /// <summary>It gets an address that somebody else had before.</summary>
+    /// <summary>Starts a machine, which gets a different public address.</summary>
     public static CloudState Started(CloudState now, string machine) => now with
     {
         Count = now.Count + 1,

@@ -4,7 +4,7 @@ using MySqlHa.Tests.Unit.Infra;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>The functions by which a program asks what AWS has.</summary>
+/// <summary>Models the functions with which a Pulumi program looks up AWS resources.</summary>
 internal static class Lookups
 {
     private static readonly FakeTeam Team = new();

@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>Something that AWS has: as it was asked for, or changed since.</summary>
-/// <param name="Type">Pulumi's token.</param>
-/// <param name="Name">Of the resource that it was made for.</param>
+/// <summary>An AWS resource with its current inputs.</summary>
+/// <param name="Type">Pulumi's type token.</param>
+/// <param name="Name">The name of the Pulumi resource.</param>
 internal sealed record Part(string Id, string Type, string Name, JsonObject Inputs)
 {
     public string? Text(string input) => (string?)Inputs[input];

@@ -4,10 +4,10 @@ using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>What AWS does not do, in its words.</summary>
+/// <summary>Requests that AWS refuses, with its error messages.</summary>
 internal static class Refusals
 {
-    /// <summary>No such type: its name is one all the same.</summary>
+    /// <summary>A well-formed name of an instance type that does not exist.</summary>
     public const string NoSuchType = "m7g.9xlarge";
 
     public static void OfCreation(CloudState now, Part part)
@@ -126,7 +126,7 @@ internal static class Refusals
         }
     }
 
-    /// <summary>Null: there is such a type.</summary>
+    /// <summary>Returns the error for an unknown instance type, or null if the type exists.</summary>
     public static string? OfType(Part machine) => machine.Text("instanceType") == NoSuchType
         ? $"InvalidParameterValue: Invalid value '{NoSuchType}' for InstanceType."
         : null;
@@ -139,7 +139,7 @@ internal static class Refusals
         "TargetGroupAssociationLimit: The following target groups cannot be associated with more than one load balancer: "
         + TargetOf(part));
 
-    /// <summary>The provider tries for twenty minutes.</summary>
+    /// <summary>The real provider retries this error for twenty minutes.</summary>
     private static void Mapped(CloudState now, string vpc) => Refuse(
         now.Parts.Values.Any(p => p.Type == Types.Instance && VpcOf(now, p) == vpc && Effects.PublicIp(now, p.Id).Length > 0),
         $"DependencyViolation: Network {vpc} has some mapped public address(es). Please unmap those public address(es) before detaching "

@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>What the agents make of what there is, and what must never come of it.</summary>
+/// <summary>Models how the agents react to the cloud's state, and defines the invariants of a change.</summary>
 internal static class Rules
 {
-    /// <summary>A setting that no mysqld knows: it does not start with it.</summary>
+    /// <summary>An unknown setting, which prevents mysqld from starting.</summary>
     public const string UnknownSetting = "max_conections";
 
-    /// <summary>The agents have founded, joined, cloned and elected as far as they can.</summary>
+    /// <summary>The state after the agents have founded, joined, cloned and elected as far as they can.</summary>
     public static CloudState Settled(CloudState now)
     {
-        // On machines whose agent runs, and whose volume is there.
+        // Machines with a running agent and an attached volume.
         var running = now.Hosts.Where(h => Starts(now, h.Key, h.Value)).Select(h => h.Value).ToList();
         string? DataOf(Host host) => now.Data.GetValueOrDefault(host.Mounted!);
         var fresh = running.Where(h => DataOf(h) is null).ToList();
@@ -48,14 +48,14 @@ internal static class Rules
         now.Cluster is { } cluster && now.Hosts.Any(h =>
             h.Value.Node == node && Starts(now, h.Key, h.Value) && now.Data.GetValueOrDefault(h.Value.Mounted!) == cluster.Id);
 
-    /// <summary>Whether enough members serve for a leader.</summary>
+    /// <summary>Whether enough members serve to elect a leader.</summary>
     public static bool HasMajority(CloudState now) => now.Cluster is { } cluster
         && cluster.Members.Count(m => Serves(now, m)) >= (Math.Min(cluster.Members.Count, cluster.Voters) / 2) + 1;
 
     public static IReadOnlyList<string> Down(CloudState now) =>
         now.Cluster is { } cluster ? [.. cluster.Members.Where(m => !Serves(now, m))] : [];
 
-    /// <summary>One sentence for each thing that must not come of any change.</summary>
+    /// <summary>Returns one message for each invariant that a change violates.</summary>
     public static IEnumerable<string> Harm(CloudState before, CloudState now)
     {
         if (before.Cluster is not { } cluster)
@@ -84,7 +84,7 @@ internal static class Rules
         }
     }
 
-    /// <summary>Whether an agent and its mysqld run there.</summary>
+    /// <summary>Whether an agent and its mysqld run on this machine.</summary>
     private static bool Starts(CloudState now, string machine, Host host) =>
         host is { Runs: true, Release: not null, Mounted: { } volume }
         && now.Parts.Values.Any(p => p.Type == Types.Attachment && p.Text("volumeId") == volume && p.Text("instanceId") == machine)

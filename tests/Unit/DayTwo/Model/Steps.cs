@@ -5,10 +5,10 @@ using Shell = MySqlHa.Infra.Plan.Shell;
 
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>What each of the stack's scripts does on a machine, and when it gives up.</summary>
+/// <summary>Models the effects and failures of each of the stack's scripts on a machine.</summary>
 internal sealed class Steps(Cloud cloud, Host host, IReadOnlyDictionary<string, string> variables)
 {
-    // Until it is written anew, the line of an earlier volume keeps another one from being mounted.
+    // The fstab entry of an earlier volume prevents mounting another volume until the entry is rewritten.
     private static readonly bool KeepsFstab =
         Shell.Script("prepare").Contains("grep -q \" $DATA \" /etc/fstab ||", StringComparison.Ordinal);
 
@@ -22,7 +22,7 @@ internal sealed class Steps(Cloud cloud, Host host, IReadOnlyDictionary<string, 
 
     private bool Runs => Now.Release == Release;
 
-    /// <summary>What it says; throws its sentence where it fails.</summary>
+    /// <summary>Returns the script's output, or throws with its error message.</summary>
     public string Run(string script)
     {
         switch (script)

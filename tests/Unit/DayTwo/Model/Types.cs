@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Unit.DayTwo.Model;
 
-/// <summary>Pulumi's tokens of what the stack has.</summary>
+/// <summary>Pulumi's type tokens for the stack's resources.</summary>
 internal static class Types
 {
     public const string Vpc = "aws:ec2/vpc:Vpc";
