@@ -14,7 +14,7 @@ public sealed partial class MySqlHaDataSource
     public Task<T> ReadAsync<T>(Func<MySqlConnection, CancellationToken, Task<T>> read, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(read);
-        return RepeatAsync(
+        return RetryAsync(
             async cancellation =>
             {
                 var connection = await OpenOnceAsync(cancellation).ConfigureAwait(false);
@@ -73,7 +73,7 @@ public sealed partial class MySqlHaDataSource
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return RepeatAsync(
+        return RetryAsync(
             async cancellation =>
             {
                 var (result, lost) = await TryAsync(work, wasCommitted is null, isolationLevel, cancellation).ConfigureAwait(false);
@@ -90,7 +90,7 @@ public sealed partial class MySqlHaDataSource
     /// <summary>Runs one attempt. Returns the exception instead of throwing it if the commit's outcome is unknown.</summary>
     private async Task<(T Result, Exception? Lost)> TryAsync<T>(
         Func<MySqlConnection, MySqlTransaction, CancellationToken, Task<T>> work,
-        bool looksFirst,
+        bool pingsBeforeCommit,
         IsolationLevel isolationLevel,
         CancellationToken cancellationToken)
     {
@@ -99,7 +99,7 @@ public sealed partial class MySqlHaDataSource
         {
             var transaction = await connection.BeginTransactionAsync(isolationLevel, cancellationToken).ConfigureAwait(false);
             var result = await work(connection, transaction, cancellationToken).ConfigureAwait(false);
-            if (looksFirst)
+            if (pingsBeforeCommit)
             {
                 // The commit cannot be verified later. So check now whether a leader change has closed the connection since the last
                 // statement, while a retry is still safe.

@@ -49,7 +49,7 @@ public sealed partial class MySqlHaDataSource : DbDataSource
         _options = options;
         _loggers = loggerFactory ?? NullLoggerFactory.Instance;
         _logger = _loggers.CreateLogger("MySqlHa.Client");
-        _nodes = [.. _address.Nodes.Select((_, index) => new Lazy<Node>(() => new Node(_address.Nodes[index], Connect(index), Leave)))];
+        _nodes = [.. _address.Nodes.Select((_, index) => new Lazy<Node>(() => new Node(_address.Nodes[index], Connect(index), SwitchFrom)))];
         _current = _address.FirstNode;
     }
 
@@ -89,7 +89,7 @@ public sealed partial class MySqlHaDataSource : DbDataSource
 
     /// <inheritdoc/>
     protected override async ValueTask<DbConnection> OpenDbConnectionAsync(CancellationToken cancellationToken = default) =>
-        await RepeatAsync(OpenOnceAsync, cancellationToken).ConfigureAwait(false);
+        await RetryAsync(OpenOnceAsync, cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)
@@ -126,7 +126,7 @@ public sealed partial class MySqlHaDataSource : DbDataSource
     }
 
     /// <summary>Switches new connections to the next node, unless another connection has already done so.</summary>
-    private void Leave(Node node)
+    private void SwitchFrom(Node node)
     {
         var left = Array.FindIndex(_nodes, n => n.IsValueCreated && n.Value == node);
         var next = (left + 1) % _nodes.Length;
@@ -136,7 +136,7 @@ public sealed partial class MySqlHaDataSource : DbDataSource
         }
     }
 
-    private async Task<T> RepeatAsync<T>(Func<CancellationToken, Task<T>> task, CancellationToken cancellationToken)
+    private async Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> task, CancellationToken cancellationToken)
     {
         var retries = new Retries(_options.RetryTimeout, _logger);
         while (true)

@@ -9,20 +9,20 @@ internal sealed class MySqlHaHealthCheck(MySqlHaDataSource leader, MySqlHaDataSo
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        var noWrites = await AskAsync(leader, writes: true, cancellationToken).ConfigureAwait(false);
+        var noWrites = await ProbeAsync(leader, writes: true, cancellationToken).ConfigureAwait(false);
         if (noWrites is null)
         {
             return HealthCheckResult.Healthy("The leader answers.");
         }
 
-        var noReads = await AskAsync(followers, writes: false, cancellationToken).ConfigureAwait(false);
+        var noReads = await ProbeAsync(followers, writes: false, cancellationToken).ConfigureAwait(false);
         return noReads is null
             ? HealthCheckResult.Degraded($"Only reading is possible. No leader: {noWrites}")
             : new HealthCheckResult(context.Registration.FailureStatus, $"No leader: {noWrites} No follower: {noReads}");
     }
 
     /// <summary>Returns the reason for a failed check, or null on success.</summary>
-    private static async Task<string?> AskAsync(MySqlHaDataSource source, bool writes, CancellationToken cancellationToken)
+    private static async Task<string?> ProbeAsync(MySqlHaDataSource source, bool writes, CancellationToken cancellationToken)
     {
         try
         {

@@ -17,7 +17,7 @@ internal sealed class Node(string name, MySqlDataSource pool, Action<Node> faile
     public MySqlConnection CreateConnection()
     {
         var connection = pool.CreateConnection();
-        connection.StateChange += Follow;
+        connection.StateChange += OnStateChange;
         return connection;
     }
 
@@ -25,7 +25,7 @@ internal sealed class Node(string name, MySqlDataSource pool, Action<Node> faile
 
     public ValueTask DisposeAsync() => pool.DisposeAsync();
 
-    private void Follow(object sender, StateChangeEventArgs change)
+    private void OnStateChange(object sender, StateChangeEventArgs change)
     {
         if (change.CurrentState == ConnectionState.Open)
         {

@@ -13,7 +13,7 @@ internal enum Need
     Read,
 
     /// <summary>The path's handler calls <see cref="Access"/> itself, because the answer depends on the request.</summary>
-    Judged,
+    CheckedByHandler,
 
     /// <summary>Nothing, because the path shows nothing of the cluster.</summary>
     Nothing,
@@ -31,7 +31,7 @@ internal sealed class Access(AccessOptions options, ILogger logger)
     private const string Scheme = "Bearer ";
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
     private readonly RefusedCallers _refused = new(logger, TimeProvider.System);
-    private string _told = "";
+    private string _lastProblem = "";
 
     public TokenStore Tokens { get; } = new(options);
 
@@ -47,7 +47,7 @@ internal sealed class Access(AccessOptions options, ILogger logger)
         {
             while (true)
             {
-                Look();
+                ReloadFiles();
                 await Task.Delay(ProbeInterval, cancellation);
             }
         }
@@ -57,14 +57,14 @@ internal sealed class Access(AccessOptions options, ILogger logger)
         }
     }
 
-    public void Look()
+    public void ReloadFiles()
     {
         Certificate.Refresh();
         _ = Tokens.Current();
         var problem = string.Join("; ", new[] { Tokens.Problem, Certificate.Problem }.Where(p => p.Length > 0));
-        if (problem != _told)
+        if (problem != _lastProblem)
         {
-            _told = problem;
+            _lastProblem = problem;
             options.OnProblem(problem);
         }
     }
@@ -110,7 +110,7 @@ internal sealed class Access(AccessOptions options, ILogger logger)
                 : new Caller("", "", from);
         }
 
-        if (!MayComeSo(context))
+        if (!IsSecureChannel(context))
         {
             return await RefuseAsync(
                 context, 403, "token-in-plain",
@@ -139,14 +139,14 @@ internal sealed class Access(AccessOptions options, ILogger logger)
 
     /// <summary>Returns the token that came with a request that needs none; null: no token, or not a valid one.</summary>
     private TokenEntry? TokenOf(HttpContext context) =>
-        context.Request.Headers.Authorization is { Count: > 0 } given && MayComeSo(context) ? Tokens.Find(TokenIn(given)) : null;
+        context.Request.Headers.Authorization is { Count: > 0 } given && IsSecureChannel(context) ? Tokens.Find(TokenIn(given)) : null;
 
-    private static bool MayComeSo(HttpContext context) => context.Request.IsHttps || IsHere(context.Connection.RemoteIpAddress);
+    private static bool IsSecureChannel(HttpContext context) => context.Request.IsHttps || IsLocal(context.Connection.RemoteIpAddress);
 
     public static string From(HttpContext context) => Plain(context.Connection.RemoteIpAddress)?.ToString() ?? "?";
 
     /// <summary>Whether the connection comes from this machine.</summary>
-    internal static bool IsHere(IPAddress? remote) => Plain(remote) is { } ip && IPAddress.IsLoopback(ip);
+    internal static bool IsLocal(IPAddress? remote) => Plain(remote) is { } ip && IPAddress.IsLoopback(ip);
 
     private static IPAddress? Plain(IPAddress? ip) => ip is { IsIPv4MappedToIPv6: true } ? ip.MapToIPv4() : ip;
 

@@ -26,9 +26,9 @@ internal static class Answers
     /// <summary>Marks the request as authenticated, so that the response may contain quoted text.</summary>
     public static void ShowQuotations(this HttpContext context) => context.Items[typeof(Quoted)] = true;
 
-    public static string Fit(this HttpContext context, string text) => context.IsKnown() ? text : Quoted.Without(text);
+    public static string Fit(this HttpContext context, string text) => context.IsAuthenticated() ? text : Quoted.Without(text);
 
-    public static JsonTypeInfo<T> Fit<T>(this HttpContext context, JsonTypeInfo<T> type) => context.IsKnown() ? type
+    public static JsonTypeInfo<T> Fit<T>(this HttpContext context, JsonTypeInfo<T> type) => context.IsAuthenticated() ? type
         : (JsonTypeInfo<T>)(type.OriginatingResolver is ApiJson ? ApiForAll.GetTypeInfo(typeof(T)) : ViewForAll.GetTypeInfo(typeof(T)))!;
 
     public static Task ProblemAsync(this HttpContext context, int status, string code, string detail) =>
@@ -98,7 +98,7 @@ internal static class Answers
         where T : ProblemDocument =>
         context.BytesAsync(JsonSerializer.SerializeToUtf8Bytes(problem, context.Fit(type)), "application/problem+json", problem.Status);
 
-    private static bool IsKnown(this HttpContext context) => context.Items.ContainsKey(typeof(Quoted));
+    private static bool IsAuthenticated(this HttpContext context) => context.Items.ContainsKey(typeof(Quoted));
 
     private static JsonSerializerOptions ForAll(JsonSerializerOptions options) => new(options) { Converters = { new Quoted.LeftOut() } };
 

@@ -19,7 +19,7 @@ namespace MySqlHa.Api;
 /// </summary>
 public sealed class ApiServer : IAsyncDisposable
 {
-    private const int MostConnections = 256;
+    private const int MaxConnections = 256;
     private readonly WebApplication _app;
 
     private readonly CancellationTokenSource _stopping;
@@ -47,27 +47,27 @@ public sealed class ApiServer : IAsyncDisposable
         ILogger logger,
         CancellationToken cancellation = default)
     {
-        var book = new ConnectionLimiter(MostConnections);
+        var limiter = new ConnectionLimiter(MaxConnections);
         var access = new Access(options.Access, logger);
-        access.Look();
-        var app = Build(options, book, access, logger);
+        access.ReloadFiles();
+        var app = Build(options, limiter, access, logger);
         var stopping = new CancellationTokenSource();
-        var door = new OperatorGateway(port, book, access, logger);
+        var gateway = new OperatorGateway(port, limiter, access, logger);
         var trends = new Trends(port);
-        var desk = new V1Endpoints(door, new EventsEndpoint(port, book, access, options.StreamTimeout, stopping.Token), trends);
-        _ = app.Use(book.NoteAsync);
+        var v1 = new V1Endpoints(gateway, new EventsEndpoint(port, limiter, access, options.StreamTimeout, stopping.Token), trends);
+        _ = app.Use(limiter.MarkUsedAsync);
         _ = app.Use(Answers.CompleteAsync);
         _ = app.Use(access.GuardAsync);
         IndexEndpoint.Map(app);
         ViewEndpoints.Map(app, port);
-        ExplainEndpoint.Map(app, desk);
+        ExplainEndpoint.Map(app, v1);
         CensusEndpoint.Map(app, port, access);
         ServicesEndpoints.Map(app, port);
         HealthEndpoints.Map(app, port);
         RaftEndpoint.Map(app, port);
         MetricsEndpoint.Map(app, port);
-        OperatorEndpoint.Map(app, door);
-        desk.Map(app);
+        OperatorEndpoint.Map(app, gateway);
+        v1.Map(app);
         try
         {
             await app.StartAsync(cancellation);
@@ -76,7 +76,7 @@ public sealed class ApiServer : IAsyncDisposable
         {
             await app.DisposeAsync();
             stopping.Dispose();
-            throw new ApiListenException(WhyNot(options, e), e);
+            throw new ApiListenException(DescribeListenError(options, e), e);
         }
 
         var server = new ApiServer(app, access, trends, stopping);
@@ -101,7 +101,7 @@ public sealed class ApiServer : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private static WebApplication Build(ApiOptions options, ConnectionLimiter book, Access access, ILogger logger)
+    private static WebApplication Build(ApiOptions options, ConnectionLimiter limiter, Access access, ILogger logger)
     {
         // Not the slim builder, because that reads appsettings.json and ASPNETCORE_URLS from wherever the agent was started.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = "mysqlha" });
@@ -112,13 +112,13 @@ public sealed class ApiServer : IAsyncDisposable
             kestrel.Limits.MaxRequestBodySize = 16 * 1024;
             kestrel.Limits.MaxRequestHeadersTotalSize = 16 * 1024;
             // Twice as many, because a connection that is closed to make room takes a moment to end.
-            kestrel.Limits.MaxConcurrentConnections = 2 * MostConnections;
+            kestrel.Limits.MaxConcurrentConnections = 2 * MaxConnections;
             kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
             kestrel.Listen(IPAddress.Parse(options.Host), options.Port, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1;
-                _ = listen.Use(book.HoldAsync);
-                _ = listen.Use(new TlsOrPlain(access.Certificate).TellApartAsync);
+                _ = listen.Use(limiter.HoldAsync);
+                _ = listen.Use(new TlsOrPlain(access.Certificate).DispatchAsync);
             });
         });
         _ = builder.Services.AddRoutingCore();
@@ -129,7 +129,7 @@ public sealed class ApiServer : IAsyncDisposable
         return builder.Build();
     }
 
-    private static string WhyNot(ApiOptions options, Exception e)
+    private static string DescribeListenError(ApiOptions options, Exception e)
     {
         var socket = e as SocketException ?? e.InnerException as SocketException ?? e.InnerException?.InnerException as SocketException;
         var why = (e.InnerException, socket?.SocketErrorCode) switch

@@ -12,7 +12,7 @@ namespace MySqlHa.Api;
 /// </param>
 internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, string Allowed, string Schema, bool Needed = false)
 {
-    private const int MostSettings = 100;
+    private const int MaxSettings = 100;
 
     public static BodyProperty Flag(string name) => new(
         name, e => e.ValueKind is JsonValueKind.True or JsonValueKind.False, "true or false", """{"type":"boolean"}""");
@@ -21,7 +21,7 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         "seenEpoch", IsEpoch, "an epoch's number, or 0 for whichever is current", """{"type":"integer","minimum":0}""");
 
     public static BodyProperty At { get; } = new(
-        "at", e => IsNull(e) || (IsText(e) && e.TryGetDateTimeOffset(out _) && SaysWhere(e.GetString()!)),
+        "at", e => IsNull(e) || (IsText(e) && e.TryGetDateTimeOffset(out _) && HasOffset(e.GetString()!)),
         "a time with its offset, like 2026-03-01T14:00:00+01:00 or 2026-03-01T13:00:00Z",
         """{"type":["string","null"],"format":"date-time"}""");
 
@@ -96,7 +96,7 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
 
     public static BodyProperty Unset { get; } = new(
         "unset",
-        e => IsNull(e) || (e.ValueKind == JsonValueKind.Array && e.GetArrayLength() <= MostSettings && e.EnumerateArray().All(IsText)),
+        e => IsNull(e) || (e.ValueKind == JsonValueKind.Array && e.GetArrayLength() <= MaxSettings && e.EnumerateArray().All(IsText)),
         "a list of at most 100 names of settings", """{"type":["array","null"],"items":{"type":"string"},"maxItems":100}""");
 
     public static BodyProperty IfVersion { get; } = new(
@@ -122,8 +122,8 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         $$"""{"type":"string","enum":["{{string.Join("\",\"", ServerLoad.Orders)}}"]}""");
 
     public static BodyProperty Most { get; } = new(
-        "most", e => IsNumber(e) && e.TryGetInt32(out var most) && most is >= 1 and <= ServerLoad.MostStatements,
-        $"1 to {ServerLoad.MostStatements}", $$"""{"type":"integer","minimum":1,"maximum":{{ServerLoad.MostStatements}}}""");
+        "most", e => IsNumber(e) && e.TryGetInt32(out var most) && most is >= 1 and <= ServerLoad.MaxStatements,
+        $"1 to {ServerLoad.MaxStatements}", $$"""{"type":"integer","minimum":1,"maximum":{{ServerLoad.MaxStatements}}}""");
 
     public static BodyProperty Session { get; } = new(
         "session", e => IsNumber(e) && e.TryGetInt64(out var id) && id > 0, "the number of a session, as shown by SHOW PROCESSLIST",
@@ -142,12 +142,12 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
     public static bool IsText(JsonElement element) => element.ValueKind == JsonValueKind.String;
 
     private static bool IsSettings(JsonElement element) => IsNull(element) || (element.ValueKind == JsonValueKind.Object
-        && element.EnumerateObject().ToList() is { Count: <= MostSettings } all
+        && element.EnumerateObject().ToList() is { Count: <= MaxSettings } all
         && all.All(s => IsText(s.Value) && s.Name.Length is > 0 and <= 64 && s.Value.GetString()!.Length <= 500)
         && all.Select(s => s.Name).Distinct().Count() == all.Count);
 
     /// <summary>Whether the time has an offset. Without one it would be taken as local time of the node that gets the request.</summary>
-    private static bool SaysWhere(string time) => time.LastIndexOfAny(['Z', '+', '-']) > time.IndexOf('T', StringComparison.Ordinal)
+    private static bool HasOffset(string time) => time.LastIndexOfAny(['Z', '+', '-']) > time.IndexOf('T', StringComparison.Ordinal)
         && time.Contains('T', StringComparison.Ordinal);
 
     private static bool IsLine(string text) => text.Length <= 200 && !text.Any(char.IsControl);

@@ -9,12 +9,12 @@ internal static class CensusEndpoint
 {
     public static void Map(IEndpointRouteBuilder routes, IClusterPort port, Access access) =>
         _ = routes.MapMethods("/census", Answers.Reading, context => AnswerAsync(context, port, access))
-            .WithMetadata(new NeedOf(Need.Judged));
+            .WithMetadata(new NeedOf(Need.CheckedByHandler));
 
     private static async Task AnswerAsync(HttpContext context, IClusterPort port, Access access)
     {
         context.Response.Headers.Vary = "Accept";
-        if (!Browser.Asks(context.Request))
+        if (!Browser.AcceptsHtml(context.Request))
         {
             if (await access.CallerAsync(context, changes: false) is not null)
             {

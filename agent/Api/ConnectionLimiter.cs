@@ -44,7 +44,7 @@ internal sealed class ConnectionLimiter(int most)
     }
 
     /// <summary>Marks the request's connection as the most recently used one.</summary>
-    public Task NoteAsync(HttpContext context, RequestDelegate next)
+    public Task MarkUsedAsync(HttpContext context, RequestDelegate next)
     {
         lock (_lock)
         {
@@ -59,7 +59,7 @@ internal sealed class ConnectionLimiter(int most)
     }
 
     /// <summary>Runs the work, and until it is done never closes the caller's connection to make room for others.</summary>
-    public async Task<T> KeepingAsync<T>(HttpContext context, Func<Task<T>> work)
+    public async Task<T> KeepOpenAsync<T>(HttpContext context, Func<Task<T>> work)
     {
         lock (_lock)
         {

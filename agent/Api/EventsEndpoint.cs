@@ -12,19 +12,19 @@ namespace MySqlHa.Api;
 /// </summary>
 /// <param name="timeout">See <see cref="ApiOptions.StreamTimeout"/>.</param>
 internal sealed class EventsEndpoint(
-    IClusterPort port, ConnectionLimiter book, Access access, TimeSpan timeout, CancellationToken stopping)
+    IClusterPort port, ConnectionLimiter limiter, Access access, TimeSpan timeout, CancellationToken stopping)
 {
     public const string Stream = "text/event-stream";
 
     /// <summary>How many of the API's connections may be streams.</summary>
-    internal const int MostStreams = 64;
+    internal const int MaxStreams = 64;
 
     /// <summary>Number of characters per write. The timeout applies to each such piece, not to all stored events together.</summary>
     private const int Piece = 16 * 1024;
 
     private const string Resume = "Last-Event-ID";
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(10);
-    private readonly StreamPlaces _places = new(MostStreams, timeout, TimeProvider.System);
+    private readonly StreamSlots _places = new(MaxStreams, timeout, TimeProvider.System);
 
     public Task AnswerAsync(HttpContext context)
     {
@@ -48,14 +48,14 @@ internal sealed class EventsEndpoint(
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         if (!_places.Take(end))
         {
-            var detail = $"all {MostStreams} event streams are in use, and none is {timeout.TotalSeconds:0} s old yet; try again later";
+            var detail = $"all {MaxStreams} event streams are in use, and none is {timeout.TotalSeconds:0} s old yet; try again later";
             await context.ProblemAsync(503, "too-many-streams", detail);
             return;
         }
 
         try
         {
-            _ = await book.KeepingAsync(context, async () =>
+            _ = await limiter.KeepOpenAsync(context, async () =>
             {
                 await StreamAsync(context, after, end.Token);
                 return true;

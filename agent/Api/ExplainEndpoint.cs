@@ -11,15 +11,15 @@ namespace MySqlHa.Api;
 /// </summary>
 internal static class ExplainEndpoint
 {
-    public static void Map(IEndpointRouteBuilder routes, V1Endpoints desk) =>
-        _ = routes.MapMethods("/explain", Answers.Reading, context => AnswerAsync(desk, context));
+    public static void Map(IEndpointRouteBuilder routes, V1Endpoints v1) =>
+        _ = routes.MapMethods("/explain", Answers.Reading, context => AnswerAsync(v1, context));
 
-    public static Task AnswerAsync(V1Endpoints desk, HttpContext context)
+    public static Task AnswerAsync(V1Endpoints v1, HttpContext context)
     {
         context.Response.Headers.Vary = "Accept";
-        if (desk.Port.View.Explanation is not { } explained)
+        if (v1.Port.View.Explanation is not { } explained)
         {
-            return context.ProblemAsync(StatusCodes.Status503ServiceUnavailable, "not-founded", NotYet(desk.Port.View));
+            return context.ProblemAsync(StatusCodes.Status503ServiceUnavailable, "not-founded", NotYet(v1.Port.View));
         }
 
         return AsksForText(context.Request)
@@ -30,6 +30,6 @@ internal static class ExplainEndpoint
     private static string NotYet(ClusterView view) =>
         $"This node is not in a cluster yet{string.Concat(view.Reasons.Take(1).Select(r => ": " + PlainText.OneLine(r.Text)))}.";
 
-    private static bool AsksForText(HttpRequest request) => Browser.Asks(request)
+    private static bool AsksForText(HttpRequest request) => Browser.AcceptsHtml(request)
         || request.GetTypedHeaders().Accept.Any(a => a.MediaType.Equals("text/plain", StringComparison.OrdinalIgnoreCase));
 }

@@ -10,15 +10,15 @@ internal static class HealthChecks
     /// <summary>
     /// Empty: this node leads with a lease, or follows. A node that does neither is of no use to clients, whatever the cause.
     /// </summary>
-    public static ImmutableArray<Reason> AgainstHealth(ClusterView view, TimeSpan leaseLeft) => view.Member(view.Self) switch
+    public static ImmutableArray<Reason> HealthCheckFailures(ClusterView view, TimeSpan leaseLeft) => view.Member(view.Self) switch
     {
-        { Role: MemberRole.Leader } me => [.. AgainstLeader(view, leaseLeft), .. AgainstHealthOf(me)],
-        { } me when Follows(view, me) => AgainstFollower(view, maxLag: null),
+        { Role: MemberRole.Leader } me => [.. LeaderCheckFailures(view, leaseLeft), .. MemberFailures(me)],
+        { } me when Follows(view, me) => FollowerCheckFailures(view, maxLag: null),
         var me => [new Reason("no-role", "this node neither leads nor follows"), .. me?.Problems ?? [], .. view.Reasons],
     };
 
     /// <summary>Empty: this node is the leader, is writable, and has a lease.</summary>
-    public static ImmutableArray<Reason> AgainstLeader(ClusterView view, TimeSpan leaseLeft)
+    public static ImmutableArray<Reason> LeaderCheckFailures(ClusterView view, TimeSpan leaseLeft)
     {
         var me = view.Member(view.Self);
         if (view.Leader != view.Self || !view.EpochOpen || me is null)
@@ -43,23 +43,23 @@ internal static class HealthChecks
     }
 
     /// <summary>Empty: this node is a healthy follower, and its lag is within the limit (null: no limit).</summary>
-    public static ImmutableArray<Reason> AgainstFollower(ClusterView view, TimeSpan? maxLag) =>
+    public static ImmutableArray<Reason> FollowerCheckFailures(ClusterView view, TimeSpan? maxLag) =>
         // Without a leader no receiver can run. The data can still be read, unless the caller limits the lag.
-        AgainstFollower(view, maxLag, receives: view is { EpochOpen: true, Leader: not null } || maxLag is not null);
+        FollowerCheckFailures(view, maxLag, receives: view is { EpochOpen: true, Leader: not null } || maxLag is not null);
 
     /// <summary>Empty: clients may read from this node. It leads, or it follows with a lag within the limit.</summary>
-    public static ImmutableArray<Reason> AgainstReader(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
-        Leads(view) ? AgainstLeader(view, leaseLeft) : AgainstFollower(view, maxLag);
+    public static ImmutableArray<Reason> ReaderCheckFailures(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
+        Leads(view) ? LeaderCheckFailures(view, leaseLeft) : FollowerCheckFailures(view, maxLag);
 
     /// <summary>Empty: this node leads, or it receives from a leader and clients may read from it.</summary>
-    public static ImmutableArray<Reason> AgainstReadiness(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
-        Leads(view) ? AgainstLeader(view, leaseLeft) : AgainstFollower(view, maxLag, receives: true);
+    public static ImmutableArray<Reason> ReadinessFailures(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
+        Leads(view) ? LeaderCheckFailures(view, leaseLeft) : FollowerCheckFailures(view, maxLag, receives: true);
 
     /// <summary>
     /// Empty: the agent's loop makes progress. On a leader it may hang for one lease, because after that its mysqld is killed. On other
     /// nodes, where nothing is lost, it may take twice as long.
     /// </summary>
-    public static ImmutableArray<Reason> AgainstLiveness(ClusterView view, TimeSpan sinceStep, TimeSpan lease)
+    public static ImmutableArray<Reason> LivenessFailures(ClusterView view, TimeSpan sinceStep, TimeSpan lease)
     {
         var allowed = Leads(view) ? lease : lease * 2;
         return sinceStep <= allowed ? [] :
@@ -83,7 +83,7 @@ internal static class HealthChecks
         || (view is { EpochOpen: false, Election: ElectionStatus.Running }
             && me is { Role: MemberRole.None, Readable: true, Writable: false, ApplierRunning: true });
 
-    private static ImmutableArray<Reason> AgainstFollower(ClusterView view, TimeSpan? maxLag, bool receives)
+    private static ImmutableArray<Reason> FollowerCheckFailures(ClusterView view, TimeSpan? maxLag, bool receives)
     {
         if (view.Member(view.Self) is not { } me || !Follows(view, me))
         {
@@ -93,7 +93,7 @@ internal static class HealthChecks
         }
 
         var reasons = ImmutableArray.CreateBuilder<Reason>();
-        reasons.AddRange(AgainstHealthOf(me));
+        reasons.AddRange(MemberFailures(me));
         if (!me.Readable)
         {
             reasons.Add(new Reason("closed", "mysqld does not accept clients yet"));
@@ -141,7 +141,7 @@ internal static class HealthChecks
         }
     }
 
-    private static IEnumerable<Reason> AgainstHealthOf(MemberView me)
+    private static IEnumerable<Reason> MemberFailures(MemberView me)
     {
         if (me.Mysqld != MysqldState.Running)
         {

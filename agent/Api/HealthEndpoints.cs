@@ -20,29 +20,29 @@ internal static class HealthEndpoints
 
     public static void Map(IEndpointRouteBuilder routes, IClusterPort port)
     {
-        Map(routes, port, ["/health"], HealthChecks.AgainstHealth);
-        Map(routes, port, Leader, HealthChecks.AgainstLeader);
+        Map(routes, port, ["/health"], HealthChecks.HealthCheckFailures);
+        Map(routes, port, Leader, HealthChecks.LeaderCheckFailures);
         // SinceStep is read after the view, because reading the view makes a working loop take a step.
-        Map(routes, port, ["/liveness"], (view, _) => HealthChecks.AgainstLiveness(view, port.SinceStep, port.Lease));
-        MapWithLag(routes, port, Follower, (view, _, lag) => HealthChecks.AgainstFollower(view, lag));
-        MapWithLag(routes, port, ["/read-only"], HealthChecks.AgainstReader);
-        MapWithLag(routes, port, ["/readiness"], HealthChecks.AgainstReadiness);
+        Map(routes, port, ["/liveness"], (view, _) => HealthChecks.LivenessFailures(view, port.SinceStep, port.Lease));
+        MapWithLag(routes, port, Follower, (view, _, lag) => HealthChecks.FollowerCheckFailures(view, lag));
+        MapWithLag(routes, port, ["/read-only"], HealthChecks.ReaderCheckFailures);
+        MapWithLag(routes, port, ["/readiness"], HealthChecks.ReadinessFailures);
         // Patroni's own example uses OPTIONS without a path. GET / returns the list of resources.
-        _ = routes.MapMethods("/", [HttpMethods.Options], context => Answer(context, port, HealthChecks.AgainstLeader))
+        _ = routes.MapMethods("/", [HttpMethods.Options], context => Answer(context, port, HealthChecks.LeaderCheckFailures))
             .WithMetadata(new NeedOf(Need.Check));
     }
 
-    private static void Map(IEndpointRouteBuilder routes, IClusterPort port, string[] paths, Against against)
+    private static void Map(IEndpointRouteBuilder routes, IClusterPort port, string[] paths, HealthCheck check)
     {
         foreach (var path in paths)
         {
             _ = routes.MapMethods(path, Answers.Checking, context => UnknownKey(context) is { } key
                 ? context.ProblemAsync(400, "bad-query", $"{path} has no parameter '{key}'; it takes no parameters")
-                : Answer(context, port, against)).WithMetadata(new NeedOf(Need.Check));
+                : Answer(context, port, check)).WithMetadata(new NeedOf(Need.Check));
         }
     }
 
-    private static void MapWithLag(IEndpointRouteBuilder routes, IClusterPort port, string[] paths, AgainstLag against)
+    private static void MapWithLag(IEndpointRouteBuilder routes, IClusterPort port, string[] paths, LagCheck check)
     {
         foreach (var path in paths)
         {
@@ -66,7 +66,7 @@ internal static class HealthEndpoints
                     limit = read;
                 }
 
-                return Answer(context, port, (view, leaseLeft) => against(view, leaseLeft, limit));
+                return Answer(context, port, (view, leaseLeft) => check(view, leaseLeft, limit));
             }).WithMetadata(new NeedOf(Need.Check));
         }
     }
@@ -91,21 +91,21 @@ internal static class HealthEndpoints
         return good;
     }
 
-    private static Task Answer(HttpContext context, IClusterPort port, Against against)
+    private static Task Answer(HttpContext context, IClusterPort port, HealthCheck check)
     {
         // The lease is read before the view. In the other order, an old view could be combined with a new lease.
         var leaseLeft = port.LeaseLeft;
         var view = port.View;
-        var reasons = against(view, leaseLeft);
+        var reasons = check(view, leaseLeft);
         var document = DutyDocument.Of(view, reasons);
         return context.JsonAsync(document, ApiJson.Default.DutyDocument, reasons.IsEmpty ? 200 : 503);
     }
 
     /// <summary>Returns why the check fails; empty: it succeeds, with status 200.</summary>
-    private delegate ImmutableArray<Reason> Against(ClusterView view, TimeSpan leaseLeft);
+    private delegate ImmutableArray<Reason> HealthCheck(ClusterView view, TimeSpan leaseLeft);
 
     /// <param name="maxLag">Null: no limit.</param>
-    private delegate ImmutableArray<Reason> AgainstLag(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag);
+    private delegate ImmutableArray<Reason> LagCheck(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag);
 }
 
 /// <summary>The body of a health check.</summary>

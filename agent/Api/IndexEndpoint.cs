@@ -37,7 +37,7 @@ internal static class IndexEndpoint
     public static void Map(IEndpointRouteBuilder routes) => _ = routes.MapMethods("/", Answers.Reading, context =>
     {
         context.Response.Headers.Vary = "Accept";
-        if (!Browser.Asks(context.Request))
+        if (!Browser.AcceptsHtml(context.Request))
         {
             return context.JsonAsync(Document, ApiJson.Default.IndexDocument);
         }
@@ -52,6 +52,6 @@ internal sealed record IndexDocument(string Product, IReadOnlyDictionary<string,
 /// <summary>Recognises browsers: they accept <c>text/html</c>, whereas programs and curl do not ask for it.</summary>
 internal static class Browser
 {
-    public static bool Asks(HttpRequest request) =>
+    public static bool AcceptsHtml(HttpRequest request) =>
         request.GetTypedHeaders().Accept.Any(a => a.MediaType.Equals("text/html", StringComparison.OrdinalIgnoreCase));
 }

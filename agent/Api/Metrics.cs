@@ -95,8 +95,8 @@ internal static class Metrics
             ([("service_group", view.ServiceGroup.ToString()), ("member_id", view.Self.Hex), ("cluster_id", view.ClusterId),
                 ("version", me?.AgentVersion ?? ""), ("mysql_version", me?.MysqlVersion ?? "")], 1),
         ]);
-        text.Gauge("mysqlha_healthy", "1 while /health answers 200.", HealthChecks.AgainstHealth(view, leaseLeft).IsEmpty ? 1 : 0);
-        text.Gauge("mysqlha_leader", "1 while /leader answers 200.", HealthChecks.AgainstLeader(view, leaseLeft).IsEmpty ? 1 : 0);
+        text.Gauge("mysqlha_healthy", "1 while /health answers 200.", HealthChecks.HealthCheckFailures(view, leaseLeft).IsEmpty ? 1 : 0);
+        text.Gauge("mysqlha_leader", "1 while /leader answers 200.", HealthChecks.LeaderCheckFailures(view, leaseLeft).IsEmpty ? 1 : 0);
         text.Gauge(
             "mysqlha_lease_seconds", "Seconds until this node's lease ends; 0 without a lease.", Math.Max(0, leaseLeft.TotalSeconds));
         text.Gauge("mysqlha_raft_term", "Term of the Raft log.", view.Term);

@@ -73,7 +73,7 @@ internal static class OperatorBody
         var request = JsonSerializer.Deserialize(body.Span, OperatorJson.Default.OperatorRequest)!;
         return request is PlanSwitchoverRequest plan && plan.At is null == plan.InMilliseconds is null
             ? throw new FormatException("plan-switchover needs one of the properties 'at' and 'inMilliseconds', and not both")
-            : request is AddUserRequest add ? V1Asked.AddUser(add)
+            : request is AddUserRequest add ? V1Request.AddUser(add)
             : request;
     });
 }

@@ -10,9 +10,9 @@ namespace MySqlHa.Api;
 /// </summary>
 internal static class OperatorEndpoint
 {
-    public static void Map(IEndpointRouteBuilder routes, OperatorGateway door) => _ = routes
-        .MapMethods("/operator", [HttpMethods.Post], context => door.HandleAsync(context, ReadAsync))
-        .WithMetadata(new NeedOf(Need.Judged));
+    public static void Map(IEndpointRouteBuilder routes, OperatorGateway gateway) => _ = routes
+        .MapMethods("/operator", [HttpMethods.Post], context => gateway.HandleAsync(context, ReadAsync))
+        .WithMetadata(new NeedOf(Need.CheckedByHandler));
 
     private static Task<OperatorRequest?> ReadAsync(ReadOnlyMemory<byte> body) =>
         Task.FromResult<OperatorRequest?>(OperatorBody.Read(body));

@@ -9,7 +9,7 @@ namespace MySqlHa.Api;
 /// Handles all requests to the cluster, whatever their path: checks the caller, sends the request to the node that must act, and returns
 /// the outcome: done (200), refused (409) or unknown (504: check before you repeat the request).
 /// </summary>
-internal sealed class OperatorGateway(IClusterPort port, ConnectionLimiter book, Access access, ILogger logger)
+internal sealed class OperatorGateway(IClusterPort port, ConnectionLimiter limiter, Access access, ILogger logger)
 {
     /// <summary>Longer than any request takes unless it hangs. The node itself gives up earlier.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
@@ -49,12 +49,12 @@ internal sealed class OperatorGateway(IClusterPort port, ConnectionLimiter book,
             return;
         }
 
-        if (request is null || (!RequestText.OnlyLooks(request) && await access.CallerAsync(context, changes: true) is null))
+        if (request is null || (!RequestText.IsDryRun(request) && await access.CallerAsync(context, changes: true) is null))
         {
             return;
         }
 
-        var answer = await book.KeepingAsync(context, () => AskAsync(request, caller, context.RequestAborted));
+        var answer = await limiter.KeepOpenAsync(context, () => AskAsync(request, caller, context.RequestAborted));
         var who = caller.Name.Length > 0 ? caller.Name : "somebody";
         var asked = PlainText.OneLine(RequestText.Of(request, node => node.Short));
         ApiLog.Answered(logger, who, caller.From, asked, answer.Outcome.ToString(), answer.Reason.Text);

@@ -19,13 +19,13 @@ internal sealed class RefusedCallers(ILogger logger, TimeProvider time)
     public void Note(string from, string code, string why)
     {
         var count = Interlocked.Increment(ref _count);
-        if (IsNews(from, code))
+        if (ShouldLog(from, code))
         {
             ApiLog.Refused(logger, from, why, count);
         }
     }
 
-    private bool IsNews(string from, string code)
+    private bool ShouldLog(string from, string code)
     {
         lock (_gate)
         {

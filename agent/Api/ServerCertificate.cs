@@ -53,7 +53,7 @@ internal sealed class ServerCertificate(AccessOptions options)
                     (_read, Problem) = (both, "");
                 }
             }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException || IsNoCertificate(e))
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException || IsCertificateError(e))
             {
                 var force = _fromFile is not null ? "the previous one" : _ring is not null ? "the ring's own" : "none";
                 Problem = $"the certificate in {path} with the key in {keyPath} cannot be used ({e.Message}); active certificate: {force}";
@@ -62,10 +62,10 @@ internal sealed class ServerCertificate(AccessOptions options)
     }
 
     /// <summary>Whether the runtime throws this for invalid PEM, or for a certificate that a server cannot use.</summary>
-    internal static bool IsNoCertificate(Exception e) =>
+    internal static bool IsCertificateError(Exception e) =>
         e is CryptographicException or ArgumentException or NotSupportedException or InvalidOperationException;
 
-    /// <summary>Throws (see <see cref="IsNoCertificate"/>) if the text is not valid PEM, or if key and certificate do not match.</summary>
+    /// <summary>Throws (see <see cref="IsCertificateError"/>) if the text is not valid PEM, or if key and certificate do not match.</summary>
     internal static SslStreamCertificateContext Parse(string chain, string key)
     {
         var certificate = X509Certificate2.CreateFromPem(chain, key);

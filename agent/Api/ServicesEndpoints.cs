@@ -62,7 +62,7 @@ internal sealed record ServiceDocument
 
     public static ServiceDocument Of(ClusterView view)
     {
-        var me = view.Member(view.Self) ?? Unheard(view.Self);
+        var me = view.Member(view.Self) ?? Placeholder(view.Self);
         var member = Census.MemberOf(view, me);
         return new ServiceDocument
         {
@@ -78,7 +78,7 @@ internal sealed record ServiceDocument
     }
 
     /// <summary>This node, before it is a member of a cluster.</summary>
-    private static MemberView Unheard(NodeId self) => new()
+    private static MemberView Placeholder(NodeId self) => new()
     {
         Number = 0,
         Id = self,

@@ -7,7 +7,7 @@ namespace MySqlHa.Api;
 /// </summary>
 /// <param name="most">Above zero.</param>
 /// <param name="atLeast">The age that a stream must have before another one may replace it.</param>
-internal sealed class StreamPlaces(int most, TimeSpan atLeast, TimeProvider time)
+internal sealed class StreamSlots(int most, TimeSpan atLeast, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<(CancellationTokenSource End, long Since)> _longestFirst = new();

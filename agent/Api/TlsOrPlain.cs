@@ -17,7 +17,7 @@ internal sealed class TlsOrPlain(ServerCertificate certificate)
     private static readonly TimeSpan FirstByte = TimeSpan.FromSeconds(130); // Kestrel's limit for idle connections
     private static readonly TimeSpan Handshake = TimeSpan.FromSeconds(10);
 
-    public async Task TellApartAsync(ConnectionContext connection, Func<Task> next)
+    public async Task DispatchAsync(ConnectionContext connection, Func<Task> next)
     {
         if (await BeginsTlsAsync(connection) is not { } tls)
         {

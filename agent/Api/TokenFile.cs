@@ -10,7 +10,7 @@ namespace MySqlHa.Api;
 /// </summary>
 internal static partial class TokenFile
 {
-    private const int MostTokens = 1000;
+    private const int MaxTokens = 1000;
     private const string Form = "NAME ROLE sha256:DIGEST, as 'mysqlha token new' prints it";
 
     /// <summary>Throws <see cref="FormatException"/> with one sentence that names the line.</summary>
@@ -23,10 +23,10 @@ internal static partial class TokenFile
             if (lines[i].Split('#')[0].Trim() is { Length: > 0 } line)
             {
                 var entry = EntryOf(line, i + 1);
-                if (entries.Count == MostTokens || !entries.TryAdd(entry.Name, entry))
+                if (entries.Count == MaxTokens || !entries.TryAdd(entry.Name, entry))
                 {
-                    throw new FormatException(entries.Count == MostTokens
-                        ? $"line {i + 1} is one too many; allowed: {MostTokens} tokens"
+                    throw new FormatException(entries.Count == MaxTokens
+                        ? $"line {i + 1} is one too many; allowed: {MaxTokens} tokens"
                         : $"line {i + 1}: the name '{entry.Name}' appears twice; allowed: a unique name for each token");
                 }
             }

@@ -17,37 +17,37 @@ internal static class V1
 
     public static readonly ImmutableArray<V1Operation> All =
     [
-        Looks("getCluster", "/v1/cluster", "Everything that this node knows about the cluster", nameof(ClusterView), "status",
+        Query("getCluster", "/v1/cluster", "Everything that this node knows about the cluster", nameof(ClusterView), "status",
             (desk, context) => context.JsonAsync(desk.Port.View, ViewJson.Default.ClusterView)),
-        Looks("listMembers", "/v1/members", "The members", nameof(MemberView) + "[]", "census",
+        Query("listMembers", "/v1/members", "The members", nameof(MemberView) + "[]", "census",
             (desk, context) => context.JsonAsync(desk.Port.View.Members, ViewJson.Default.ImmutableArrayMemberView)),
-        Looks("getMember", "/v1/members/{member}", "One member", nameof(MemberView), "role",
+        Query("getMember", "/v1/members/{member}", "One member", nameof(MemberView), "role",
             (desk, context) => desk.MemberAsync(context, member => context.JsonAsync(member, ViewJson.Default.MemberView)))
             with { Problems = NoMember },
-        Looks("listServices", "/v1/services", "The service groups of the ring, as reported by gossip", nameof(GroupView) + "[]",
+        Query("listServices", "/v1/services", "The service groups of the ring, as reported by gossip", nameof(GroupView) + "[]",
             "services", (desk, context) => context.JsonAsync(desk.Port.View.Groups, ViewJson.Default.ImmutableArrayGroupView)),
-        Looks("getHistory", "/v1/history", "The epochs, oldest first: leader, time, and reason for the change", nameof(EpochView) + "[]",
+        Query("getHistory", "/v1/history", "The epochs, oldest first: leader, time, and reason for the change", nameof(EpochView) + "[]",
             "history", (desk, context) => context.JsonAsync(desk.Port.View.History, ViewJson.Default.ImmutableArrayEpochView)),
-        Looks("getExplanation", "/v1/explain", "Who leads and why, and what would happen if the leader failed now", nameof(Explanation),
+        Query("getExplanation", "/v1/explain", "Who leads and why, and what would happen if the leader failed now", nameof(Explanation),
             "explain", ExplainEndpoint.AnswerAsync) with
             {
                 AlsoAs = ["text/plain"],
                 Problems = new Dictionary<int, string> { [503] = "not-founded: this node is not in a cluster yet" },
             },
-        Looks("getAudit", "/v1/audit", "The requests of operators, oldest first: who, when, from where, and the result",
+        Query("getAudit", "/v1/audit", "The requests of operators, oldest first: who, when, from where, and the result",
             nameof(AuditView) + "[]", "history",
             (desk, context) => context.JsonAsync(desk.Port.View.Audit, ViewJson.Default.ImmutableArrayAuditView)),
-        Looks("getConfig", "/v1/config", "The settings of mysqld for all nodes, and how far each node has applied them",
+        Query("getConfig", "/v1/config", "The settings of mysqld for all nodes, and how far each node has applied them",
             nameof(ConfigurationView), "config",
             (desk, context) =>
                 context.JsonAsync(desk.Port.View.Configuration ?? new ConfigurationView(), ViewJson.Default.ConfigurationView)),
-        Looks("getRollingRestart", "/v1/restart", "The rolling restart in progress, or the last one: its steps and its result",
+        Query("getRollingRestart", "/v1/restart", "The rolling restart in progress, or the last one: its steps and its result",
             nameof(RollingView), "restart --rolling",
             (desk, context) => context.JsonAsync(desk.Port.View.Rolling ?? new RollingView(), ViewJson.Default.RollingView)),
-        Looks(
+        Query(
             "getTrends", "/v1/trends", "The last hour as seen by this node: writes, lag, connections and disk, one point every ten seconds",
             nameof(Trend) + "[]", null, (desk, context) => context.JsonAsync(desk.Trends.Points, ViewJson.Default.ImmutableArrayTrend)),
-        Looks("getEvents", "/v1/events", "Events, as this node learned of them: the stored ones, or a continuous stream",
+        Query("getEvents", "/v1/events", "Events, as this node learned of them: the stored ones, or a continuous stream",
             nameof(ClusterEvent) + "[]", null, (desk, context) => desk.Events.AnswerAsync(context)) with
             {
                 Query =
@@ -58,7 +58,7 @@ internal static class V1
                 AlsoAs = [EventsEndpoint.Stream],
                 Problems = new Dictionary<int, string> { [503] = "too-many-streams: this node cannot serve more streams now" },
             },
-        Looks("getOpenApi", "/v1/openapi.json", "This document", null, null,
+        Query("getOpenApi", "/v1/openapi.json", "This document", null, null,
             (_, context) => context.BytesAsync(OpenApiDocument.Bytes, "application/json; charset=utf-8"))
             with { Need = Need.Nothing },
         Asks("switchover", HttpMethods.Post, "/v1/switchover", "Makes another node leader, now or at a planned time; no commit is lost",
@@ -154,7 +154,7 @@ internal static class V1
             a => new DrillRequest(a.SeenEpoch, a.DryRun), DryRun),
     ];
 
-    private static V1Operation Looks(
+    private static V1Operation Query(
         string id, string path, string summary, string? answer, string? command, Func<V1Endpoints, HttpContext, Task> look) => new()
         {
             Id = id,
@@ -163,7 +163,7 @@ internal static class V1
             Summary = summary,
             Answer = answer,
             Command = command,
-            Look = look,
+            Read = look,
         };
 
     private static V1Operation Asks(
@@ -172,7 +172,7 @@ internal static class V1
         string path,
         string summary,
         string command,
-        Func<V1Asked, OperatorRequest> ask,
+        Func<V1Request, OperatorRequest> ask,
         params BodyProperty[] body)
     {
         var operation = new V1Operation
@@ -182,7 +182,7 @@ internal static class V1
             Path = path,
             Summary = summary,
             Command = command,
-            Need = Need.Judged,
+            Need = Need.CheckedByHandler,
             Answer = nameof(OperatorAnswer),
             Body = [Seen, .. body],
             Ask = ask,

@@ -9,7 +9,7 @@ namespace MySqlHa.Api;
 /// <param name="Body">A JSON object, valid only while the request is being read.</param>
 /// <param name="View">The view in which members are looked up.</param>
 /// <param name="Member">The member in the path.</param>
-internal sealed record V1Asked(JsonElement Body, ClusterView View, NodeId Member)
+internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Member)
 {
     public long SeenEpoch => Given("seenEpoch") is { } epoch ? epoch.GetInt64() : 0;
 

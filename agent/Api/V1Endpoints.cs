@@ -7,9 +7,9 @@ using MySqlHa.Model;
 namespace MySqlHa.Api;
 
 /// <summary>Serves the operations of <see cref="V1"/>.</summary>
-internal sealed class V1Endpoints(OperatorGateway door, EventsEndpoint events, Trends trends)
+internal sealed class V1Endpoints(OperatorGateway gateway, EventsEndpoint events, Trends trends)
 {
-    public IClusterPort Port => door.Port;
+    public IClusterPort Port => gateway.Port;
 
     public EventsEndpoint Events => events;
 
@@ -19,7 +19,7 @@ internal sealed class V1Endpoints(OperatorGateway door, EventsEndpoint events, T
     {
         foreach (var operation in V1.All)
         {
-            string[] methods = operation.Look is null ? [operation.Method] : Answers.Reading;
+            string[] methods = operation.Read is null ? [operation.Method] : Answers.Reading;
             _ = routes.MapMethods(operation.Path, methods, context => HandleAsync(context, operation))
                 .WithMetadata(new NeedOf(operation.Need));
         }
@@ -44,9 +44,9 @@ internal sealed class V1Endpoints(OperatorGateway door, EventsEndpoint events, T
             return context.ProblemAsync(400, "bad-query", detail);
         }
 
-        return operation.Look is { } look
+        return operation.Read is { } look
             ? look(this, context)
-            : door.HandleAsync(context, body => ReadAsync(context, operation, body), operation.AlwaysChanges);
+            : gateway.HandleAsync(context, body => ReadAsync(context, operation, body), operation.AlwaysChanges);
     }
 
     /// <summary>Null: the member in the path does not exist, and the response was sent.</summary>
@@ -71,7 +71,7 @@ internal sealed class V1Endpoints(OperatorGateway door, EventsEndpoint events, T
         return RequestBody.Read(body.IsEmpty ? "{}"u8.ToArray() : body, whole, root =>
         {
             RequestBody.Check(root, operation.Id, known);
-            return operation.Ask!(new V1Asked(root, view, member));
+            return operation.Ask!(new V1Request(root, view, member));
         });
     }
 }

@@ -33,10 +33,10 @@ internal sealed record V1Operation
     public IReadOnlyDictionary<int, string> Problems { get; init; } = new Dictionary<int, string>();
 
     /// <summary>Handles an operation that only reads; otherwise null.</summary>
-    public Func<V1Endpoints, HttpContext, Task>? Look { get; init; }
+    public Func<V1Endpoints, HttpContext, Task>? Read { get; init; }
 
     /// <summary>Makes the request of an operation that asks the cluster for something; otherwise null.</summary>
-    public Func<V1Asked, OperatorRequest>? Ask { get; init; }
+    public Func<V1Request, OperatorRequest>? Ask { get; init; }
 
     /// <summary>Whether it always requests a change. An operation that has a dry run may only read.</summary>
     public bool AlwaysChanges => Ask is not null && Body?.Any(b => b.Name == "dryRun") != true;

@@ -36,7 +36,7 @@ public sealed class ElectionSession : IAsyncDisposable
         catch (Exception e)
         {
             await session.DisposeAsync();
-            if (IsOfClient(e))
+            if (IsDriverError(e))
             {
                 throw new ElectionException(e is DbException error && MysqlDriver.ErrorNumber(error) == 1045
                     ? $"the account '{user}' cannot log in: {error.Message}"
@@ -82,7 +82,7 @@ public sealed class ElectionSession : IAsyncDisposable
                 + "nothing was changed; use a newer mysqlha");
         }
 
-        if (version == ElectionSql.Version && await WholeAsync())
+        if (version == ElectionSql.Version && await IsCompleteAsync())
         {
             return false;
         }
@@ -141,7 +141,7 @@ public sealed class ElectionSession : IAsyncDisposable
 
     private Task<ImmutableArray<Row>> CallAsync(string call) => AskAsync($"CALL {ElectionSql.Schema}.{call}");
 
-    private async Task<bool> WholeAsync() =>
+    private async Task<bool> IsCompleteAsync() =>
         (await AskAsync($"SELECT routine_name AS name FROM information_schema.routines WHERE routine_schema = '{ElectionSql.Schema}'"))
             .Select(r => r.Text("name")).Order().SequenceEqual(ElectionSql.Procedures.Order());
 
@@ -164,15 +164,15 @@ public sealed class ElectionSession : IAsyncDisposable
             var answers = await Task.Run(() => _connection.QueryAllAsync(sql)).WaitAsync(Timeout);
             return answers.Length == 0 ? [] : answers[0];
         }
-        catch (Exception e) when (IsOfClient(e))
+        catch (Exception e) when (IsDriverError(e))
         {
             throw e is DbException error && (MysqlSession.IsServersAnswer(e) || MysqlDriver.ErrorNumber(error) == 1044)
-                ? new ElectionException(Sentence(error, MysqlDriver.ErrorNumber(error)))
+                ? new ElectionException(DescribeError(error, MysqlDriver.ErrorNumber(error)))
                 : new ElectionException($"the leader's mysqld did not answer the request: {e.Message}", unknown: true);
         }
     }
 
-    private string Sentence(DbException e, int number) => number switch
+    private string DescribeError(DbException e, int number) => number switch
     {
         1049 or 1146 or 1305 => $"elections are not installed here ({e.Message}): run mysqlha election install",
         1044 or 1142 or 1143 or 1227 or 1370 => $"the account '{_user}' lacks a privilege ({number}: {e.Message}): grant "
@@ -182,6 +182,6 @@ public sealed class ElectionSession : IAsyncDisposable
         _ => $"mysqld refused: {e.Message}",
     };
 
-    private static bool IsOfClient(Exception e) =>
+    private static bool IsDriverError(Exception e) =>
         e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException or SocketException;
 }

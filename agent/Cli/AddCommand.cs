@@ -57,7 +57,7 @@ internal static class AddCommand
         {
             var request = await RequestAsync(parse, await client.ViewAsync(cancellation), parse.GetRequiredValue(node), cancellation);
             var answer = await client.AskAsync(request, cancellation);
-            var code = await OperatorCall.TellAsync(parse, answer);
+            var code = await OperatorCall.PrintAsync(parse, answer);
             _ = Times.TryParse(parse.GetValue(timeout), out var limit);
             return code != ExitCodes.Ok || parse.GetValue(NoWait) ? code : await WaitAsync(parse, client, request, limit, cancellation);
         });
@@ -115,7 +115,7 @@ internal static class AddCommand
         var (since, last) = (Environment.TickCount64, "");
         while (true)
         {
-            var (name, waits) = await LookAsync(client, request, cancellation);
+            var (name, waits) = await PollAsync(client, request, cancellation);
             if (waits is null)
             {
                 await (quiet ? error : output).WriteLineAsync($"{name} is ready");
@@ -139,7 +139,7 @@ internal static class AddCommand
         }
     }
 
-    private static async Task<(string Name, string? Waits)> LookAsync(
+    private static async Task<(string Name, string? Waits)> PollAsync(
         ClusterClient client, OperatorRequest request, CancellationToken cancellation)
     {
         try
@@ -151,7 +151,7 @@ internal static class AddCommand
                 VotingRequest vote => m.Id == vote.Node,
                 _ => false,
             });
-            return member is null ? ("the node", "the node is not listed yet") : (member.Name, Against(view, member, request));
+            return member is null ? ("the node", "the node is not listed yet") : (member.Name, WaitReason(view, member, request));
         }
         catch (ClientException e)
         {
@@ -160,7 +160,7 @@ internal static class AddCommand
     }
 
     /// <summary>Returns what the command is waiting for; null: nothing.</summary>
-    internal static string? Against(ClusterView view, MemberView member, OperatorRequest request)
+    internal static string? WaitReason(ClusterView view, MemberView member, OperatorRequest request)
     {
         var votes = request switch { AddRequest add => add.Votes, VotingRequest vote => vote.Votes, _ => null };
         var follows = member is { Mysqld: MysqldState.Running, Role: MemberRole.Follower, ReceiverRunning: true, ApplierRunning: true }

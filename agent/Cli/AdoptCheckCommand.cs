@@ -36,19 +36,19 @@ internal static class AdoptCheckCommand
                 return ExitCodes.Usage;
             }
 
-            var outcome = await AdoptionCheck.OfAsync(access, parse.GetRequiredValue(client), MysqldSettings.IsOwned);
+            var outcome = await AdoptionCheck.RunAsync(access, parse.GetRequiredValue(client), MysqldSettings.IsOwned);
             if (outcome is Outcome<AdoptionCheck>.Failed(_, var why))
             {
                 await error.WriteLineAsync($"mysqlha: the server at '{access.Socket}' cannot be checked: {why}");
                 return ExitCodes.Error;
             }
 
-            return await TellAsync(outcome.OrThrow(), output);
+            return await PrintAsync(outcome.OrThrow(), output);
         });
         return command;
     }
 
-    private static async Task<int> TellAsync(AdoptionCheck check, TextWriter output)
+    private static async Task<int> PrintAsync(AdoptionCheck check, TextWriter output)
     {
         foreach (var line in check.Problems.Select(p => $"refused: {p}").Concat(check.Notes.Select(n => $"note: {n}")))
         {

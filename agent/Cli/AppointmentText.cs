@@ -46,7 +46,7 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
         var written = given.EndsWith('Z') || given.EndsWith('z') ? $"{given[..^1]}+00:00" : given;
         if (!DateTimeOffset.TryParseExact(written, Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var at))
         {
-            why = $"'{text}' is not a valid time{(Undecided().IsMatch(given) ? " without its offset from UTC, or Z" : "")}; {Allowed}";
+            why = $"'{text}' is not a valid time{(WithoutOffset().IsMatch(given) ? " without its offset from UTC, or Z" : "")}; {Allowed}";
             return null;
         }
 
@@ -95,5 +95,5 @@ internal sealed partial record AppointmentText(DateTimeOffset? At, long? In)
     private static partial Regex Span();
 
     [GeneratedRegex(@"\A[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}(:[0-9]{2})?\z")]
-    private static partial Regex Undecided();
+    private static partial Regex WithoutOffset();
 }

@@ -30,8 +30,8 @@ internal static class BackupCommand
             new Command("now", "Makes a base copy now; returns when it has begun") { Node, ClientOptions.Json },
             async (parse, client, cancellation) =>
             {
-                var member = CopiedOf(await client.ViewAsync(cancellation), parse.GetValue(Node));
-                return await OperatorCall.TellAsync(parse, await client.AskAsync(new BackupRequest(0, member.Id), cancellation));
+                var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
+                return await OperatorCall.PrintAsync(parse, await client.AskAsync(new BackupRequest(0, member.Id), cancellation));
             }),
         asking(
             new Command("verify", "Restores the newest backup beside a follower and compares all tables; returns when it has begun")
@@ -40,8 +40,8 @@ internal static class BackupCommand
             },
             async (parse, client, cancellation) =>
             {
-                var member = CopiedOf(await client.ViewAsync(cancellation), parse.GetValue(Node));
-                return await OperatorCall.TellAsync(parse, await client.AskAsync(new VerifyBackupsRequest(0, member.Id), cancellation));
+                var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
+                return await OperatorCall.PrintAsync(parse, await client.AskAsync(new VerifyBackupsRequest(0, member.Id), cancellation));
             }),
         asking(
             new Command("list", "Lists the base copies, and the moments that can be restored") { ClientOptions.Json },
@@ -52,10 +52,10 @@ internal static class BackupCommand
                 var answer = await client.AskAsync(new ListBackupsRequest(0, asked), cancellation);
                 if (parse.GetValue(ClientOptions.Json) || answer.Backups is not { } backups)
                 {
-                    return await OperatorCall.TellAsync(parse, answer);
+                    return await OperatorCall.PrintAsync(parse, answer);
                 }
 
-                Tell(parse.InvocationConfiguration.Output, backups);
+                Print(parse.InvocationConfiguration.Output, backups);
                 return ExitCodes.Ok;
             }),
     };
@@ -64,13 +64,13 @@ internal static class BackupCommand
     /// Chooses the healthy follower with the highest number, because the first ones are more likely to lead next. Without a healthy
     /// follower, chooses the leader.
     /// </summary>
-    private static MemberView CopiedOf(ClusterView view, string? named) =>
+    private static MemberView ChooseSource(ClusterView view, string? named) =>
         named is not null ? MemberLookup.Find(view, named)
         : view.Members.Where(m => m.Id != view.Leader && m is { Health: MemberHealth.Ok, Role: MemberRole.Follower }).MaxBy(m => m.Number)
             ?? view.Members.FirstOrDefault(m => m.Id == view.Leader)
             ?? throw new ClientException(ExitCodes.Refused, "no member is healthy enough to be copied; name one with --node");
 
-    private static void Tell(TextWriter output, BackupsView backups)
+    private static void Print(TextWriter output, BackupsView backups)
     {
         output.WriteLine($"place:  {PlainText.OneLine(backups.Place)}");
         output.WriteLine($"key:    {backups.Key}");
@@ -85,7 +85,7 @@ internal static class BackupCommand
             : "there is no base copy yet, so nothing can be restored: 'mysqlha backup now' makes one");
         if (backups.Proof is { } proof)
         {
-            Tell(output, proof);
+            Print(output, proof);
         }
 
         if (backups.Copies.IsEmpty)
@@ -104,7 +104,7 @@ internal static class BackupCommand
         table.WriteTo(output);
     }
 
-    private static void Tell(TextWriter output, ProofView proof)
+    private static void Print(TextWriter output, ProofView proof)
     {
         output.WriteLine(proof.Holds
             ? FormattableString.Invariant(

@@ -28,28 +28,28 @@ internal static class BackupKeyCheck
             var answer = await client.AskAsync(new ListBackupsRequest(0, asked), cancellation);
             if (answer.Backups is not { } backups)
             {
-                return await OperatorCall.TellAsync(parse, answer);
+                return await OperatorCall.PrintAsync(parse, answer);
             }
 
             if (backups.Question is not { } question)
             {
                 // A copy of the key was checked before, but this may be another file.
-                return await TellAsync(parse, backups.Key, keys.All.Any(k => k.Id == backups.Key));
+                return await PrintAsync(parse, backups.Key, keys.All.Any(k => k.Id == backups.Key));
             }
 
             try
             {
                 var opened = KeptKey.Answer(keys, question.Name, Convert.FromBase64String(question.Sealed));
-                return await OperatorCall.TellAsync(parse, await client.AskAsync(new KeepKeyRequest(0, asked, opened), cancellation));
+                return await OperatorCall.PrintAsync(parse, await client.AskAsync(new KeepKeyRequest(0, asked, opened), cancellation));
             }
             catch (BackupDamagedException)
             {
-                return await TellAsync(parse, backups.Key, isKey: false);
+                return await PrintAsync(parse, backups.Key, isKey: false);
             }
         });
     }
 
-    private static async Task<int> TellAsync(ParseResult parse, string key, bool isKey)
+    private static async Task<int> PrintAsync(ParseResult parse, string key, bool isKey)
     {
         var configuration = parse.InvocationConfiguration;
         if (isKey)

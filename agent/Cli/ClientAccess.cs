@@ -33,7 +33,7 @@ internal sealed class ClientAccess
     public string? Authority => _key?.AuthorityPem;
 
     /// <summary>Whether the certificate of the last server was rejected.</summary>
-    public bool TurnedAway { get; private set; }
+    public bool CertificateRejected { get; private set; }
 
     /// <summary>Throws <see cref="ClientException"/> if a given file cannot be used.</summary>
     public static ClientAccess Of(
@@ -79,13 +79,13 @@ internal sealed class ClientAccess
         {
             RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
             {
-                TurnedAway = !IsTaken(shown as X509Certificate2, sent, errors);
-                return !TurnedAway;
+                CertificateRejected = !IsTrusted(shown as X509Certificate2, sent, errors);
+                return !CertificateRejected;
             },
         };
     }
 
-    private bool IsTaken(X509Certificate2? shown, X509Chain? sent, SslPolicyErrors errors)
+    private bool IsTrusted(X509Certificate2? shown, X509Chain? sent, SslPolicyErrors errors)
     {
         if (shown is null)
         {
@@ -160,7 +160,7 @@ internal sealed class ClientAccess
 
     private static string FirstLine(string path)
     {
-        if (SecretText.IsOne(path))
+        if (SecretText.IsSecret(path))
         {
             throw new ClientException(
                 ExitCodes.Usage,

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Cli;
 
 /// <summary><c>--wait</c> and <c>--force</c>: what happens to busy clients of a server whose sessions are about to end.</summary>
-internal static class ClientsInTheWay
+internal static class BusyClientOptions
 {
     private const string Allowed = "0s to 1h, like 30s or 5m";
 

@@ -103,7 +103,7 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
             }
             catch (HttpRequestException e) when (WasNotSent(e))
             {
-                failures.Add($"{address} {Why(e)}");
+                failures.Add($"{address} {DescribeError(e)}");
             }
             catch (OperationCanceledException e) when (e.InnerException is TimeoutException && !timeout.IsCancellationRequested)
             {
@@ -170,11 +170,11 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
         return message;
     }
 
-    private string Why(HttpRequestException e) => e.HttpRequestError switch
+    private string DescribeError(HttpRequestException e) => e.HttpRequestError switch
     {
         HttpRequestError.ConfigurationLimitExceeded =>
             $"does not answer like a mysqlha agent: with more than {ViewReader.LongestAnswer} bytes",
-        HttpRequestError.SecureConnectionError when access.TurnedAway =>
+        HttpRequestError.SecureConnectionError when access.CertificateRejected =>
             "presents a certificate that neither the ring's CA nor a trusted CA issued: pass the right --ring-key or --ca",
         HttpRequestError.SecureConnectionError =>
             $"does not speak TLS ({e.InnerException?.Message ?? e.Message}); --plain connects without TLS, and sends no token",
@@ -203,7 +203,7 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
         }
         catch (HttpRequestException e)
         {
-            return (null, Why(e));
+            return (null, DescribeError(e));
         }
         catch (Exception e) when (e is JsonException or DecoderFallbackException)
         {

@@ -43,7 +43,7 @@ internal static class ConfigCommand
         }.Client(async (parse, client, cancellation) =>
         {
             var key = Normal(parse.GetRequiredValue(name));
-            var known = await KnownAsync(client, cancellation);
+            var known = await FetchAsync(client, cancellation);
             if (!known.Settings.TryGetValue(key, out var value))
             {
                 var there = known.Settings.IsEmpty ? "none" : string.Join(", ", known.Settings.Keys);
@@ -80,7 +80,7 @@ internal static class ConfigCommand
                 result.AddError($"{twice.Key} is set twice");
             }
         });
-        return command.Asks((parse, _) => new ConfigRequest(
+        return command.SendsRequest((parse, _) => new ConfigRequest(
             0,
             parse.GetRequiredValue(settings).ToImmutableSortedDictionary(Key, s => s.Split('=', 2)[1], StringComparer.Ordinal),
             null,
@@ -95,7 +95,7 @@ internal static class ConfigCommand
         {
             keys, IfVersion, DryRun,
         };
-        return command.Asks((parse, _) => new ConfigRequest(
+        return command.SendsRequest((parse, _) => new ConfigRequest(
             0,
             null,
             [.. parse.GetRequiredValue(keys).Select(Normal)],
@@ -113,7 +113,7 @@ internal static class ConfigCommand
         {
             file, IfVersion, DryRun,
         };
-        return command.Asks((parse, _) =>
+        return command.SendsRequest((parse, _) =>
         {
             var asked = FileAt(parse.GetRequiredValue(file));
             return new ConfigRequest(0, asked.Set, asked.Unset, parse.GetValue(IfVersion), parse.GetValue(DryRun));
@@ -145,14 +145,14 @@ internal static class ConfigCommand
 
     private static string Normal(string name) => MysqldSettings.Normal(name.Trim());
 
-    internal static async Task<ConfigurationView> KnownAsync(ClusterClient client, CancellationToken cancellation) =>
+    internal static async Task<ConfigurationView> FetchAsync(ClusterClient client, CancellationToken cancellation) =>
         (await client.ViewAsync(cancellation)).Configuration
             ?? throw new ClientException(ExitCodes.Error, "the node that answers is older and has no shared settings; upgrade it");
 
     private static async Task<int> ShowAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var output = parse.InvocationConfiguration.Output;
-        var known = await KnownAsync(client, cancellation);
+        var known = await FetchAsync(client, cancellation);
         if (parse.GetValue(ClientOptions.Json))
         {
             await output.WriteLineAsync(JsonSerializer.Serialize(known, ViewJson.Default.ConfigurationView));
@@ -172,7 +172,7 @@ internal static class ConfigCommand
         }
 
         output.WriteLine($"version {known.Version}, {ViewText.Time(at)}{(known.ChangedBy.Length > 0 ? $" by {known.ChangedBy}" : "")}");
-        var settings = new TextTable("SETTING", "VALUE") { Whole = true };
+        var settings = new TextTable("SETTING", "VALUE") { NoWrap = true };
         foreach (var (key, value) in known.Settings)
         {
             settings.Add(key, value);

@@ -10,7 +10,7 @@ namespace MySqlHa.Cli;
 /// <summary><c>mysqlha config edit</c>: opens the settings for all nodes in an editor, and applies the edits as one change.</summary>
 internal static partial class ConfigEdit
 {
-    private const string Standard = "vi";
+    private const string DefaultEditor = "vi";
 
     public static Command Build() => new Command(
         "edit", "Opens the settings in an editor (VISUAL, EDITOR, else vi); changed lines are set, deleted lines are unset")
@@ -20,7 +20,7 @@ internal static partial class ConfigEdit
 
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
-        var known = await ConfigCommand.KnownAsync(client, cancellation);
+        var known = await ConfigCommand.FetchAsync(client, cancellation);
         var folder = Directory.CreateTempSubdirectory("mysqlha-config-").FullName;
         var file = Path.Combine(folder, "settings.yaml");
         try
@@ -48,7 +48,7 @@ internal static partial class ConfigEdit
                 await parse.InvocationConfiguration.Error.WriteLineAsync(Kept(file));
             }
 
-            return await OperatorCall.TellAsync(parse, answer);
+            return await OperatorCall.PrintAsync(parse, answer);
         }
         catch (ConfigurationException e)
         {
@@ -61,7 +61,7 @@ internal static partial class ConfigEdit
     private static async Task EditAsync(string file, CancellationToken cancellation)
     {
         var editor = Environment.GetEnvironmentVariable("VISUAL") is { Length: > 0 } visual ? visual
-            : Environment.GetEnvironmentVariable("EDITOR") is { Length: > 0 } other ? other : Standard;
+            : Environment.GetEnvironmentVariable("EDITOR") is { Length: > 0 } other ? other : DefaultEditor;
         // The variable may contain arguments, so a shell splits it. The file's name is passed separately, and is not split.
         var start = OperatingSystem.IsWindows() ? new ProcessStartInfo("cmd.exe", $"/s /c \"{editor} \"{file}\"\"")
             : new ProcessStartInfo("/bin/sh") { ArgumentList = { "-c", $"{editor} \"$1\"", "sh", file } };

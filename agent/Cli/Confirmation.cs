@@ -8,7 +8,7 @@ internal static class Confirmation
     public static readonly Option<bool> Yes = new("--yes") { Description = "Do not ask for confirmation" };
 
     /// <summary>Returns the input of the user at the terminal; null: there is no terminal.</summary>
-    internal static Func<TextReader?> Person { get; set; } = () => Console.IsInputRedirected ? null : Console.In;
+    internal static Func<TextReader?> TerminalInput { get; set; } = () => Console.IsInputRedirected ? null : Console.In;
 
     /// <summary>True if --yes is given, or if the user at the terminal types the name. Without a terminal --yes is required.</summary>
     /// <param name="may">Used in the message if there is no terminal: "whether a drill may begin".</param>
@@ -16,7 +16,7 @@ internal static class Confirmation
     /// <param name="whose">Whose name to type: "the leader's name".</param>
     public static bool IsGiven(ParseResult parse, string may, IEnumerable<string> what, string whose, string name)
     {
-        if (!parse.GetValue(Yes) && Person() is null)
+        if (!parse.GetValue(Yes) && TerminalInput() is null)
         {
             parse.InvocationConfiguration.Error.WriteLine(
                 $"mysqlha: refused: there is no terminal to confirm {may}; pass --yes [not-confirmed]");
@@ -31,7 +31,7 @@ internal static class Confirmation
     /// </summary>
     public static bool IsAgreed(ParseResult parse, IEnumerable<string> what, string whose, string name)
     {
-        if (parse.GetValue(Yes) || Person() is not { } person)
+        if (parse.GetValue(Yes) || TerminalInput() is not { } person)
         {
             return true;
         }

@@ -63,7 +63,7 @@ internal static class DrillCommand
             kind == Mysqld ? new DrillRequest(view.Epoch, DryRun: true) : new SwitchoverCheckRequest(view.Epoch, null), cancellation);
         if (check.Outcome != OperatorOutcome.Done)
         {
-            return await OperatorCall.TellAsync(parse, check);
+            return await OperatorCall.PrintAsync(parse, check);
         }
 
         if (!Confirmed(parse, kind, leader, check.Reason.Text))
@@ -73,14 +73,14 @@ internal static class DrillCommand
 
         // A driver may block one thread for each server that hangs.
         _ = ThreadPool.SetMinThreads(32, 32);
-        var ends = view.Members.Where(m => m.Standing is MemberStanding.Voter or MemberStanding.Learner).Select(DrillRun.EndOf).ToList();
+        var ends = view.Members.Where(m => m.Standing is MemberStanding.Voter or MemberStanding.Learner).Select(DrillRun.EndpointOf).ToList();
         await using var clients = new DrillClients(ends, account.User, account.Password);
         try
         {
-            await clients.PrepareAsync(DrillRun.EndOf(leader));
-            OperatorRequest blow = kind == Mysqld ? new DrillRequest(view.Epoch, DryRun: false) : new SwitchoverRequest(view.Epoch, null);
-            var (report, answer) = await new DrillRun(cluster, view, leader, clients).RunAsync(kind, blow, cancellation);
-            return report is null ? await OperatorCall.TellAsync(parse, answer) : await TellAsync(parse, report);
+            await clients.PrepareAsync(DrillRun.EndpointOf(leader));
+            OperatorRequest request = kind == Mysqld ? new DrillRequest(view.Epoch, DryRun: false) : new SwitchoverRequest(view.Epoch, null);
+            var (report, answer) = await new DrillRun(cluster, view, leader, clients).RunAsync(kind, request, cancellation);
+            return report is null ? await OperatorCall.PrintAsync(parse, answer) : await PrintAsync(parse, report);
         }
         catch (DrillClientsException e)
         {
@@ -97,7 +97,7 @@ internal static class DrillCommand
         }
     }
 
-    private static async Task<int> TellAsync(ParseResult parse, DrillReport report)
+    private static async Task<int> PrintAsync(ParseResult parse, DrillReport report)
     {
         var output = parse.InvocationConfiguration.Output;
         if (parse.GetValue(ClientOptions.Json))

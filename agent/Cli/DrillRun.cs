@@ -9,25 +9,25 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal sealed class DrillRun(ClusterClient cluster, ClusterView before, MemberView leader, DrillClients clients)
 {
-    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ServiceTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan BackTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Returns the report; null: the cluster did not carry out the request, and its answer says why.</summary>
     public async Task<(DrillReport? Report, OperatorAnswer Answer)> RunAsync(
-        string kind, OperatorRequest blow, CancellationToken cancellation)
+        string kind, OperatorRequest request, CancellationToken cancellation)
     {
         var started = Stopwatch.GetTimestamp();
-        clients.Start(EndOf(leader));
+        clients.Start(EndpointOf(leader));
         await UntilAsync(
-            () => clients.AcknowledgedSince(started) >= 50 && Stopwatch.GetElapsedTime(started) >= Calm,
+            () => clients.AcknowledgedSince(started) >= 50 && Stopwatch.GetElapsedTime(started) >= WarmUp,
             ServiceTimeout,
             "the clients cannot write even before the drill begins",
             cancellation);
 
         var began = Stopwatch.GetTimestamp();
-        var answer = await cluster.AskAsync(blow, cancellation);
+        var answer = await cluster.AskAsync(request, cancellation);
         if (answer.Outcome != OperatorOutcome.Done)
         {
             return (null, answer);
@@ -59,7 +59,7 @@ internal sealed class DrillRun(ClusterClient cluster, ClusterView before, Member
             epoch?.Phases), answer);
     }
 
-    public static (string Host, int Port) EndOf(MemberView member) => (member.Address.Host, member.Address.MysqlPort);
+    public static (string Host, int Port) EndpointOf(MemberView member) => (member.Address.Host, member.Address.MysqlPort);
 
     public static string Name(MemberView member) => $"{member.Name} ({member.Address.Host})";
 
@@ -93,7 +93,7 @@ internal sealed class DrillRun(ClusterClient cluster, ClusterView before, Member
     {
         try
         {
-            return await clients.ReadBackAsync(EndOf(next));
+            return await clients.ReadBackAsync(EndpointOf(next));
         }
         catch (DrillClientsException)
         {

@@ -99,7 +99,7 @@ internal static class DsnCommand
             return ExitCodes.Ok;
         }
 
-        var table = new TextTable("DRIVER", "STRING") { Whole = true };
+        var table = new TextTable("DRIVER", "STRING") { NoWrap = true };
         foreach (var driver in DriverString.All)
         {
             table.Add(driver.Name, driver.Of(wanted));
@@ -107,7 +107,7 @@ internal static class DsnCommand
 
         table.WriteTo(output);
         await parse.InvocationConfiguration.Error.WriteLineAsync(
-            authority is null ? $"These strings encrypt, but do not verify the servers: {NotClusters(others)}"
+            authority is null ? $"These strings encrypt, but do not verify the servers: {DescribeUnverifiable(others)}"
             : path is null ? $"These strings verify the servers with {UsualFile}: 'mysqlha dsn {WriteAuthority.Name} {UsualFile}' writes it"
             : $"These strings verify the servers with {authority}: copy this file to the clients");
         return ExitCodes.Ok;
@@ -117,7 +117,7 @@ internal static class DsnCommand
     {
         if (others.Count > 0)
         {
-            throw new ClientException(ExitCodes.Error, $"{WriteAuthority.Name}: {NotClusters(others)}");
+            throw new ClientException(ExitCodes.Error, $"{WriteAuthority.Name}: {DescribeUnverifiable(others)}");
         }
 
         if (authority is null)
@@ -137,7 +137,7 @@ internal static class DsnCommand
         }
     }
 
-    private static string NotClusters(List<string> members) =>
+    private static string DescribeUnverifiable(List<string> members) =>
         $"{string.Join(", ", members)} {(members.Count == 1 ? "does" : "do")} not present the cluster's certificate:"
         + " the server uses your own certificate, has not run yet, or its agent is older";
 }

@@ -112,7 +112,7 @@ internal static class ElectionCommand
     private static async Task<int> InstallAsync(ParseResult parse, ElectionSession session)
     {
         var made = await session.InstallAsync();
-        return await SayAsync(parse, made
+        return await PrintAsync(parse, made
             ? $"elections are installed, version {ElectionSql.Version}, in {ElectionSql.Schema}; candidates need "
                 + $"EXECUTE and SELECT there, which the application account has"
             : $"elections are installed already, version {ElectionSql.Version}: nothing was changed");
@@ -121,7 +121,7 @@ internal static class ElectionCommand
     private static async Task<int> UninstallAsync(ParseResult parse, ElectionSession session)
     {
         await session.UninstallAsync();
-        return await SayAsync(parse, $"the schema {ElectionSql.Schema} is removed");
+        return await PrintAsync(parse, $"the schema {ElectionSql.Schema} is removed");
     }
 
     private static async Task<int> StatusAsync(ParseResult parse, ElectionSession session)
@@ -129,12 +129,12 @@ internal static class ElectionCommand
         var services = await session.StatusAsync(parse.GetValue(AnyService));
         if (parse.GetValue(ClientOptions.Json))
         {
-            return await SayAsync(parse, JsonSerializer.Serialize(new ElectionReport(services), ElectionJson.Default.ElectionReport));
+            return await PrintAsync(parse, JsonSerializer.Serialize(new ElectionReport(services), ElectionJson.Default.ElectionReport));
         }
 
         if (services.Count == 0)
         {
-            return await SayAsync(parse, parse.GetValue(AnyService) is { } name
+            return await PrintAsync(parse, parse.GetValue(AnyService) is { } name
                 ? $"no candidate has campaigned for {PlainText.OneLine(name)}"
                 : "no candidate has campaigned");
         }
@@ -156,7 +156,7 @@ internal static class ElectionCommand
     {
         var forced = await session.ForceAsync(
             parse.GetRequiredValue(Service), parse.GetRequiredValue(Candidate), LeaseOf(parse.GetRequiredValue(Lease))!.Value);
-        return await SayAsync(parse, parse.GetValue(ClientOptions.Json)
+        return await PrintAsync(parse, parse.GetValue(ClientOptions.Json)
             ? JsonSerializer.Serialize(forced, ElectionJson.Default.ForcedLeader)
             : $"{forced.Leader} leads {forced.Service} in term {forced.Term}"
                 + (forced.Former is null ? "" : $"; {forced.Former} may act as leader for another {Seconds(forced.FormerLeftMs)}"));
@@ -166,7 +166,7 @@ internal static class ElectionCommand
     {
         var name = parse.GetRequiredValue(Service);
         await session.ReelectAsync(name);
-        return await SayAsync(parse, await session.StatusAsync(name) is [{ Leader: { } leader } one]
+        return await PrintAsync(parse, await session.StatusAsync(name) is [{ Leader: { } leader } one]
             ? $"{leader} leads {name} for {Seconds(one.LeftMs)} at most; after that, or once it resigns, anybody may win"
             : $"{name} has no leader: the next candidate to campaign wins");
     }
@@ -180,7 +180,7 @@ internal static class ElectionCommand
         }
 
         await session.ResignAsync(name, candidate, one.Term);
-        return await SayAsync(parse, $"{candidate} resigned from {name}; the next candidate to campaign begins term {one.Term + 1}");
+        return await PrintAsync(parse, $"{candidate} resigned from {name}; the next candidate to campaign begins term {one.Term + 1}");
     }
 
     private static string Remark(ServiceLease one) => (one.Anew, one.Closing && one.Leader is not null) switch
@@ -190,7 +190,7 @@ internal static class ElectionCommand
         _ => "",
     };
 
-    private static async Task<int> SayAsync(ParseResult parse, string text)
+    private static async Task<int> PrintAsync(ParseResult parse, string text)
     {
         await parse.InvocationConfiguration.Output.WriteLineAsync(text);
         return ExitCodes.Ok;

@@ -23,7 +23,7 @@ internal static class FailoverCommand
                 result.AddError("--accept-data-loss needs --to N: name the member whose data to keep");
             }
         });
-        return command.Asks(
+        return command.SendsRequest(
             (parse, view) => new FailoverRequest(view.Epoch, OperatorCall.Target(parse, view, next)?.Id, parse.GetValue(loss)),
             (parse, view, request) => IsAgreed(parse, view, (FailoverRequest)request));
     }

@@ -37,14 +37,14 @@ internal static class HistoryCommand
 
         if (only)
         {
-            Write(await AskedAsync(client, cancellation), output);
+            Write(await FetchAuditAsync(client, cancellation), output);
             return ExitCodes.Ok;
         }
 
         Write(await client.ViewAsync(cancellation), output);
         try
         {
-            if (await AskedAsync(client, cancellation) is { Count: > 0 } asked)
+            if (await FetchAuditAsync(client, cancellation) is { Count: > 0 } asked)
             {
                 await output.WriteLineAsync();
                 Write([.. asked.Skip(asked.Count - LastRequests)], output);
@@ -58,7 +58,7 @@ internal static class HistoryCommand
         return ExitCodes.Ok;
     }
 
-    private static async Task<IReadOnlyList<AuditView>> AskedAsync(ClusterClient client, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<AuditView>> FetchAuditAsync(ClusterClient client, CancellationToken cancellation)
     {
         try
         {

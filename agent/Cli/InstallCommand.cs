@@ -97,7 +97,7 @@ internal static class InstallCommand
         _ = Times.TryParse(parse.GetValue(Timeout), out var limit);
         var hosts = parse.GetRequiredValue(Hosts).Select(h => InstallHost.TryParse(h, out var host) ? host : null).OfType<InstallHost>();
         var request = new InstallRequest(
-            [.. hosts], parse.GetValue(Group), packages, limit, parse.GetValue(DryRun), MayAsk: Confirmation.Person() is not null);
+            [.. hosts], parse.GetValue(Group), packages, limit, parse.GetValue(DryRun), MayAsk: Confirmation.TerminalInput() is not null);
         var ssh = new SshSettings(parse.GetValue(User), parse.GetValue(Identity), parse.GetValue(SshOption) ?? []);
         var steps = TextWriter.Synchronized(isJson ? error : output);
         try
@@ -109,7 +109,7 @@ internal static class InstallCommand
             }
             else
             {
-                await TellAsync(report, request, ssh, output, error);
+                await PrintAsync(report, request, ssh, output, error);
             }
 
             return report.Outcome switch
@@ -156,7 +156,7 @@ internal static class InstallCommand
         return problems.Count == 0;
     }
 
-    private static async Task TellAsync(
+    private static async Task PrintAsync(
         InstallReport report, InstallRequest request, SshSettings ssh, TextWriter output, TextWriter error)
     {
         foreach (var problem in report.Problems)

@@ -41,7 +41,7 @@ internal static class MaintenanceCommand
                 result.AddError("--reason: use one line of at most 200 characters");
             }
         });
-        return command.Asks((parse, view) => new MaintenanceRequest(
+        return command.SendsRequest((parse, view) => new MaintenanceRequest(
             view.Epoch,
             MemberLookup.Find(view, parse.GetRequiredValue(node)).Id,
             parse.GetValue(time) is { } text ? (long)TimeOf(text)!.Value.TotalMilliseconds : null,

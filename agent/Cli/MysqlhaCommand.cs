@@ -100,7 +100,7 @@ public static class MysqlhaCommand
     internal static async Task<int> RunAsync(
         RootCommand root, IReadOnlyList<string> args, TextWriter output, TextWriter error, bool isLinux)
     {
-        var parse = root.Parse(AskedForHelp(root, args));
+        var parse = root.Parse(AddImpliedHelp(root, args));
         var configuration = new InvocationConfiguration
         {
             Output = output,
@@ -120,7 +120,7 @@ public static class MysqlhaCommand
         {
             return parse.Action is not HelpAction ? await parse.InvokeAsync(configuration)
                 : parse.CommandResult.Command == root ? await ListAsync(root, () => parse.InvokeAsync(configuration))
-                : isSandbox ? await TypedAsync($"{root.Name} sandbox", configuration, () => parse.InvokeAsync(configuration))
+                : isSandbox ? await SandboxHelpAsync($"{root.Name} sandbox", configuration, () => parse.InvokeAsync(configuration))
                 : await parse.InvokeAsync(configuration);
         }
 
@@ -138,7 +138,7 @@ public static class MysqlhaCommand
     /// <summary>
     /// Adds <c>--help</c>, so that <c>mysqlha</c>, <c>mysqlha help</c>, <c>mysqlha ring</c> and <c>mysqlha help ring new</c> show help.
     /// </summary>
-    private static IReadOnlyList<string> AskedForHelp(Command command, IReadOnlyList<string> args)
+    private static IReadOnlyList<string> AddImpliedHelp(Command command, IReadOnlyList<string> args)
     {
         var past = 0;
         while (past < args.Count && command.Subcommands.FirstOrDefault(c => c.Name == args[past]) is { } named)
@@ -158,7 +158,7 @@ public static class MysqlhaCommand
         result.Parent is CommandResult { Parent: CommandResult } above ? FirstWord(above) : result.Command.Name;
 
     /// <summary>Shows commands of the sandbox in their help as they are typed: <c>./sandbox</c>.</summary>
-    private static async Task<int> TypedAsync(string words, InvocationConfiguration configuration, Func<Task<int>> help)
+    private static async Task<int> SandboxHelpAsync(string words, InvocationConfiguration configuration, Func<Task<int>> help)
     {
         var output = configuration.Output;
         using var said = new StringWriter();

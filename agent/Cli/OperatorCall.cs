@@ -12,7 +12,7 @@ internal static class OperatorCall
     /// leader has changed meanwhile.
     /// </summary>
     /// <param name="agreed">Asks the user at the terminal to confirm what cannot be undone. Null: no confirmation is needed.</param>
-    public static Command Asks(
+    public static Command SendsRequest(
         this Command command,
         Func<ParseResult, ClusterView, OperatorRequest> requestOf,
         Func<ParseResult, ClusterView, OperatorRequest, bool>? agreed = null)
@@ -32,12 +32,12 @@ internal static class OperatorCall
                 return ExitCodes.Refused;
             }
 
-            return await TellAsync(parse, await client.AskAsync(request, cancellation));
+            return await PrintAsync(parse, await client.AskAsync(request, cancellation));
         });
     }
 
     /// <summary>Prints the outcome, as JSON or text; returns the exit code.</summary>
-    public static async Task<int> TellAsync(ParseResult parse, OperatorAnswer answer)
+    public static async Task<int> PrintAsync(ParseResult parse, OperatorAnswer answer)
     {
         var configuration = parse.InvocationConfiguration;
         if (parse.GetValue(ClientOptions.Json))

@@ -43,9 +43,9 @@ internal static class QueriesCommand
         Top.Validators.Add(result =>
         {
             if (result.Tokens is [var token] && (!int.TryParse(token.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var top)
-                || top is < 1 or > ServerLoad.MostStatements))
+                || top is < 1 or > ServerLoad.MaxStatements))
             {
-                result.AddError($"--top: '{token.Value}' is not from 1 to {ServerLoad.MostStatements}");
+                result.AddError($"--top: '{token.Value}' is not from 1 to {ServerLoad.MaxStatements}");
             }
         });
     }
@@ -63,10 +63,10 @@ internal static class QueriesCommand
             var answer = await client.AskAsync(request, cancellation);
             if (parse.GetValue(ClientOptions.Json) || answer.Load is not { } load)
             {
-                return await OperatorCall.TellAsync(parse, answer);
+                return await OperatorCall.PrintAsync(parse, answer);
             }
 
-            Tell(parse.InvocationConfiguration.Output, member.Name, load);
+            Print(parse.InvocationConfiguration.Output, member.Name, load);
             return ExitCodes.Ok;
         });
     }
@@ -74,14 +74,14 @@ internal static class QueriesCommand
     public static Command BuildKill() => new Command("kill", "Ends a client's session; its open transaction is rolled back")
     {
         Session, On,
-    }.Asks((parse, view) => new KillRequest(0, MemberOf(view, parse.GetValue(On)).Id, parse.GetValue(Session)));
+    }.SendsRequest((parse, view) => new KillRequest(0, MemberOf(view, parse.GetValue(On)).Id, parse.GetValue(Session)));
 
     private static MemberView MemberOf(ClusterView view, string? named) =>
         named is not null ? MemberLookup.Find(view, named)
         : view.Members.FirstOrDefault(m => m.Id == view.Leader)
             ?? throw new ClientException(ExitCodes.Refused, "there is no leader; name a member");
 
-    private static void Tell(TextWriter output, string node, ServerLoad load)
+    private static void Print(TextWriter output, string node, ServerLoad load)
     {
         if (load.Since is not { } since)
         {

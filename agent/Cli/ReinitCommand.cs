@@ -9,13 +9,13 @@ internal static class ReinitCommand
     public static Command Build()
     {
         var node = new Argument<string>("N") { Description = "Member number, name, address, or beginning of an id" };
-        return ClientsInTheWay.With(new Command("reinit", "Deletes a follower's data and clones it again from another member") { node })
-            .Asks(
+        return BusyClientOptions.With(new Command("reinit", "Deletes a follower's data and clones it again from another member") { node })
+            .SendsRequest(
                 (parse, view) => new ReinitRequest(
                     view.Epoch,
                     MemberLookup.Find(view, parse.GetRequiredValue(node)).Id,
-                    ClientsInTheWay.Milliseconds(parse),
-                    parse.GetValue(ClientsInTheWay.Force)),
+                    BusyClientOptions.Milliseconds(parse),
+                    parse.GetValue(BusyClientOptions.Force)),
                 (parse, view, request) => Confirmation.IsAgreed(
                     parse,
                     ["This deletes all data of that node, and clones it from another one. Until then the cluster has one copy fewer."],

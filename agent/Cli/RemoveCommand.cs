@@ -11,7 +11,7 @@ internal static class RemoveCommand
         var node = new Argument<string>("N") { Description = "Member number, name, address, or beginning of an id" };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only report whether it is possible now" };
         return new Command("remove", "Removes a member from the cluster for good; its data is not deleted") { node, dryRun }
-            .Asks(
+            .SendsRequest(
                 (parse, view) => new RemoveRequest(0, MemberLookup.Find(view, parse.GetRequiredValue(node)).Id, parse.GetValue(dryRun)),
                 (parse, view, request) => request is RemoveRequest { DryRun: true } || Confirmation.IsAgreed(
                     parse,

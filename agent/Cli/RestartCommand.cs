@@ -62,7 +62,7 @@ internal static class RestartCommand
             }
 
             if ((result.GetValue(cancel) || result.GetValue(dryRun))
-                && (result.GetValue(ClientsInTheWay.Force) || result.GetValue(ClientsInTheWay.Wait) is not null))
+                && (result.GetValue(BusyClientOptions.Force) || result.GetValue(BusyClientOptions.Wait) is not null))
             {
                 result.AddError("--wait and --force cannot be used with --cancel or --dry-run");
             }
@@ -72,14 +72,14 @@ internal static class RestartCommand
                 result.AddError("--rolling has no --json: it prints its progress as text; use GET /v1/restart for JSON");
             }
         });
-        return ClientsInTheWay.With(command).Client(async (parse, client, cancellation) =>
+        return BusyClientOptions.With(command).Client(async (parse, client, cancellation) =>
         {
             if (parse.GetValue(cancel))
             {
-                return await OperatorCall.TellAsync(parse, await client.AskAsync(new StopRollingRequest(0), cancellation));
+                return await OperatorCall.PrintAsync(parse, await client.AskAsync(new StopRollingRequest(0), cancellation));
             }
 
-            var (wait, force) = (ClientsInTheWay.Milliseconds(parse), parse.GetValue(ClientsInTheWay.Force));
+            var (wait, force) = (BusyClientOptions.Milliseconds(parse), parse.GetValue(BusyClientOptions.Force));
             if (parse.GetValue(rolling))
             {
                 var output = parse.InvocationConfiguration;
@@ -96,7 +96,7 @@ internal static class RestartCommand
                 return ExitCodes.Refused;
             }
 
-            return await OperatorCall.TellAsync(parse, await client.AskAsync(request, cancellation));
+            return await OperatorCall.PrintAsync(parse, await client.AskAsync(request, cancellation));
         });
     }
 

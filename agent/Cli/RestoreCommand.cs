@@ -35,7 +35,7 @@ internal static class RestoreCommand
         {
             try
             {
-                await RestoreSource.ExplainedAsync(() => RestoreAsync(parse, cancellation), cancellation);
+                await RestoreSource.TranslateErrorsAsync(() => RestoreAsync(parse, cancellation), cancellation);
                 return ExitCodes.Ok;
             }
             catch (ClientException e)
@@ -50,7 +50,7 @@ internal static class RestoreCommand
     private static async Task RestoreAsync(ParseResult parse, CancellationToken cancellation)
     {
         var (output, isJson) = (parse.InvocationConfiguration.Output, parse.GetValue(ClientOptions.Json));
-        var told = isJson ? parse.InvocationConfiguration.Error : output;
+        var messages = isJson ? parse.InvocationConfiguration.Error : output;
         var isDry = parse.GetValue(DryRun);
         var directory = Path.GetFullPath(parse.GetValue(Data) ?? ".");
         var mysqld = isDry ? "" : RestoreSource.MysqldOf(parse);
@@ -60,12 +60,12 @@ internal static class RestoreCommand
         }
 
         await using var source = await RestoreSource.OpenAsync(parse, cancellation);
-        var progress = new RestoreProgressText(told, TimeProvider.System);
+        var progress = new RestoreProgressText(messages, TimeProvider.System);
         var planning = Stopwatch.StartNew();
         var plan = await source.PlanAsync(parse, progress, cancellation);
         if (!isJson)
         {
-            RestorePlanText.Write(plan, source.Vault, told);
+            RestorePlanText.Write(plan, source.Vault, messages);
         }
 
         if (isDry)

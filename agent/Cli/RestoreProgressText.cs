@@ -10,48 +10,48 @@ internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock)
     private readonly Lock _gate = new();
     private string _step = "";
     private (long At, long Done) _began;
-    private long _told;
+    private long _printedAt;
 
     public void Report((int Done, int Total) value) =>
-        Tell("reading the archive", value.Done, value.Total, done => FormattableString.Invariant($"{done:N0} objects"));
+        Print("reading the archive", value.Done, value.Total, done => FormattableString.Invariant($"{done:N0} objects"));
 
     public void Report(RestoreProgress value)
     {
         switch (value.Step)
         {
             case RestoreStep.Fetch:
-                Tell("fetching the base copy", value.Done, value.Total, RestorePlanText.Size);
+                Print("fetching the base copy", value.Done, value.Total, RestorePlanText.Size);
                 break;
             case RestoreStep.Replay:
-                Tell("replaying the log", value.Done, value.Total, done => FormattableString.Invariant($"{done:N0} transactions"));
+                Print("replaying the log", value.Done, value.Total, done => FormattableString.Invariant($"{done:N0} transactions"));
                 break;
             case RestoreStep.Load:
-                Tell("copying into the cluster", value.Done, value.Total, RestorePlanText.Size);
+                Print("copying into the cluster", value.Done, value.Total, RestorePlanText.Size);
                 break;
             default:
-                Tell("removing the former cluster's accounts, and closing the data", 0, 0, _ => "");
+                Print("removing the former cluster's accounts, and closing the data", 0, 0, _ => "");
                 break;
         }
     }
 
-    private void Tell(string step, long done, long total, Func<long, string> counted)
+    private void Print(string step, long done, long total, Func<long, string> counted)
     {
         lock (_gate)
         {
             var now = clock.GetTimestamp();
             if (step != _step)
             {
-                (_step, _began, _told) = (step, (now, done), now);
+                (_step, _began, _printedAt) = (step, (now, done), now);
                 output.WriteLine(total > 0 ? $"{step}: {counted(total)}" : step);
                 return;
             }
 
-            if (clock.GetElapsedTime(_told, now) < Every || done >= total)
+            if (clock.GetElapsedTime(_printedAt, now) < Every || done >= total)
             {
                 return;
             }
 
-            _told = now;
+            _printedAt = now;
             var rate = (done - _began.Done) / clock.GetElapsedTime(_began.At, now).TotalSeconds;
             var left = rate > 0 ? $", {counted((long)rate)}/s, {Rounded(TimeSpan.FromSeconds((total - done) / rate))} left" : "";
             output.WriteLine(FormattableString.Invariant($"{step}: {100 * done / total} %{left}"));

@@ -11,7 +11,7 @@ internal static class RestoreSchemaCommand
     private const string Description =
         "Restores one schema, or some of its tables, into a running cluster, as a new schema; existing data is not changed";
 
-    private static readonly string[] OfServer = ["mysql", "sys", "information_schema", "performance_schema"];
+    private static readonly string[] SystemSchemas = ["mysql", "sys", "information_schema", "performance_schema"];
 
     private static readonly Argument<string> Schema = new("SCHEMA") { Description = "Name of the schema in the backup" };
 
@@ -46,7 +46,7 @@ internal static class RestoreSchemaCommand
 
             if (result.GetValue(Schema) is { } schema)
             {
-                if (OfServer.Contains(schema, StringComparer.OrdinalIgnoreCase))
+                if (SystemSchemas.Contains(schema, StringComparer.OrdinalIgnoreCase))
                 {
                     result.AddError($"SCHEMA: '{schema}' is a system schema; allowed: one of your schemas");
                 }
@@ -59,7 +59,7 @@ internal static class RestoreSchemaCommand
         });
         return command.Client(async (parse, client, cancellation) =>
         {
-            await RestoreSource.ExplainedAsync(() => RestoreAsync(parse, client, cancellation), cancellation);
+            await RestoreSource.TranslateErrorsAsync(() => RestoreAsync(parse, client, cancellation), cancellation);
             return ExitCodes.Ok;
         });
     }

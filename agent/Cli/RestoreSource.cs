@@ -95,7 +95,7 @@ internal sealed class RestoreSource : IAsyncDisposable
     }
 
     /// <summary>Whether the command reads backups itself.</summary>
-    public static bool IsOf(Command command) => command.Options.Contains(From);
+    public static bool IsUsedBy(Command command) => command.Options.Contains(From);
 
     /// <summary>Throws <see cref="ClientException"/>, and the exceptions for backups that cannot be read.</summary>
     public static async Task<RestoreSource> OpenAsync(ParseResult parse, CancellationToken cancellation)
@@ -120,7 +120,7 @@ internal sealed class RestoreSource : IAsyncDisposable
         ?? throw new ClientException(ExitCodes.Usage, "--mysqld: is not given, and there is no mysqld in PATH, /usr/sbin or /usr/libexec"));
 
     /// <summary>Runs a restore, and turns its errors into a <see cref="ClientException"/> with one sentence.</summary>
-    public static async Task ExplainedAsync(Func<Task> restore, CancellationToken cancellation)
+    public static async Task TranslateErrorsAsync(Func<Task> restore, CancellationToken cancellation)
     {
         try
         {

@@ -15,7 +15,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     private static readonly TimeSpan BeginTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>How long to retry if no node answers; a node that is only busy answers sooner.</summary>
-    private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(5);
 
     private int _begun;
     private int _ended;
@@ -59,7 +59,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         var until = DateTimeOffset.UtcNow + BeginTimeout;
         while (true)
         {
-            if ((await LookAsync(cancellation)).Rolling is { BegunAt: { } begun } rolling && begun != last)
+            if ((await PollAsync(cancellation)).Rolling is { BegunAt: { } begun } rolling && begun != last)
             {
                 return rolling;
             }
@@ -81,7 +81,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             // The view may come from another node, which is not up to date yet.
             if (rolling.BegunAt == began)
             {
-                await SayAsync(rolling);
+                await PrintStepsAsync(rolling);
                 if (rolling.End is { } end)
                 {
                     return await EndAsync(rolling, end);
@@ -94,14 +94,14 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             }
 
             await Task.Delay(ProbeInterval, cancellation);
-            var view = await LookAsync(cancellation);
+            var view = await PollAsync(cancellation);
             if (view.Election != ElectionStatus.NoQuorum)
             {
                 quorumSeen.Restart();
             }
             else if (quorumSeen.Elapsed > QuorumTimeout)
             {
-                throw NotSeen($"no reachable node has had a majority for {QuorumTimeout.TotalSeconds:0} s");
+                throw OutcomeUnknown($"no reachable node has had a majority for {QuorumTimeout.TotalSeconds:0} s");
             }
 
             rolling = view.Rolling ?? rolling;
@@ -111,9 +111,9 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
     /// <summary>
     /// Returns the view of a node. Throws if none answers: the cluster continues by itself, but the outcome is then unknown here.
     /// </summary>
-    private async Task<ClusterView> LookAsync(CancellationToken cancellation)
+    private async Task<ClusterView> PollAsync(CancellationToken cancellation)
     {
-        var until = DateTimeOffset.UtcNow + LookTimeout;
+        var until = DateTimeOffset.UtcNow + PollTimeout;
         while (true)
         {
             try
@@ -122,7 +122,7 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
             }
             catch (ClientException e) when (DateTimeOffset.UtcNow > until)
             {
-                throw NotSeen(e.Message);
+                throw OutcomeUnknown(e.Message);
             }
             catch (ClientException)
             {
@@ -131,10 +131,10 @@ internal sealed class RollingWatch(ClusterClient client, TextWriter output, Text
         }
     }
 
-    private static ClientException NotSeen(string why) =>
+    private static ClientException OutcomeUnknown(string why) =>
         new(ExitCodes.Unknown, $"{why}; the cluster continues without this command: 'mysqlha status' shows the progress");
 
-    private async Task SayAsync(RollingView rolling)
+    private async Task PrintStepsAsync(RollingView rolling)
     {
         foreach (var (step, number) in rolling.Steps.Select((step, index) => (step, index + 1)))
         {

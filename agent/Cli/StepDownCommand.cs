@@ -7,6 +7,6 @@ namespace MySqlHa.Cli;
 internal static class StepDownCommand
 {
     public static Command Build() =>
-        ClientsInTheWay.With(new Command("step-down", "Makes the leader hand over to the best follower")).Asks((parse, view) =>
-            new StepDownRequest(view.Epoch, ClientsInTheWay.Milliseconds(parse), parse.GetValue(ClientsInTheWay.Force)));
+        BusyClientOptions.With(new Command("step-down", "Makes the leader hand over to the best follower")).SendsRequest((parse, view) =>
+            new StepDownRequest(view.Epoch, BusyClientOptions.Milliseconds(parse), parse.GetValue(BusyClientOptions.Force)));
 }

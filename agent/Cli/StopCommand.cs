@@ -64,7 +64,7 @@ internal static class StopCommand
             if (MysqldOf(data) is { } mysqld)
             {
                 _ = Signal.Send(mysqld, Signal.Kill); // a normal shutdown could acknowledge commits that no other node has
-                await GoneAsync(mysqld, "mysqld", cancellation);
+                await WaitForExitAsync(mysqld, "mysqld", cancellation);
             }
 
             // The guard exits by itself, but later, and until then the volume with the data cannot be unmounted.
@@ -134,7 +134,7 @@ internal static class StopCommand
             throw new ClientException(ExitCodes.Error, $"systemd runs the agent and did not stop it: run 'systemctl stop {unit}' as root");
         }
 
-        await GoneAsync(agent, "the agent", cancellation);
+        await WaitForExitAsync(agent, "the agent", cancellation);
     }
 
     /// <summary>
@@ -170,7 +170,7 @@ internal static class StopCommand
         }
     }
 
-    private static async Task GoneAsync(LiveProcess process, string what, CancellationToken cancellation)
+    private static async Task WaitForExitAsync(LiveProcess process, string what, CancellationToken cancellation)
     {
         for (var began = Stopwatch.GetTimestamp(); process.Alive; await Task.Delay(50, cancellation))
         {

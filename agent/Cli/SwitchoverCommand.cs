@@ -21,7 +21,7 @@ internal static class SwitchoverCommand
         {
             Description = "Cancel the switchover in progress, unless the leader has already handed over; else the planned one",
         };
-        var command = ClientsInTheWay.With(new Command("switchover", Description) { next, ClientOptions.To, at, cancel, dryRun });
+        var command = BusyClientOptions.With(new Command("switchover", Description) { next, ClientOptions.To, at, cancel, dryRun });
         command.NextOrTo(next);
         command.Validators.Add(result =>
         {
@@ -36,7 +36,7 @@ internal static class SwitchoverCommand
             }
 
             if ((result.GetValue(cancel) || result.GetValue(dryRun) || result.GetValue(at) is not null)
-                && (result.GetValue(ClientsInTheWay.Force) || result.GetValue(ClientsInTheWay.Wait) is not null))
+                && (result.GetValue(BusyClientOptions.Force) || result.GetValue(BusyClientOptions.Wait) is not null))
             {
                 result.AddError("--wait and --force are for a switchover that begins now");
             }
@@ -46,7 +46,7 @@ internal static class SwitchoverCommand
                 result.AddError($"--at: {why}");
             }
         });
-        return command.Asks((parse, view) =>
+        return command.SendsRequest((parse, view) =>
         {
             if (parse.GetValue(cancel))
             {
@@ -57,7 +57,7 @@ internal static class SwitchoverCommand
             return parse.GetValue(at) is { } text && Appointment(text, out _) is { } when
                 ? new PlanSwitchoverRequest(view.Epoch, to, when.At, when.In, only)
                 : only ? new SwitchoverCheckRequest(view.Epoch, to)
-                : new SwitchoverRequest(view.Epoch, to, ClientsInTheWay.Milliseconds(parse), parse.GetValue(ClientsInTheWay.Force));
+                : new SwitchoverRequest(view.Epoch, to, BusyClientOptions.Milliseconds(parse), parse.GetValue(BusyClientOptions.Force));
         });
     }
 

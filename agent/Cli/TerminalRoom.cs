@@ -1,7 +1,7 @@
 namespace MySqlHa.Cli;
 
 /// <summary>The size of the user's terminal.</summary>
-internal static class TerminalRoom
+internal static class TerminalSize
 {
     /// <summary>Replaces unknown sizes, as on a serial line, by 80 columns and 24 lines.</summary>
     public static (int Width, int Height) Of(int width, int height) => (width > 0 ? width : 80, height > 0 ? height : 24);

@@ -9,11 +9,11 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal sealed class TextTable(params string[] heads)
 {
-    private const int MostPadding = 200;
+    private const int MaxPadding = 200;
     private const int Indent = 4;
 
     /// <summary>In characters; if the last column has less room, its text goes on lines of its own.</summary>
-    private const int LeastRoom = 30;
+    private const int MinWidth = 30;
 
     private readonly List<string[]> _rows = [];
 
@@ -21,13 +21,13 @@ internal sealed class TextTable(params string[] heads)
     public IReadOnlyList<string> Spare { get; init; } = [];
 
     /// <summary>Whether the last column is never wrapped, because its text is meant to be copied.</summary>
-    public bool Whole { get; init; }
+    public bool NoWrap { get; init; }
 
     public void Add(params string[] cells) => _rows.Add([.. cells.Select(PlainText.OneLine)]);
 
     public void WriteTo(TextWriter output)
     {
-        foreach (var line in Lines(Whole ? null : TerminalRoom.WidthOf(output)))
+        foreach (var line in Lines(NoWrap ? null : TerminalSize.WidthOf(output)))
         {
             output.WriteLine(line);
         }
@@ -37,13 +37,13 @@ internal sealed class TextTable(params string[] heads)
     internal IEnumerable<string> Lines(int? width)
     {
         var all = _rows.Prepend(heads).ToList();
-        var widths = Enumerable.Range(0, heads.Length).Select(column => Math.Min(MostPadding, all.Max(row => row[column].Length)))
+        var widths = Enumerable.Range(0, heads.Length).Select(column => Math.Min(MaxPadding, all.Max(row => row[column].Length)))
             .ToArray();
         var last = heads.Length - 1;
         var shown = Enumerable.Range(0, last).ToList();
 
         // A long last column can move to lines of its own; a short one needs its room here.
-        var needed = widths[last] <= LeastRoom ? widths[last] : 0;
+        var needed = widths[last] <= MinWidth ? widths[last] : 0;
         foreach (var head in Spare)
         {
             if (width < shown.Sum(column => widths[column] + 2) + needed)
@@ -61,7 +61,7 @@ internal sealed class TextTable(params string[] heads)
                 continue;
             }
 
-            var below = columns - line.Length < Math.Min(LeastRoom, row[last].Length);
+            var below = columns - line.Length < Math.Min(MinWidth, row[last].Length);
             var pieces = PlainText.Wrapped(row[last], below ? columns - Indent : columns - line.Length);
             if (below && !string.IsNullOrWhiteSpace(line))
             {

@@ -48,7 +48,7 @@ internal static class TopCommand
     {
         var view = await client.ViewAsync(cancellation);
         var events = await EventsAsync(client, 0, cancellation);
-        var width = TerminalRoom.WidthOf(output) ?? 400;
+        var width = TerminalSize.WidthOf(output) ?? 400;
         foreach (var line in TopFrame.Of(null, view, TimeSpan.Zero, events, width, height: 40, colours: false))
         {
             await output.WriteLineAsync(line);
@@ -76,7 +76,7 @@ internal static class TopCommand
                     events.AddRange(await EventsAsync(client, events.Count == 0 ? 0 : events[^1].Id, cancellation));
                     events.RemoveRange(0, Math.Max(0, events.Count - MostEvents));
                     var between = before?.Self == view.Self ? Stopwatch.GetElapsedTime(seenAt, now) : TimeSpan.Zero;
-                    var (width, height) = TerminalRoom.Now();
+                    var (width, height) = TerminalSize.Now();
                     lines = TopFrame.Of(before, view, between, events, width, height, colours: true);
                     (before, seenAt) = (view, now);
                 }
@@ -86,9 +86,9 @@ internal static class TopCommand
                 }
 
                 // The rest of each line and of the screen is cleared after writing, which avoids flicker.
-                await output.WriteAsync("\e[H" + string.Join("\e[K\r\n", lines.Take(TerminalRoom.Now().Height)) + "\e[K\e[J");
+                await output.WriteAsync("\e[H" + string.Join("\e[K\r\n", lines.Take(TerminalSize.Now().Height)) + "\e[K\e[J");
                 await output.FlushAsync(cancellation);
-                if (await AskedToEndAsync(every, cancellation))
+                if (await WaitForQuitAsync(every, cancellation))
                 {
                     return ExitCodes.Ok;
                 }
@@ -106,7 +106,7 @@ internal static class TopCommand
     }
 
     /// <summary>Waits for the given time; true: the user pressed q or Escape.</summary>
-    private static async Task<bool> AskedToEndAsync(TimeSpan time, CancellationToken cancellation)
+    private static async Task<bool> WaitForQuitAsync(TimeSpan time, CancellationToken cancellation)
     {
         var since = Stopwatch.GetTimestamp();
         while (Stopwatch.GetElapsedTime(since) < time)

@@ -37,8 +37,8 @@ internal static class TopFrame
     {
         List<List<(string Text, TopStyle Style)>> lines =
         [
-            .. Said(ViewText.Headline(view), Verdict(view), width), .. Said(FailoverForecast(view), TopStyle.Quiet, width),
-            .. view.Reasons.SelectMany(r => Said(r.Text, TopStyle.Warning, width, "  - ")), [], .. Members(before, view, between, width),
+            .. Wrap(ViewText.Headline(view), Verdict(view), width), .. Wrap(FailoverForecast(view), TopStyle.Quiet, width),
+            .. view.Reasons.SelectMany(r => Wrap(r.Text, TopStyle.Warning, width, "  - ")), [], .. Members(before, view, between, width),
         ];
         var room = Math.Max(FewestEvents, height - lines.Count - 2);
         lines.Add([]);
@@ -46,13 +46,13 @@ internal static class TopFrame
         lines.AddRange(events.TakeLast(room).Select(e => new List<(string, TopStyle)>
         {
             ($"{e.At.LocalDateTime.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture)}  ", TopStyle.Quiet),
-            (Told(view, e), e.Scope == EventScope.Cluster ? TopStyle.Plain : TopStyle.Quiet),
+            (EventText(view, e), e.Scope == EventScope.Cluster ? TopStyle.Plain : TopStyle.Quiet),
         }));
-        return [.. lines.Select(line => Drawn(line, width, colours))];
+        return [.. lines.Select(line => Render(line, width, colours))];
     }
 
     /// <summary>Adds the node's name if the event's text does not contain it, because "suspected" alone says nothing here.</summary>
-    private static string Told(ClusterView view, ClusterEvent e) =>
+    private static string EventText(ClusterView view, ClusterEvent e) =>
         e.Node is { } node && !e.Text.Contains(ViewText.NameOf(view, node), StringComparison.Ordinal)
             ? $"{ViewText.NameOf(view, node)}: {e.Text}"
             : e.Text;
@@ -72,7 +72,7 @@ internal static class TopFrame
     };
 
     /// <summary>Wraps a sentence; its further lines are indented like the first.</summary>
-    private static IEnumerable<List<(string, TopStyle)>> Said(string text, TopStyle style, int width, string mark = "") =>
+    private static IEnumerable<List<(string, TopStyle)>> Wrap(string text, TopStyle style, int width, string mark = "") =>
         PlainText.Wrapped(PlainText.OneLine(text), width - mark.Length)
             .Select((line, at) => new List<(string, TopStyle)> { ((at == 0 ? mark : new string(' ', mark.Length)) + line, style) });
 
@@ -104,7 +104,7 @@ internal static class TopFrame
             yield return Line(row);
             if (!beside && row[last].Text.Length > 0)
             {
-                foreach (var line in Said(row[last].Text, row[last].Style, width, "    "))
+                foreach (var line in Wrap(row[last].Text, row[last].Style, width, "    "))
                 {
                     yield return line;
                 }
@@ -154,7 +154,7 @@ internal static class TopFrame
         return rate < 0 ? "-" : rate.ToString("0", CultureInfo.InvariantCulture);
     }
 
-    private static string Drawn(List<(string Text, TopStyle Style)> line, int width, bool colours)
+    private static string Render(List<(string Text, TopStyle Style)> line, int width, bool colours)
     {
         var (drawn, left) = (new StringBuilder(), width);
         foreach (var (text, style) in line)

@@ -77,16 +77,16 @@ internal static class UserCommand
             return asking(command, async (parse, client, cancellation) =>
                 agreed?.Invoke(parse) == false
                     ? ExitCodes.Refused
-                    : await TellAsync(parse, await client.AskAsync(requestOf(parse), cancellation)));
+                    : await PrintAsync(parse, await client.AskAsync(requestOf(parse), cancellation)));
         }
     }
 
-    private static async Task<int> TellAsync(ParseResult parse, OperatorAnswer answer)
+    private static async Task<int> PrintAsync(ParseResult parse, OperatorAnswer answer)
     {
         var output = parse.InvocationConfiguration.Output;
         if (parse.GetValue(ClientOptions.Json) || answer is not { Outcome: OperatorOutcome.Done, Users: { } users })
         {
-            var code = await OperatorCall.TellAsync(parse, answer);
+            var code = await OperatorCall.PrintAsync(parse, answer);
             if (!parse.GetValue(ClientOptions.Json) && answer is { User: { } user, Password: { } password })
             {
                 await output.WriteLineAsync($"user:     {PlainText.OneLine(user)}\npassword: {password}");
@@ -101,7 +101,7 @@ internal static class UserCommand
             return ExitCodes.Ok;
         }
 
-        var table = new TextTable("NAME", "FOR", "SCHEMA") { Whole = true };
+        var table = new TextTable("NAME", "FOR", "SCHEMA") { NoWrap = true };
         foreach (var one in users)
         {
             table.Add(one.Name, one.For, one.Schema ?? "-");

@@ -20,6 +20,6 @@ internal static class VotersCommand
         });
 
         // The request is for any epoch: whoever leads by then, the user wants this number of voters.
-        return command.Asks((parse, _) => new VotersRequest(0, parse.GetRequiredValue(count)[0] - '0'));
+        return command.SendsRequest((parse, _) => new VotersRequest(0, parse.GetRequiredValue(count)[0] - '0'));
     }
 }

@@ -14,7 +14,7 @@ internal static class WaitCommand
     /// <summary>
     /// The limit that a switchover has for its target. With more lag, the script could reach the next node while no other can take over.
     /// </summary>
-    private static readonly TimeSpan MostLag = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(5);
 
     public static Command Build()
     {
@@ -39,7 +39,7 @@ internal static class WaitCommand
     }
 
     /// <summary>Returns why the node is not healthy yet; empty: it is.</summary>
-    internal static IEnumerable<Reason> Against(ClusterView view)
+    internal static IEnumerable<Reason> WaitReasons(ClusterView view)
     {
         var me = view.Member(view.Self);
         if (ViewText.Leader(view) is null || me is null)
@@ -52,18 +52,18 @@ internal static class WaitCommand
             return [new Reason("not-established", $"epoch {view.Epoch} has a leader that takes no writes yet"), .. view.Reasons];
         }
 
-        return view.Leader == view.Self ? [] : [.. AgainstFollower(view, me)];
+        return view.Leader == view.Self ? [] : [.. FollowerWaitReasons(view, me)];
     }
 
-    private static IEnumerable<Reason> AgainstFollower(ClusterView view, MemberView me)
+    private static IEnumerable<Reason> FollowerWaitReasons(ClusterView view, MemberView me)
     {
         if (me is { Role: MemberRole.Follower, Mysqld: MysqldState.Running, ReceiverRunning: true, ApplierRunning: true }
             && me.Epoch == view.Epoch && me.Health is MemberHealth.Ok or MemberHealth.Warning)
         {
-            if (me.LagSeconds > MostLag.TotalSeconds)
+            if (me.LagSeconds > MaxLag.TotalSeconds)
             {
                 yield return new Reason(
-                    "lag-too-high", $"it is {ViewText.Lag(me.LagSeconds)} behind, {MostLag.TotalSeconds:0} s are allowed");
+                    "lag-too-high", $"it is {ViewText.Lag(me.LagSeconds)} behind, {MaxLag.TotalSeconds:0} s are allowed");
             }
 
             yield break;
@@ -87,7 +87,7 @@ internal static class WaitCommand
         var seen = new HashSet<string>(StringComparer.Ordinal) { "" };
         while (true)
         {
-            var (name, reasons, activity) = await LookAsync(client, cancellation);
+            var (name, reasons, activity) = await PollAsync(client, cancellation);
             if (reasons.Count == 0)
             {
                 parse.InvocationConfiguration.Output.WriteLine($"{name} is ready");
@@ -112,14 +112,14 @@ internal static class WaitCommand
         }
     }
 
-    private static async Task<(string Name, IReadOnlyList<string> Reasons, string Activity)> LookAsync(
+    private static async Task<(string Name, IReadOnlyList<string> Reasons, string Activity)> PollAsync(
         ClusterClient client, CancellationToken cancellation)
     {
         try
         {
             var view = await client.ViewAsync(cancellation);
             var me = view.Member(view.Self);
-            return (me?.Name ?? view.Self.Short, [.. Against(view).Select(r => r.Text).Distinct()], me?.Activity ?? "");
+            return (me?.Name ?? view.Self.Short, [.. WaitReasons(view).Select(r => r.Text).Distinct()], me?.Activity ?? "");
         }
         catch (ClientException e)
         {

@@ -180,7 +180,7 @@ public static class AgentOptionsFile
         return new HookSettings(
             given.Path("directory", Directories) ?? "/",
             given.Optional("timeout", ValueText.TryHookTime, ValueText.HookTimes, TimeSpan.FromSeconds(30)),
-            given.Optional("suitability-every", ValueText.TryEvery, ValueText.Everies, TimeSpan.FromSeconds(5)));
+            given.Optional("suitability-every", ValueText.TryInterval, ValueText.Intervals, TimeSpan.FromSeconds(5)));
     }
 
     private static NodeTags TagsOf(OptionsReader read)
@@ -225,12 +225,12 @@ public static class AgentOptionsFile
         const string Allowed = "host or host:port of another node, like 10.0.0.12 or db2:9638";
         bool TryPeer(string text, [MaybeNullWhen(false)] out PeerAddress value) => PeerAddress.TryParse(text, ports.Ring, out value);
         var given = read.List<PeerAddress>("peers", TryPeer, Allowed);
-        if (given.Length > NodeAddress.MostPeers)
+        if (given.Length > NodeAddress.MaxPeers)
         {
             read.Refuse(
                 "peers",
                 $"names {given.Length} nodes",
-                $"at most {NodeAddress.MostPeers}: one running node is enough to find the others");
+                $"at most {NodeAddress.MaxPeers}: one running node is enough to find the others");
         }
 
         foreach (var peer in given.Where(p => p.Host.Length > NodeAddress.LongestHost))

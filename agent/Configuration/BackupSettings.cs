@@ -133,7 +133,7 @@ public sealed record BackupSettings(BackupAddress To, string Key)
     private static bool TryPlace(string text, [MaybeNullWhen(false)] out string value)
     {
         value = text;
-        return !SecretText.IsOne(text) && !text.Any(char.IsControl);
+        return !SecretText.IsSecret(text) && !text.Any(char.IsControl);
     }
 
     private static bool TryInterval(string text, out TimeSpan value) =>

@@ -12,7 +12,7 @@ public sealed record ConfigurationProblem(string Key, string Value, string Wrong
 {
     public override string ToString()
     {
-        var hidden = Value.Length == 0 || SecretText.MayStandAt(Key) || SecretText.IsOne(Value);
+        var hidden = Value.Length == 0 || SecretText.IsSensitiveKey(Key) || SecretText.IsSecret(Value);
         var value = hidden ? "" : $"'{Value.ReplaceLineEndings("\\n")}' ";
         var where = Where.Length == 0 ? "" : $" ({Where})";
         // For somebody who wrote KEY=VALUE instead of KEY: VALUE; the value may be a secret.

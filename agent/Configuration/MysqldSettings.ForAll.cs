@@ -44,15 +44,15 @@ internal static partial class MysqldSettings
     /// machine has, or skips disk syncs that commits depend on. Null: nothing.
     /// </summary>
     /// <param name="memory">Memory in bytes that this machine has, or that this process may use.</param>
-    public static string? Beyond(string name, string value, long memory)
+    public static string? ValueProblem(string name, string value, long memory)
     {
         var (normal, number) = (Normal(name), NumberIn(value));
         return (normal, number) switch
         {
-            ("max_connections", { } count) when count < LeastConnections =>
-                $"{value} is too few for the cluster's own sessions; allowed: {LeastConnections} or more",
-            ("max_allowed_packet", { } bytes) when bytes < LeastPacket =>
-                $"{value} is too short for the agents' own statements; allowed: {LeastPacket} or more",
+            ("max_connections", { } count) when count < MinConnections =>
+                $"{value} is too few for the cluster's own sessions; allowed: {MinConnections} or more",
+            ("max_allowed_packet", { } bytes) when bytes < MinPacket =>
+                $"{value} is too short for the agents' own statements; allowed: {MinPacket} or more",
             ("innodb_buffer_pool_size", { } bytes) when bytes > (UInt128)memory =>
                 $"{value} is more than the {memory} bytes of memory of this machine; allowed: less than that",
             _ when Unsafe(name, value) is { } safe => $"{value} skips disk syncs that commits depend on; allowed: {safe}",
@@ -60,8 +60,8 @@ internal static partial class MysqldSettings
         };
     }
 
-    private const ulong LeastConnections = 32;
-    private const ulong LeastPacket = 65536;
+    private const ulong MinConnections = 32;
+    private const ulong MinPacket = 65536;
 
     /// <summary>Reads a whole number, with or without a unit (K, M, G, T, P or E); null: it is not one.</summary>
     private static UInt128? NumberIn(string value)

@@ -170,7 +170,7 @@ internal sealed class OptionsReader(IReadOnlyDictionary<string, RawValue> values
     private static bool IsPath(string text, [MaybeNullWhen(false)] out string value)
     {
         value = text;
-        return text.Length > 0 && !SecretText.IsOne(text) && !text.Any(char.IsControl);
+        return text.Length > 0 && !SecretText.IsSecret(text) && !text.Any(char.IsControl);
     }
 
     private bool Parse<T>(string key, RawValue raw, ParseText<T> parse, string allowed, [MaybeNullWhen(false)] out T value)
@@ -184,7 +184,7 @@ internal sealed class OptionsReader(IReadOnlyDictionary<string, RawValue> values
         var wrong = raw switch
         {
             RawText { Text.Length: 0 } => "has no value",
-            RawText { Text: var wanted } when SecretText.IsOne(wanted) => "looks like a secret",
+            RawText { Text: var wanted } when SecretText.IsSecret(wanted) => "looks like a secret",
             RawText => "is not allowed",
             RawList => "is a list, not a single value",
             _ => "is a mapping, not a single value",

@@ -28,5 +28,5 @@ internal sealed record RawList(ImmutableArray<RawValue> Items, string Where) : R
 internal sealed record RawMap(ImmutableArray<(string Key, RawValue Value)> Entries, string Where) : RawValue(Where)
 {
     public override string Shown =>
-        $"{{{string.Join(", ", Entries.Select(e => $"{e.Key}: {(SecretText.MayStandAt(e.Key) ? "…" : e.Value.Shown)}"))}}}";
+        $"{{{string.Join(", ", Entries.Select(e => $"{e.Key}: {(SecretText.IsSensitiveKey(e.Key) ? "…" : e.Value.Shown)}"))}}}";
 }

@@ -32,7 +32,7 @@ internal static partial class ValueText
     public const string Priorities = "a number from 0 to 1000";
     public const string HookTimes = "a duration from 100ms to 10m";
     public const string FlowControls = "false, or a duration from 1s to 1h, like 10s";
-    public const string Everies = "a duration from 1s to 1h";
+    public const string Intervals = "a duration from 1s to 1h";
     public const string Lags = "a duration from 100ms to 1h, like 10s";
 
     public static bool TryClientCount(string text, out int value) =>
@@ -47,7 +47,7 @@ internal static partial class ValueText
     public static bool TryHookTime(string text, out TimeSpan value) =>
         DurationText.TryParse(text, out value) && value >= TimeSpan.FromMilliseconds(100) && value <= TimeSpan.FromMinutes(10);
 
-    public static bool TryEvery(string text, out TimeSpan value) =>
+    public static bool TryInterval(string text, out TimeSpan value) =>
         DurationText.TryParse(text, out value) && value >= TimeSpan.FromSeconds(1) && value <= TimeSpan.FromHours(1);
 
     public static bool TryLag(string text, out TimeSpan value) =>
@@ -57,7 +57,7 @@ internal static partial class ValueText
     public static bool TryFlowControl(string text, out TimeSpan value)
     {
         value = TimeSpan.Zero;
-        return text == "false" || TryEvery(text, out value);
+        return text == "false" || TryInterval(text, out value);
     }
 
     public static bool TryGroup(string text, [MaybeNullWhen(false)] out string value)

@@ -6,7 +6,7 @@ namespace MySqlHa.Configuration;
 /// Recognises common mistakes of typing or pasting that look right but are invalid YAML, or mean something else in YAML. Reports each with
 /// its line and the name of the mistake.
 /// </summary>
-internal static partial class YamlSlips
+internal static partial class YamlMistakes
 {
     private const int Most = 5;
 

@@ -9,13 +9,13 @@ namespace MySqlHa.Configuration;
 internal static class YamlText
 {
     /// <summary>Nesting levels, including the document itself; twice what the deepest key needs.</summary>
-    private const int MostLevels = 12;
+    private const int MaxDepth = 12;
 
     /// <summary>Returns the mapping in the file. If the text is not a mapping, adds a problem and returns null.</summary>
     public static RawMap? Read(string text, string path, List<ConfigurationProblem> problems)
     {
         var name = Path.GetFileName(path);
-        if (Slips(text, path, name, broken: false) is { Count: > 0 } slips)
+        if (Mistakes(text, path, name, broken: false) is { Count: > 0 } slips)
         {
             problems.AddRange(slips);
             return null;
@@ -33,7 +33,7 @@ internal static class YamlText
             stream.Load(new StringReader(text));
         }
         catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException
-            && Slips(text, path, name, broken: true) is { Count: > 0 } causes)
+            && Mistakes(text, path, name, broken: true) is { Count: > 0 } causes)
         {
             problems.AddRange(causes);
             return null;
@@ -62,13 +62,13 @@ internal static class YamlText
             return (RawMap)Raw(root, name, Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
 
-        var glued = Slips(text, path, name, broken: true);
+        var glued = Mistakes(text, path, name, broken: true);
         problems.AddRange(glued.Count > 0 ? glued : [new(path, "", "is not one mapping", "one mapping of keys to values", name)]);
         return null;
     }
 
-    private static List<ConfigurationProblem> Slips(string text, string path, string name, bool broken) =>
-        [.. YamlSlips.In(text, broken).Select(s => new ConfigurationProblem(path, "", s.Why, s.Allowed, $"{name} line {s.Line}"))];
+    private static List<ConfigurationProblem> Mistakes(string text, string path, string name, bool broken) =>
+        [.. YamlMistakes.In(text, broken).Select(s => new ConfigurationProblem(path, "", s.Why, s.Allowed, $"{name} line {s.Line}"))];
 
     /// <summary>
     /// Finds aliases, anchors and deep nesting. No configuration needs them, and they can crash a reader: an alias may refer to a node that
@@ -88,9 +88,9 @@ internal static class YamlText
             }
 
             depth += parser.Current!.NestingIncrease;
-            if (depth > MostLevels)
+            if (depth > MaxDepth)
             {
-                return (parser.Current.Start.Line, "is nested too deep", $"at most {MostLevels} levels");
+                return (parser.Current.Start.Line, "is nested too deep", $"at most {MaxDepth} levels");
             }
         }
 

@@ -9,7 +9,7 @@ internal sealed class Outbox(RaftLog log, HardState kept)
     private readonly List<(NodeId To, RaftMessage Message)> _messages = [];
     private readonly List<ReadConfirmed> _reads = [];
     private HardState _kept = kept;
-    private long _unkeptFrom = long.MaxValue;
+    private long _unsavedFrom = long.MaxValue;
     private bool _install;
     private RaftSnapshot? _restore;
 
@@ -18,7 +18,7 @@ internal sealed class Outbox(RaftLog log, HardState kept)
     public void Confirm(ReadConfirmed read) => _reads.Add(read);
 
     /// <summary>The log changed from this index on.</summary>
-    public void LogChangedFrom(long index) => _unkeptFrom = Math.Min(_unkeptFrom, index);
+    public void LogChangedFrom(long index) => _unsavedFrom = Math.Min(_unsavedFrom, index);
 
     /// <summary>The log has a new snapshot.</summary>
     public void Install() => _install = true;
@@ -27,23 +27,23 @@ internal sealed class Outbox(RaftLog log, HardState kept)
 
     public RaftOutput Take(HardState hard, ImmutableArray<LogEntry> committed, RaftRules rules)
     {
-        var append = _unkeptFrom <= log.LastIndex
-            ? log.Range(Math.Max(_unkeptFrom, log.Snapshot.Index + 1), log.LastIndex)
+        var append = _unsavedFrom <= log.LastIndex
+            ? log.Range(Math.Max(_unsavedFrom, log.Snapshot.Index + 1), log.LastIndex)
             : [];
         var voteChanged = hard.Term != _kept.Term || hard.VotedFor != _kept.VotedFor;
 
-        var keepsOrTells = !append.IsEmpty || voteChanged || _install || _messages.Count > 0;
-        if (!keepsOrTells && committed.IsEmpty && _restore is null && _reads.Count == 0)
+        var savesOrSends = !append.IsEmpty || voteChanged || _install || _messages.Count > 0;
+        if (!savesOrSends && committed.IsEmpty && _restore is null && _reads.Count == 0)
         {
-            _unkeptFrom = long.MaxValue;
+            _unsavedFrom = long.MaxValue;
             return RaftOutput.Nothing;
         }
 
         // A commit index alone is not worth an fsync, because the next leader sends it again.
-        var commitRides = hard.Commit != _kept.Commit && (_install || append.Length > 0);
+        var savesCommit = hard.Commit != _kept.Commit && (_install || append.Length > 0);
         var output = new RaftOutput
         {
-            Hard = voteChanged || commitRides ? hard : null,
+            Hard = voteChanged || savesCommit ? hard : null,
             Install = _install ? log.Snapshot : null,
             Append = !rules.KeepBeforeAcknowledging ? [] : append,
             Messages = [.. _messages],
@@ -52,7 +52,7 @@ internal sealed class Outbox(RaftLog log, HardState kept)
             Reads = [.. _reads],
         };
         _kept = output.Hard ?? _kept;
-        _unkeptFrom = long.MaxValue;
+        _unsavedFrom = long.MaxValue;
         _install = false;
         _restore = null;
         _messages.Clear();

@@ -16,7 +16,7 @@ public sealed partial class RaftCore
     /// A node that has heard from a leader within the shortest election timeout votes for nobody. So a node that was cut off, removed or
     /// never belonged cannot depose a leader that a majority hears (Raft §6).
     /// </summary>
-    private bool KeepsSilence => Rules.HonourLeader &&
+    private bool RefusesVotes => Rules.HonourLeader &&
         (Role == RaftRole.Leader || Now < _quietUntil || (_leaderHeard is { } heard && Now < heard + Options.ElectionMin));
 
     private void ResetElectionTimer()
@@ -95,7 +95,7 @@ public sealed partial class RaftCore
     private void OnVoteRequest(NodeId from, VoteRequest request)
     {
         var forced = request.Force && Configuration.Voters.Contains(from);
-        if (KeepsSilence && !forced)
+        if (RefusesVotes && !forced)
         {
             // The newer term is ignored; otherwise a request would be enough to depose a leader.
             Send(from, new VoteResponse(Term, false, request.Pre));

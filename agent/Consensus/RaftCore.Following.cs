@@ -53,7 +53,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        Keep(request);
+        AppendEntries(request);
         var proven = Math.Max(end, CommitIndex);
         var commit = !Rules.CommitWithinProof ? Math.Min(request.Commit, Log.LastIndex) : Math.Min(request.Commit, proven);
         CommitTo(commit);
@@ -61,7 +61,7 @@ public sealed partial class RaftCore
     }
 
     /// <summary>Raft §5.3: matching entries stay. Only a conflicting entry truncates the log, and never its committed part.</summary>
-    private void Keep(AppendRequest request)
+    private void AppendEntries(AppendRequest request)
     {
         var end = request.PrevIndex + request.Entries.Length;
         if (!Rules.CutOnConflictOnly && end > CommitIndex && end < Log.LastIndex)
@@ -113,14 +113,14 @@ public sealed partial class RaftCore
             }
             else
             {
-                TakeOver(snapshot);
+                InstallSnapshot(snapshot);
             }
         }
 
         Send(from, new AppendResponse(Term, true, CommitIndex, 0, request.Round));
     }
 
-    private void TakeOver(RaftSnapshot snapshot)
+    private void InstallSnapshot(RaftSnapshot snapshot)
     {
         Log.Reset(snapshot);
         CommitIndex = snapshot.Index;

@@ -166,7 +166,7 @@ public sealed partial class RaftCore
                 OnAppendRequest(from, request);
                 break;
             case AppendResponse response:
-                _leader.Answered(from, response);
+                _leader.OnAppendResponse(from, response);
                 break;
             case SnapshotRequest request:
                 OnSnapshotRequest(from, request);

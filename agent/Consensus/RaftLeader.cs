@@ -131,7 +131,7 @@ internal sealed class RaftLeader(RaftCore core)
         core.CommitTo(onMajority);
         if (!core.IsVoter && core.CommitIndex >= core.Log.ConfigurationIndex)
         {
-            LeaveOffice();
+            StepDown();
         }
     }
 
@@ -159,7 +159,7 @@ internal sealed class RaftLeader(RaftCore core)
     }
 
     /// <summary>This node's removal is committed: it tells the others, names a successor, and stops leading.</summary>
-    private void LeaveOffice()
+    private void StepDown()
     {
         Replicate();
         var successor = _progress.Values.Where(p => core.Configuration.Voters.Contains(p.Member)).MaxBy(p => p.Match);
@@ -287,7 +287,7 @@ internal sealed class RaftLeader(RaftCore core)
         member.OnSent(_reads.Round, Math.Min(core.CommitIndex, prev + entries.Length));
     }
 
-    public void Answered(NodeId from, AppendResponse response)
+    public void OnAppendResponse(NodeId from, AppendResponse response)
     {
         if (core.Role != RaftRole.Leader || !_progress.TryGetValue(from, out var member))
         {

@@ -8,8 +8,8 @@ namespace MySqlHa.Core;
 /// An operation on the node's mysqld. The runner carries it out beside the loop, and answers with an <see cref="EffectDone"/> of the same
 /// id. At most one is under way at a time. Exceptions, which never wait: <see cref="KillMysqld"/>, <see cref="ProbeMysqld"/>,
 /// <see cref="MeasureReach"/>, <see cref="WriteMarker"/>, <see cref="EnableEvents"/>, <see cref="ApplySettings"/>,
-/// <see cref="CheckSettings"/>, <see cref="PurgeLogs"/>, <see cref="DelayCommits"/>, <see cref="SeeToRequest"/>,
-/// <see cref="LookAtClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, and those about errant transactions.
+/// <see cref="CheckSettings"/>, <see cref="PurgeLogs"/>, <see cref="DelayCommits"/>, <see cref="RunRequest"/>,
+/// <see cref="ProbeClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, and those about errant transactions.
 /// </summary>
 public abstract record Effect(long Id);
 
@@ -138,7 +138,7 @@ public sealed record FreeApplier(long Id, bool Ends) : Effect(Id);
 
 /// <summary>Find out which clients of this leader delay a switchover.</summary>
 /// <param name="Ends">Also end the sessions that <paramref name="Grace"/> waits for.</param>
-public sealed record LookAtClients(long Id, ClientGrace Grace, bool Ends) : Effect(Id);
+public sealed record ProbeClients(long Id, ClientGrace Grace, bool Ends) : Effect(Id);
 
 /// <summary>Commit a marker. The effect ends when W followers have acknowledged it.</summary>
 public sealed record WriteMarker(long Id, long Epoch) : Effect(Id);
@@ -146,7 +146,7 @@ public sealed record WriteMarker(long Id, long Epoch) : Effect(Id);
 public sealed record OpenServerToClients(long Id) : Effect(Id);
 
 /// <summary>Carry out an operator's request on this server. The result has the answer.</summary>
-public sealed record SeeToRequest(long Id, ServerRequest Request) : Effect(Id);
+public sealed record RunRequest(long Id, ServerRequest Request) : Effect(Id);
 
 /// <summary>
 /// Enable the scheduled events that ran on the previous leader. Each one costs a commit that waits for its acknowledgement.
@@ -160,14 +160,14 @@ public sealed record ReadErrants(long Id, GtidSet Errant) : Effect(Id);
 /// Commit these errant transactions under their own GTIDs: ends of XA transactions as they were, all others as empty transactions.
 /// </summary>
 /// <param name="AsLeader">Only while this server is writable. Each commit waits for its acknowledgements.</param>
-public sealed record TakeInErrants(long Id, ErrantTransactions Errant, bool AsLeader) : Effect(Id);
+public sealed record CommitErrants(long Id, ErrantTransactions Errant, bool AsLeader) : Effect(Id);
 
 /// <summary>
 /// The applier stopped at the end of an XA transaction that has already ended on this server. If both ended the same way, continue after
 /// it. Otherwise the effect fails.
 /// </summary>
-/// <param name="Whatever">Continue in any case: there is no leader, and this node may have to lead with its data as it is.</param>
-public sealed record PassKnownEnd(long Id, bool Whatever) : Effect(Id);
+/// <param name="Force">Continue in any case: there is no leader, and this node may have to lead with its data as it is.</param>
+public sealed record PassKnownEnd(long Id, bool Force) : Effect(Id);
 
 /// <summary>Make the server read-only, and wait until the statement returns. After the deadline the effect fails.</summary>
 public sealed record DemoteServer(long Id, long Epoch, TimeSpan Deadline) : Effect(Id);
@@ -204,12 +204,12 @@ public sealed record EffectResult
     public ArchivedTail? Archived { get; init; }
 
     /// <summary>
-    /// <see cref="FreeApplier"/>: the sessions that the applier waits for, or waited for. <see cref="LookAtClients"/>: those that delay the
+    /// <see cref="FreeApplier"/>: the sessions that the applier waits for, or waited for. <see cref="ProbeClients"/>: those that delay the
     /// switchover. <see cref="DemoteServer"/>: those that were ended.
     /// </summary>
     public ImmutableArray<ClientSession> Sessions { get; init; } = [];
 
-    /// <summary><see cref="LookAtClients"/>: a large commit that delays the others; null: there is none.</summary>
+    /// <summary><see cref="ProbeClients"/>: a large commit that delays the others; null: there is none.</summary>
     public LargeCommit? Commit { get; init; }
 
     /// <summary><see cref="FreeApplier"/>: the applier waits for a lock, and MySQL does not say which session holds it.</summary>
@@ -233,7 +233,7 @@ public sealed record EffectResult
     /// <summary><see cref="ApplySettings"/>, <see cref="CheckSettings"/>: a reason for each setting that mysqld refuses.</summary>
     public ImmutableArray<Reason> NotTaken { get; init; } = [];
 
-    /// <summary><see cref="SeeToRequest"/>.</summary>
+    /// <summary><see cref="RunRequest"/>.</summary>
     public OperatorAnswer? Answer { get; init; }
 
     /// <summary><see cref="PurgeLogs"/>: how many bytes were freed.</summary>

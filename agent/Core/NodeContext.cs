@@ -152,7 +152,7 @@ internal sealed class NodeContext
         }
         else if (AddressOf(to) is { } address)
         {
-            Out.Frame(to, address, message, Reports.TakesDatagrams(to) && Urgency.Of(message));
+            Out.Frame(to, address, message, Reports.AcceptsDatagrams(to) && Urgency.Of(message));
         }
     }
 

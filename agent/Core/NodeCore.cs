@@ -13,7 +13,7 @@ namespace MySqlHa.Core;
 public sealed class NodeCore
 {
     /// <summary>A limit, so that the agent does not hang if a bug keeps a part from ever settling.</summary>
-    private const int MostRounds = 16;
+    private const int MaxRounds = 16;
     private readonly NodeContext _node;
     private readonly ClusterViewBuilder _view;
 
@@ -83,7 +83,7 @@ public sealed class NodeCore
     }
 
     /// <summary>For an agent that cannot continue because its disk is full: the transactions whose binary logs may be deleted.</summary>
-    public GtidSet LogsThatMayGo() => _node.Binlogs.MayGoWhenStopped();
+    public GtidSet PurgeableLogs() => _node.Binlogs.PurgeableWhenStopped();
 
     /// <summary>Whether this node may be writable at the instant.</summary>
     public bool MayLead(Instant at) => at < _node.Leases.Until;
@@ -203,7 +203,7 @@ public sealed class NodeCore
             return;
         }
 
-        if (_node.Removal.TellIfRemoved(from) || _node.Ring.IsForeign(from, message) || _node.Removal.Ignores(from, message))
+        if (_node.Removal.NotifyIfRemoved(from) || _node.Ring.IsForeign(from, message) || _node.Removal.Ignores(from, message))
         {
             return;
         }
@@ -269,7 +269,7 @@ public sealed class NodeCore
                 _node.Delegated.Requested(from, restart);
                 break;
             default:
-                _node.Join.TakeFounding(from, message);
+                _node.Join.HandleFounding(from, message);
                 break;
         }
     }
@@ -285,7 +285,7 @@ public sealed class NodeCore
         _node.Join.Advance();
         _node.Log.Tick();
         _node.Busy.Advance();
-        for (var round = 0; round < MostRounds; round++)
+        for (var round = 0; round < MaxRounds; round++)
         {
             var changed = _node.Log.Drain();
             _node.Changes.Observe();
@@ -303,7 +303,7 @@ public sealed class NodeCore
         _node.Reach.Measure();
         _node.Reporter.Advance();
         _node.Routing.Advance();
-        _node.Ring.TellWhetherLeading();
+        _node.Ring.AnnounceLeadership();
     }
 
     /// <summary>First everything that runs on mysqld beside the main step, then the main step that its role requires.</summary>

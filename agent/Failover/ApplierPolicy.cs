@@ -13,13 +13,13 @@ internal static class ApplierPolicy
     /// </summary>
     /// <param name="starts">How often the applier was started since it last applied something.</param>
     /// <param name="error">The error number with which it ended before the last start.</param>
-    public static bool CannotApply(int starts, int error) => starts >= EnoughStarts && Lasts(error);
+    public static bool CannotApply(int starts, int error) => starts >= EnoughStarts && IsPersistent(error);
 
     /// <summary>The applier was started after a persistent error, and has applied nothing since.</summary>
-    public static bool IsOnTrial(int starts, int error) => starts > 0 && Lasts(error);
+    public static bool IsOnTrial(int starts, int error) => starts > 0 && IsPersistent(error);
 
     /// <summary>Starts the applier again. Null: it runs, has nothing to do, or waits before its next start.</summary>
-    internal static MysqldAction.StartApplier? ApplyOn(MysqldInput seen) =>
+    internal static MysqldAction.StartApplier? Restart(MysqldInput seen) =>
         seen.Mysqld is { ApplierHeldBack: false, Status: { ApplierRunning: false, AllApplied: false, SourceHost.Length: > 0 } status }
             && status.ApplierErrorNumber != Errants.UnknownBranch && seen.Rules.RestartApplier // that error has its own handling
             ? new MysqldAction.StartApplier(new Reason(
@@ -31,8 +31,8 @@ internal static class ApplierPolicy
     /// For a follower that receives. A node that cannot apply what it acknowledges could never lead, so its receiver is stopped, even if
     /// commits then have to wait. A promise for the epoch before does that, and does not keep the node from following again.
     /// </summary>
-    internal static MysqldAction? MendApplier(MysqldInput seen, EpochRecord open) =>
-        !HasFailed(seen) || WaitsForOtherAckers(seen, open) || !IsUnreliable(seen) ? ApplyOn(seen)
+    internal static MysqldAction? HandleFailure(MysqldInput seen, EpochRecord open) =>
+        !HasFailed(seen) || WaitsForOtherAckers(seen, open) || !IsUnreliable(seen) ? Restart(seen)
         : seen.Rules.StopBrokenFollower ? new MysqldAction.MakePromise(open.Number - 1, AckHistoryPolicy.HistoryNow(seen), Failure(seen))
         : Repair(seen, open);
 
@@ -43,7 +43,7 @@ internal static class ApplierPolicy
     internal static MysqldAction? RepairFirst(MysqldInput seen, EpochRecord open) =>
         !MustNotReceive(seen) || !seen.Rules.StopBrokenFollower ? null
         : HasFailed(seen) ? Repair(seen, open)
-        : ApplyOn(seen) ?? (MysqldAction)Decisions.Hold("applier-failed", "nothing is received until the applier has applied something");
+        : Restart(seen) ?? (MysqldAction)Decisions.Hold("applier-failed", "nothing is received until the applier has applied something");
 
     private static bool MustNotReceive(MysqldInput seen) => !seen.Mysqld.Status!.AllApplied && IsUnreliable(seen);
 
@@ -56,7 +56,7 @@ internal static class ApplierPolicy
         var clone = seen.Mysqld.CannotApply && seen.Rules.CloneBrokenFollower
             ? ClonePolicy.Reseed(seen, open, GtidSet.Empty, Failure(seen))
             : new MysqldAction.Hold(Failure(seen));
-        return clone is MysqldAction.Reseed ? clone : ApplyOn(seen) ?? clone;
+        return clone is MysqldAction.Reseed ? clone : Restart(seen) ?? clone;
     }
 
     /// <summary>
@@ -68,17 +68,17 @@ internal static class ApplierPolicy
         && seen.State.Members.Keys.Any(m => m != open.Leader && !open.Ackers.Contains(m) && OperatorPreferences.Tags(seen.State, m).NoSync);
 
     private static bool HasFailed(MysqldInput seen) =>
-        seen.Mysqld.Status is { ApplierRunning: false, AllApplied: false } status && Lasts(status.ApplierErrorNumber);
+        seen.Mysqld.Status is { ApplierRunning: false, AllApplied: false } status && IsPersistent(status.ApplierErrorNumber);
 
     private static Reason Failure(MysqldInput seen) => new(
         "applier-failed", $"this node acknowledges nothing, because it cannot apply what it received: {seen.Mysqld.Status!.ApplierError}");
 
-    private static bool Lasts(int error) => !Passes(error) && error != Errants.UnknownBranch;
+    private static bool IsPersistent(int error) => !IsTransient(error) && error != Errants.UnknownBranch;
 
     /// <summary>
     /// Errors that say nothing about the data: 1205 and 1213 (locks), 0 (the applier was stopped), 1317 and 1927 (killed), 3572 (NOWAIT on
     /// a locked row), and lack of disk space or memory: 3, 5, 20, 1021, 1026, 1037, 1038, 1041, 1114, 1206, 1878, 3015 and 3675.
     /// </summary>
-    private static bool Passes(int error) => error is 0 or 3 or 5 or 20 or 1021 or 1026 or 1037 or 1038 or 1041 or 1114 or 1205
+    private static bool IsTransient(int error) => error is 0 or 3 or 5 or 20 or 1021 or 1026 or 1037 or 1038 or 1041 or 1114 or 1205
         or 1206 or 1213 or 1317 or 1878 or 1927 or 3015 or 3572 or 3675;
 }

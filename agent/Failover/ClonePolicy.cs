@@ -39,7 +39,7 @@ internal static class ClonePolicy
             return Hold("surplus-seen", text) with { Surplus = extra };
         }
 
-        if (Errants.AreTakenInSoon(seen, open))
+        if (Errants.AreCommittedSoon(seen, open))
         {
             return Hold("errant", $"{why.Text}; the leader first has to learn how an XA transaction ended here");
         }

@@ -18,7 +18,7 @@ public sealed record DataSize(long Data, long Room);
 public static class CloneRules
 {
     /// <summary>The minimum max_allowed_packet for a clone, on both servers.</summary>
-    public const long LeastPacket = 2 * 1024 * 1024;
+    public const long MinPacket = 2 * 1024 * 1024;
 
     /// <summary>Every known reason why a server cannot be cloned from the donor; empty: none. Older agents report fewer facts.</summary>
     public static ImmutableArray<string> Against(
@@ -51,10 +51,10 @@ public static class CloneRules
         found.AddRange(alike.Where(s => s.Own != s.CloneDonors).Select(s =>
             $"{s.Name} is {s.Own} on {ownName} and {s.CloneDonors} on {donorName}: it must be the same"));
         found.AddRange(new[] { (Name: ownName, mine.MaxAllowedPacket), (Name: donorName, theirs.MaxAllowedPacket) }
-            .Where(s => s.MaxAllowedPacket < LeastPacket)
+            .Where(s => s.MaxAllowedPacket < MinPacket)
             .Select(s => string.Create(
                 CultureInfo.InvariantCulture,
-                $"max_allowed_packet is {s.MaxAllowedPacket} on {s.Name}: at least {LeastPacket} is needed")));
+                $"max_allowed_packet is {s.MaxAllowedPacket} on {s.Name}: at least {MinPacket} is needed")));
         return found.ToImmutable();
     }
 
@@ -71,10 +71,10 @@ public static class CloneRules
 
     /// <summary>Why this setting is refused for the whole cluster; null: it is allowed.</summary>
     public static string? Against(string setting, string value) =>
-        setting == "max_allowed_packet" && BytesOf(value) is { } bytes && bytes < LeastPacket
+        setting == "max_allowed_packet" && BytesOf(value) is { } bytes && bytes < MinPacket
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"max_allowed_packet={value}: no node could be cloned any more; use at least {LeastPacket} (2M)")
+                $"max_allowed_packet={value}: no node could be cloned any more; use at least {MinPacket} (2M)")
             : null;
 
     /// <summary>

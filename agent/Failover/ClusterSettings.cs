@@ -10,7 +10,7 @@ namespace MySqlHa.Failover;
 public sealed record ClusterSettings
 {
     /// <summary>The maximum number of settings.</summary>
-    public const int MostKeys = 100;
+    public const int MaxKeys = 100;
 
     /// <summary>The maximum length of a name, in characters.</summary>
     public const int LongestKey = 64;
@@ -44,7 +44,7 @@ public sealed record ClusterSettings
         }
 
         var values = Values.RemoveRange(change.Unset).SetItems(change.Set);
-        return values.Count > MostKeys || SettingValues.Same(values, Values)
+        return values.Count > MaxKeys || SettingValues.Same(values, Values)
             ? null
             : new ClusterSettings { Version = Version + 1, Values = values, At = change.At, By = change.By };
     }
@@ -68,10 +68,10 @@ public static class SettingValues
     /// <summary>Lists the first few changes, and how many more there are.</summary>
     public static string Describe(IEnumerable<KeyValuePair<string, string>> set, IEnumerable<string> unset)
     {
-        const int Most = 8;
+        const int MaxShown = 8;
         var all = set.Select(s => $"{s.Key}={s.Value}").Concat(unset.Select(u => $"{u} unset")).ToList();
-        var text = string.Join(", ", all.Take(Most));
-        return all.Count > Most ? $"{text} and {all.Count - Most} more" : text;
+        var text = string.Join(", ", all.Take(MaxShown));
+        return all.Count > MaxShown ? $"{text} and {all.Count - MaxShown} more" : text;
     }
 
     public static bool Same(ImmutableSortedDictionary<string, string> one, ImmutableSortedDictionary<string, string> other) =>

@@ -34,7 +34,7 @@ public static class ControllerPolicy
             return ControllerDecision.Wait();
         }
 
-        if ((Archived(seen) ?? OperatorPreferences.Over(seen)) is { } housekeeping)
+        if ((RecordNewArchive(seen) ?? OperatorPreferences.EndExpired(seen)) is { } housekeeping)
         {
             return ControllerDecision.Propose(housekeeping);
         }
@@ -43,7 +43,7 @@ public static class ControllerPolicy
         {
             null => FirstEpoch(seen),
             { Closed: true } closed => LeaderSelection.Decide(seen, closed),
-            { } open => WatchOver(seen, open),
+            { } open => MonitorEpoch(seen, open),
         };
     }
 
@@ -53,7 +53,7 @@ public static class ControllerPolicy
     /// <summary>Why a member cannot be removed now; empty: it can.</summary>
     public static ImmutableArray<Reason> RemoveRefusals(ControllerInput seen, NodeId node) => MembershipPolicy.RemoveRefusals(seen, node);
 
-    private static ClusterCommand? Archived(ControllerInput seen)
+    private static ClusterCommand? RecordNewArchive(ControllerInput seen)
     {
         var tail = seen.Reports.Values.Select(r => r.Archived)
             .FirstOrDefault(t => t is not null && !seen.State.Epochs.Any(e => e.Archived.Any(a => a.Node == t.Node && a.Path == t.Path)));
@@ -112,7 +112,7 @@ public static class ControllerPolicy
             "data-differs", $"founding members hold different data: {string.Join("; ", holders)}; empty the data directory of all but one");
     }
 
-    private static ControllerDecision WatchOver(ControllerInput seen, EpochRecord open)
+    private static ControllerDecision MonitorEpoch(ControllerInput seen, EpochRecord open)
     {
         var leader = seen.Reports.GetValueOrDefault(open.Leader);
         var why = seen.FailoverAsked.Length > 0 ? seen.FailoverAsked
@@ -187,7 +187,7 @@ public static class ControllerPolicy
             var missing = open.Ackers.Where(a => seen.Reports.GetValueOrDefault(a)?.RoleEpoch != open.Number).ToList();
             yield return new Reason("waiting-for-ackers",
                 $"Writes wait: {status.AttachedAckers} of {open.AcksNeeded} ackers attached"
-                    + (missing.Count == 0 ? "" : $"; {Missing.Told(seen, missing)}"));
+                    + (missing.Count == 0 ? "" : $"; {Missing.Describe(seen, missing)}"));
         }
 
         foreach (var cut in LeaderReachability.Reasons(seen, open))

@@ -10,17 +10,17 @@ namespace MySqlHa.Failover;
 internal static class EpochHistory
 {
     /// <summary>Epochs kept for the history. Those back to the last established one are kept whatever their number.</summary>
-    public const int Most = ClusterState.HistoryLimit;
+    public const int MaxEpochs = ClusterState.HistoryLimit;
 
     /// <summary>The limit for first sets that are kept only for display: 256 Ki characters.</summary>
-    public const int MostText = 256 * 1024;
+    public const int MaxText = 256 * 1024;
 
     /// <summary>Trims the history. Call it after adding an epoch.</summary>
     public static ImmutableArray<EpochRecord> Bounded(ImmutableArray<EpochRecord> epochs, IReadOnlyDictionary<NodeId, MemberInfo> members)
     {
         var established = LastEstablished(epochs);
-        var surplus = Math.Min(epochs.Length - Most, established);
-        var kept = WithoutTwins(surplus > 0 ? epochs.RemoveRange(0, surplus) : epochs);
+        var surplus = Math.Min(epochs.Length - MaxEpochs, established);
+        var kept = WithoutDuplicates(surplus > 0 ? epochs.RemoveRange(0, surplus) : epochs);
         return WithFewerSets(kept, members);
     }
 
@@ -40,12 +40,12 @@ internal static class EpochHistory
     /// Epochs that were never established have to be covered by the next leader. If several have the same leader and the same ackers, the
     /// newest one is enough. The last two are always kept, because one may have taken over from the other.
     /// </summary>
-    private static ImmutableArray<EpochRecord> WithoutTwins(ImmutableArray<EpochRecord> epochs)
+    private static ImmutableArray<EpochRecord> WithoutDuplicates(ImmutableArray<EpochRecord> epochs)
     {
-        for (var i = 1; i < epochs.Length - 2 && epochs.Length > Most; i++)
+        for (var i = 1; i < epochs.Length - 2 && epochs.Length > MaxEpochs; i++)
         {
             var epoch = epochs[i];
-            if (!epoch.Established && epochs.Skip(i + 1).Any(later => AsksTheSame(later, epoch)))
+            if (!epoch.Established && epochs.Skip(i + 1).Any(later => NeedsSamePromises(later, epoch)))
             {
                 epochs = epochs.RemoveAt(i--);
             }
@@ -54,7 +54,7 @@ internal static class EpochHistory
         return epochs;
     }
 
-    private static bool AsksTheSame(EpochRecord later, EpochRecord epoch) =>
+    private static bool NeedsSamePromises(EpochRecord later, EpochRecord epoch) =>
         !later.Established && later.Leader == epoch.Leader && later.AcksNeeded == epoch.AcksNeeded
         && later.FirstSetUnknown == epoch.FirstSetUnknown && later.Ackers.SetEquals(epoch.Ackers);
 
@@ -76,7 +76,7 @@ internal static class EpochHistory
             }
 
             text += epoch.FirstSet.ToString().Length;
-            if (text > MostText)
+            if (text > MaxText)
             {
                 next[i] = epoch with { FirstSet = GtidSet.Empty, FirstSetUnknown = true };
             }

@@ -6,7 +6,7 @@ namespace MySqlHa.Failover;
 /// <summary>What a follower does about errant transactions (<see cref="Errants"/>).</summary>
 internal static class ErrantPolicy
 {
-    internal static MysqldAction? SeeToErrants(MysqldInput seen, EpochRecord open)
+    internal static MysqldAction? Decide(MysqldInput seen, EpochRecord open)
     {
         var (leader, status) = (seen.Reports.GetValueOrDefault(open.Leader), seen.Mysqld.Status!);
         if (leader is { Leading: true } && leader.RoleEpoch == open.Number)

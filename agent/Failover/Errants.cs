@@ -59,14 +59,14 @@ internal static class Errants
     /// A client was told that an XA transaction has ended here, and the leader is about to commit that too. False if the leader's commits
     /// have waited for long, because they may wait for this very node.
     /// </summary>
-    public static bool AreTakenInSoon(MysqldInput seen, EpochRecord open) =>
-        AreOnlyHere(seen, open) && TakingIn(seen.Reports, open, seen.Rules) is not null;
+    public static bool AreCommittedSoon(MysqldInput seen, EpochRecord open) =>
+        AreOnlyHere(seen, open) && CommittingLeader(seen.Reports, open, seen.Rules) is not null;
 
     /// <summary>
     /// A client was told that an XA transaction has ended here, and the leader, which is heard, has not committed that yet.
     /// </summary>
     public static bool AreOnlyHere(MysqldInput seen, EpochRecord open) =>
-        ToldOfEnds(seen.Reports.GetValueOrDefault(seen.Self)) && seen.Reports.GetValueOrDefault(open.Leader) is { Errants: not null }
+        MayHaveXaEnds(seen.Reports.GetValueOrDefault(seen.Self)) && seen.Reports.GetValueOrDefault(open.Leader) is { Errants: not null }
         && !Pending(seen, open).IsEmpty;
 
     /// <summary>The leader is not heard, so it is not known whether it has committed what this server wrote.</summary>
@@ -77,19 +77,19 @@ internal static class Errants
     /// For the controller: an XA transaction ended on a member that is to be removed, and the leader is about to commit that too.
     /// A report for an earlier leader leaves out the ends which that leader had committed. Its ackers hold them, so none is lost.
     /// </summary>
-    public static bool AreTakenInSoon(ControllerInput seen, EpochRecord open, NodeId member) =>
-        seen.Reports.GetValueOrDefault(member) is { Errants: { } errants } report && ToldOfEnds(report)
-        && TakingIn(seen.Reports, open, AllRules) is { } leader
+    public static bool AreCommittedSoon(ControllerInput seen, EpochRecord open, NodeId member) =>
+        seen.Reports.GetValueOrDefault(member) is { Errants: { } errants } report && MayHaveXaEnds(report)
+        && CommittingLeader(seen.Reports, open, AllRules) is { } leader
         && (errants.Ends.Any(e => !leader.Executed.Contains(e.Source, e.Number)) || !leader.Executed.Contains(errants.Unread));
 
-    private static bool ToldOfEnds(MemberReport? report) =>
+    private static bool MayHaveXaEnds(MemberReport? report) =>
         report?.Errants is { } errants && (errants.Ends.Length > 0 || (!errants.Unread.IsEmpty && !errants.Unreadable));
 
     /// <summary>
     /// The leader's status, if it can commit now or soon: its followers have not been missing for long, and it is read-only at most for its
     /// promotion or a switchover. Otherwise null.
     /// </summary>
-    private static MysqldStatus? TakingIn(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open, MysqldRules rules) =>
+    private static MysqldStatus? CommittingLeader(IReadOnlyDictionary<NodeId, MemberReport> reports, EpochRecord open, MysqldRules rules) =>
         reports.GetValueOrDefault(open.Leader) is { Errants: not null, Status: { } leader } report
         && (leader.Writable
             ? report.Leading && (leader.AttachedAckers >= open.AcksNeeded || (rules.WaitForAttachingFollowers && !report.AckersMissing))
@@ -99,7 +99,7 @@ internal static class Errants
     /// For the leader: the errant transactions of one member that it can commit now. Null: there are none. The member has to say what each
     /// one did. Its report may be from the time of an earlier leader, and leaves out the XA ends that this one had.
     /// </summary>
-    public static ErrantTransactions? ToTakeIn(IEnumerable<MemberReport> reports, GtidSet executed, bool onlyDescribed)
+    public static ErrantTransactions? ToCommit(IEnumerable<MemberReport> reports, GtidSet executed, bool onlyDescribed)
     {
         foreach (var report in reports)
         {

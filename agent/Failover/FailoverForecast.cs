@@ -17,7 +17,7 @@ public static class FailoverForecast
     /// <param name="alone">Why this node's answer is incomplete: it reaches no controller. Null: it does.</param>
     public static Explanation Of(ControllerInput seen, Reason? alone = null)
     {
-        ImmutableArray<Reason> ownSight = alone is null ? [] : [alone];
+        ImmutableArray<Reason> ownLimits = alone is null ? [] : [alone];
         return seen.State.Current switch
         {
             null => new Explanation
@@ -25,39 +25,39 @@ public static class FailoverForecast
                 Epoch = 0,
                 Why = new Reason("no-epoch", "no leader was chosen yet"),
                 Loss = Nothing(0),
-                Obstacles = [.. ownSight, .. ControllerPolicy.Decide(seen).Reasons],
+                Obstacles = [.. ownLimits, .. ControllerPolicy.Decide(seen).Reasons],
             },
-            { Closed: true } closed => Closed(seen, closed, ownSight),
-            { } open => Open(seen, open, ownSight),
+            { Closed: true } closed => Closed(seen, closed, ownLimits),
+            { } open => Open(seen, open, ownLimits),
         };
     }
 
-    private static Explanation Closed(ControllerInput seen, EpochRecord closed, ImmutableArray<Reason> ownSight)
+    private static Explanation Closed(ControllerInput seen, EpochRecord closed, ImmutableArray<Reason> ownLimits)
     {
-        var judged = Judged(seen, closed, seen);
+        var judged = Evaluate(seen, closed, seen);
         return judged with
         {
             Why = new Reason("no-leader", $"there is no leader: epoch {closed.Number} is closed ({closed.CloseReason})"),
-            Obstacles = [.. ownSight, .. judged.Obstacles],
+            Obstacles = [.. ownLimits, .. judged.Obstacles],
         };
     }
 
-    private static Explanation Open(ControllerInput seen, EpochRecord open, ImmutableArray<Reason> ownSight)
+    private static Explanation Open(ControllerInput seen, EpochRecord open, ImmutableArray<Reason> ownLimits)
     {
         var lost = IfLost(seen, open);
-        var judged = Judged(lost, lost.State.Current!, seen);
+        var judged = Evaluate(lost, lost.State.Current!, seen);
         var left = seen.Voters.Count(lost.Reports.ContainsKey);
         var majority = (seen.Voters.Count / 2) + 1;
         IEnumerable<Reason> obstacles =
         [
-            .. ownSight,
+            .. ownLimits,
             .. seen.State.Paused ? [new Reason("paused", "automatic failover is paused")] : Array.Empty<Reason>(),
             .. SingleVoterRules.Of(seen) is { } one ? [one]
                 : left < majority
                 ? [new Reason("no-quorum-left", $"without {seen.State.NameOf(open.Leader)}, {left} of {seen.Voters.Count} voters"
                     + $" are reachable, and {majority} are needed to decide anything")]
                 : Array.Empty<Reason>(),
-            .. SingleVoterRules.Of(seen) is null ? judged.Obstacles.Select(o => OfNow(seen, open, o)) : [],
+            .. SingleVoterRules.Of(seen) is null ? judged.Obstacles.Select(o => WhileLeading(seen, open, o)) : [],
         ];
         return judged with
         {
@@ -65,7 +65,7 @@ public static class FailoverForecast
                 : new Reason("loss-of-all", "nothing if it crashes: it leads again with all its data."
                     + " Everything if its disk is lost: no other node is certain to have the data"),
             Leader = open.Leader,
-            Why = WhyItLeads(seen, open, alone: ownSight.Length > 0),
+            Why = WhyItLeads(seen, open, alone: ownLimits.Length > 0),
             Since = At(open),
             Before = Predecessor(seen)?.Leader,
             Obstacles = [.. obstacles.Distinct()], // several epochs may wait for the same nodes
@@ -73,9 +73,9 @@ public static class FailoverForecast
     }
 
     /// <summary>While there is a leader, the text names only what the other nodes lack now.</summary>
-    private static Reason OfNow(ControllerInput seen, EpochRecord open, Reason obstacle) =>
+    private static Reason WhileLeading(ControllerInput seen, EpochRecord open, Reason obstacle) =>
         obstacle.Code == "waiting-for-promises" && Missing.Unable(seen, open) is { Count: > 0 } unable
-            ? obstacle with { Text = Missing.Told(seen, unable) }
+            ? obstacle with { Text = Missing.Describe(seen, unable) }
             : obstacle;
 
     private static Reason WhyItLeads(ControllerInput seen, EpochRecord open, bool alone)
@@ -132,9 +132,9 @@ public static class FailoverForecast
 
     /// <param name="seen">The observations with the epoch closed, and with promises, real or assumed.</param>
     /// <param name="known">The observations as they are.</param>
-    private static Explanation Judged(ControllerInput seen, EpochRecord closed, ControllerInput known)
+    private static Explanation Evaluate(ControllerInput seen, EpochRecord closed, ControllerInput known)
     {
-        var judgement = LeaderSelection.Judge(seen, closed);
+        var judgement = LeaderSelection.Evaluate(seen, closed);
         var next = judgement.Decision.Proposal is OpenEpoch open ? open.Epoch.Leader : (NodeId?)null;
         var everything = known.Reports.Values.Where(r => r.Status is not null)
             .Aggregate(GtidSet.Empty, (all, r) => all.Union(r.Status!.Holds)).Minus(Errants.Known(known.Reports.Values));
@@ -255,7 +255,7 @@ public static class FailoverForecast
         if (fuller.Count == 0)
         {
             foreach (var reason in judgement.Decision.Reasons
-                .Select(r => known.State.Current is { Closed: false } open ? OfNow(known, open, r) : r).Distinct())
+                .Select(r => known.State.Current is { Closed: false } open ? WhileLeading(known, open, r) : r).Distinct())
             {
                 yield return reason;
             }

@@ -9,8 +9,8 @@ namespace MySqlHa.Failover;
 /// </summary>
 public static class FlowControl
 {
-    private const int Least = 4_000;
-    private const int Most = 500_000;
+    private const int MinDelay = 4_000;
+    private const int MaxDelay = 500_000;
 
     /// <summary>The server of the follower that could lead soonest; null: no follower applies anything.</summary>
     public static MysqldStatus? Best(EpochRecord open, IReadOnlyDictionary<NodeId, MemberReport> heard) =>
@@ -20,14 +20,14 @@ public static class FlowControl
             .MinBy(r => r!.Status!.LagSeconds)?.Status;
 
     /// <summary>The next delay in microseconds, after a new report of the lag.</summary>
-    /// <param name="fallsBack">
+    /// <param name="fallsBehind">
     /// The followers apply fewer transactions than the leader commits. If they apply none, they are busy with a large one, which no delay
     /// makes faster, and this is false.
     /// </param>
     /// <param name="bound">Zero: commits are never delayed.</param>
-    public static int Next(int delay, double? behind, bool fallsBack, TimeSpan bound) =>
+    public static int Next(int delay, double? behind, bool fallsBehind, TimeSpan bound) =>
         bound == TimeSpan.Zero || behind is not { } seconds ? 0
-        : seconds > bound.TotalSeconds ? (fallsBack ? Math.Clamp(delay * 2, Least, Most) : delay)
-        : seconds < bound.TotalSeconds * 0.7 ? (delay <= Least ? 0 : delay / 10 * 7)
+        : seconds > bound.TotalSeconds ? (fallsBehind ? Math.Clamp(delay * 2, MinDelay, MaxDelay) : delay)
+        : seconds < bound.TotalSeconds * 0.7 ? (delay <= MinDelay ? 0 : delay / 10 * 7)
         : delay;
 }

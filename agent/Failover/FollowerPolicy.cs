@@ -55,7 +55,7 @@ internal static class FollowerPolicy
             return Hold("waiting-for-leader", $"{seen.State.NameOf(open.Leader)} takes over epoch {open.Number} and does not lead yet");
         }
 
-        if ((mysqld.Role == MysqldRole.Demoted || inPlace) && HandOverPolicy.LeavesTheFirstCommitAlone(seen, open, leader))
+        if ((mysqld.Role == MysqldRole.Demoted || inPlace) && HandOverPolicy.YieldsToFirstCommit(seen, open, leader))
         {
             // Others acknowledge the first commit. MySQL counts a receiver as attached as long as TCP believes in its connection, so that
             // may turn out wrong, and then this node follows at once.
@@ -140,9 +140,9 @@ internal static class FollowerPolicy
             return whole;
         }
 
-        if (ApplierPolicy.MendApplier(seen, open) is { } mended)
+        if (ApplierPolicy.HandleFailure(seen, open) is { } repair)
         {
-            return mended;
+            return repair;
         }
 
         if (DataCheck.Decide(seen, open, status, leader) is { } found)

@@ -16,10 +16,10 @@ internal static class HandOverPolicy
             : Hold("announcing", "this node is about to hand over; the others are notified first, so that their proxies can move clients"),
         { Role: MysqldRole.Demoted, RoleEpoch: var epoch }
             when seen.State.Current is { } open && epoch < open.Number && seen.Local.Released < epoch =>
-            seen.Reports.GetValueOrDefault(open.Leader) is var leader && !Leads(leader, open) && Lately(seen, open)
+            seen.Reports.GetValueOrDefault(open.Leader) is var leader && !Leads(leader, open) && IsRecent(seen, open)
                 ? Hold("waiting-for-leader", $"mysqld is read-only; {seen.State.NameOf(open.Leader)} was sent this node's final GTID set,"
                     + " and does not lead yet")
-            : LeavesTheFirstCommitAlone(seen, open, leader)
+            : YieldsToFirstCommit(seen, open, leader)
                 ? Hold("waiting-for-first-commit", $"mysqld is read-only; {seen.State.NameOf(open.Leader)} leads epoch {open.Number}")
             : new MysqldAction.Release(
                 epoch, new Reason("released", "mysqld is read-only, and the next leader was sent this node's final GTID set")),
@@ -30,11 +30,11 @@ internal static class HandOverPolicy
     /// Whether this node postpones following and releasing its epoch. The new leader has enough followers without it, and this work would
     /// delay the clients' first commits.
     /// </summary>
-    internal static bool LeavesTheFirstCommitAlone(MysqldInput seen, EpochRecord open, MemberReport? leader) => Lately(seen, open)
+    internal static bool YieldsToFirstCommit(MysqldInput seen, EpochRecord open, MemberReport? leader) => IsRecent(seen, open)
         && (leader?.Status?.AttachedAckers >= open.AcksNeeded || !seen.Rules.FollowUnestablished);
 
     /// <summary>The epoch was handed over, and its first commit is not overdue.</summary>
-    private static bool Lately(MysqldInput seen, EpochRecord open) => open is { HandedOver: true, Established: false }
+    private static bool IsRecent(MysqldInput seen, EpochRecord open) => open is { HandedOver: true, Established: false }
         && (seen.HandedOverLately || !seen.Rules.FollowWhenOverdue || !seen.Rules.FollowUnestablished);
 
     internal static bool Leads(MemberReport? leader, EpochRecord open) =>

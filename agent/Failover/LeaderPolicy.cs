@@ -58,19 +58,19 @@ internal static class LeaderPolicy
     /// mysqld is killed: no client is told OK, and the next start commits them.
     /// </summary>
     private static MysqldAction? LetOthersCloneFirst(MysqldInput seen, EpochRecord open, MysqldStatus status) =>
-        !CloneDonors.ClonesComeFirst(seen, open, status) ? CommitsInVain(seen, open, status)
+        !CloneDonors.ClonesComeFirst(seen, open, status) ? HoldWithoutAckers(seen, open, status)
         : status.WaitingSessions == 0 && !seen.Mysqld.MarkerUnderWay
             ? Hold("leading", $"this node is leading epoch {open.Number}; other nodes are cloned first:"
                 + $" {status.AttachedAckers} of {open.AcksNeeded} ackers attached")
         : seen is { AckersMissing: true, State.Paused: false } && CloneDonors.LeaderIsNeeded(seen, open)
             ? Fencing.Kill("clones-first", $"{Math.Max(1, status.WaitingSessions)} commits wait for members that have to be cloned"
                 + " from this node, and a clone waits for these commits")
-        : CommitsInVain(seen, open, status);
+        : HoldWithoutAckers(seen, open, status);
 
     /// <summary>
     /// For a long time no follower could acknowledge a marker. One that waits would delay the next epoch, which may count on other nodes.
     /// </summary>
-    private static MysqldAction.Hold? CommitsInVain(MysqldInput seen, EpochRecord open, MysqldStatus status) =>
+    private static MysqldAction.Hold? HoldWithoutAckers(MysqldInput seen, EpochRecord open, MysqldStatus status) =>
         seen.AckersMissing && status.AttachedAckers < open.AcksNeeded
             ? Hold("leading", $"this node is leading epoch {open.Number}; writes wait:"
                 + $" {status.AttachedAckers} of {open.AcksNeeded} ackers attached")
@@ -101,14 +101,14 @@ internal static class LeaderPolicy
         GtidSet? last = null;
         if (seen.State.HandingOver() is { } before && seen.Rules.WaitForFinalSet)
         {
-            if (seen.Reports.GetValueOrDefault(before.Leader)?.Final is not { } word || word.Epoch != before.Number)
+            if (seen.Reports.GetValueOrDefault(before.Leader)?.Final is not { } final || final.Epoch != before.Number)
             {
                 return Hold(
                     "waiting-for-last-word",
                     $"{seen.State.NameOf(before.Leader)} has not sent its final GTID set of epoch {before.Number} yet");
             }
 
-            last = word.Set;
+            last = final.Set;
         }
         else if (LacksFirstSet(seen, open) is { } lost)
         {
@@ -116,7 +116,7 @@ internal static class LeaderPolicy
         }
         else if (!mysqld.Status!.AllApplied && seen.Rules.ApplyBeforePromotion)
         {
-            return ApplierPolicy.ApplyOn(seen) ?? (MysqldAction)Hold("applying", "received transactions are still being applied");
+            return ApplierPolicy.Restart(seen) ?? (MysqldAction)Hold("applying", "received transactions are still being applied");
         }
 
         if (seen.Unguarded)
@@ -183,7 +183,7 @@ internal static class LeaderPolicy
                 "open", $"a commit of epoch {open.Number} has the acknowledgements that it needs ({open.AcksNeeded})"));
         }
 
-        if (seen.MarkerAcknowledged && !seen.Mysqld.EventsSeenTo && seen.Rules.EnableEventsAlways)
+        if (seen.MarkerAcknowledged && !seen.Mysqld.EventsHandled && seen.Rules.EnableEventsAlways)
         {
             return new MysqldAction.EnableEvents(new Reason("events", "the scheduled events of the previous leader run here from now on"));
         }

@@ -11,16 +11,16 @@ namespace MySqlHa.Failover;
 internal static class LeaderSelection
 {
     /// <summary>The decision, with the promises and candidates that it is based on.</summary>
-    public static SelectionResult Judge(ControllerInput seen, EpochRecord closed)
+    public static SelectionResult Evaluate(ControllerInput seen, EpochRecord closed)
     {
         seen = StoppedLeader.Seen(seen);
         var promises = Promises(seen, closed);
         var candidates = Candidates(seen, promises);
-        var able = Able(seen, promises, candidates);
+        var applied = FullyApplied(seen, promises, candidates);
         return new SelectionResult(
             Decide(seen, closed),
             promises.ToImmutableSortedDictionary(p => p.Key, p => p.Value.History),
-            [.. InOrder(seen, closed, able).Concat(InOrder(seen, closed, [.. candidates.Except(able)])).Select(r => r.Node)]);
+            [.. Rank(seen, closed, applied).Concat(Rank(seen, closed, [.. candidates.Except(applied)])).Select(r => r.Node)]);
     }
 
     public static ControllerDecision Decide(ControllerInput seen, EpochRecord closed)
@@ -35,11 +35,11 @@ internal static class LeaderSelection
         var candidates = Candidates(seen, promises);
         if (candidates.Count == 0)
         {
-            return ControllerDecision.Wait(WhomFor(seen, promises));
+            return ControllerDecision.Wait(MissingPromises(seen, promises));
         }
 
-        var able = Able(seen, promises, candidates);
-        if (able.Count == 0)
+        var applied = FullyApplied(seen, promises, candidates);
+        if (applied.Count == 0)
         {
             var behind = candidates.Select(r => $"{seen.State.NameOf(r.Node)} has"
                 + $" {promises[r.Node].Set.Minus(r.Status!.Executed).Count} transactions to apply{ApplierTrouble(r)}");
@@ -47,9 +47,9 @@ internal static class LeaderSelection
                 new Reason("applying", $"the next leader applies what it received: {string.Join("; ", behind)}"));
         }
 
-        var best = InOrder(seen, closed, able).First();
-        if ((StoppedLeader.WaitsForOthers(seen, best, candidates) ?? Awaited(seen, closed, promises, best)
-            ?? Applying(seen, closed, candidates, best)) is { } awaited)
+        var best = Rank(seen, closed, applied).First();
+        if ((StoppedLeader.WaitsForOthers(seen, best, candidates) ?? WaitForPromise(seen, closed, promises, best)
+            ?? WaitForApply(seen, closed, candidates, best)) is { } awaited)
         {
             return ControllerDecision.Wait(awaited);
         }
@@ -60,12 +60,12 @@ internal static class LeaderSelection
     private static List<MemberReport> Candidates(ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises) =>
         [.. promises.Values.Where(p => Covers(seen, promises, p)).Select(p => seen.Reports[p.Node])];
 
-    private static List<MemberReport> Able(
+    private static List<MemberReport> FullyApplied(
         ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises, List<MemberReport> candidates) =>
         [.. candidates.Where(r => r.Status!.Executed.Contains(promises[r.Node].Set) || !seen.Rules.ApplyBeforeOpening)];
 
     /// <summary>Ranks candidates, best first. All of them are safe, so the keys are only preferences. False sorts before true.</summary>
-    private static IEnumerable<MemberReport> InOrder(ControllerInput seen, EpochRecord closed, IEnumerable<MemberReport> reports) =>
+    private static IEnumerable<MemberReport> Rank(ControllerInput seen, EpochRecord closed, IEnumerable<MemberReport> reports) =>
         reports.OrderBy(StoppedLeader.Is) // a running mysqld before one that has to be started
             .ThenByDescending(r => r.Node == Wanted(seen, closed)) // the target of a switchover or of a requested failover
             .ThenBy(r => r.Node == seen.State.Leaving?.Node) // a node that stays a voter
@@ -163,7 +163,7 @@ internal static class LeaderSelection
         return true;
     }
 
-    private static IEnumerable<Reason> WhomFor(ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises)
+    private static IEnumerable<Reason> MissingPromises(ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises)
     {
         foreach (var epoch in seen.State.EpochsToCover())
         {
@@ -177,7 +177,7 @@ internal static class LeaderSelection
         }
     }
 
-    private static string Why(ControllerInput seen, NodeId node) => seen.Reports.GetValueOrDefault(node) switch
+    private static string WhyNotReady(ControllerInput seen, NodeId node) => seen.Reports.GetValueOrDefault(node) switch
     {
         null => "it is not heard",
         { Mysqld: not MysqldState.Running } down => $"its mysqld is {down.Mysqld.ToString().ToLowerInvariant()}",
@@ -191,7 +191,7 @@ internal static class LeaderSelection
     /// Waits for the promise of the node that should lead next. Without this, the old leader of a switchover would often lead again,
     /// because it promises as early as any other node.
     /// </summary>
-    private static Reason? Awaited(
+    private static Reason? WaitForPromise(
         ControllerInput seen, EpochRecord closed, ImmutableSortedDictionary<NodeId, Counted> promises, MemberReport best)
     {
         var wanted = Wanted(seen, closed);
@@ -214,7 +214,7 @@ internal static class LeaderSelection
     /// <summary>
     /// R13: a node that operators do not want could lead at once, and another one can as soon as it has applied what it holds.
     /// </summary>
-    private static Reason? Applying(ControllerInput seen, EpochRecord closed, List<MemberReport> candidates, MemberReport best) =>
+    private static Reason? WaitForApply(ControllerInput seen, EpochRecord closed, List<MemberReport> candidates, MemberReport best) =>
         !seen.PreferredTimedOut && Wanted(seen, closed) is null && OperatorPreferences.AgainstLeading(seen, best.Node) is { } why
         && candidates.Find(c => OperatorPreferences.AgainstLeading(seen, c.Node) is null && c.Status!.ApplierRunning) is { } better
             ? new Reason("applying", $"{seen.State.NameOf(better.Node)} should lead, but still applies what it received; {why.Text}")
@@ -247,6 +247,6 @@ internal static class LeaderSelection
             ? ControllerDecision.Propose(new OpenEpoch(ControllerPolicy.NewEpoch(
                 seen, closed.Number + 1, report, $"an operator accepted the loss of what {seen.State.NameOf(chosen)} does not hold")))
             : ControllerDecision.Wait(new Reason(
-                "waiting-for-chosen", $"{seen.State.NameOf(chosen)}, chosen by an operator, cannot lead yet: {Why(seen, chosen)}"));
+                "waiting-for-chosen", $"{seen.State.NameOf(chosen)}, chosen by an operator, cannot lead yet: {WhyNotReady(seen, chosen)}"));
     }
 }

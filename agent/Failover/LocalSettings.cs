@@ -17,7 +17,7 @@ public sealed record SettingsTaken(long Version, ImmutableSortedDictionary<strin
 public sealed record LocalSettings
 {
     /// <summary>How many starts in a row may end before mysqld answers, until the node returns to the last settings that worked.</summary>
-    public const int MostFailures = 2;
+    public const int MaxFailures = 2;
 
     public static readonly LocalSettings None = new();
 
@@ -54,11 +54,11 @@ public sealed record LocalSettings
     }
 
     /// <summary>mysqld answered.</summary>
-    public LocalSettings CameUp() => Begun == Good && Failures == 0 ? this : this with { Good = Begun, Failures = 0 };
+    public LocalSettings Started() => Begun == Good && Failures == 0 ? this : this with { Good = Begun, Failures = 0 };
 
     /// <summary>mysqld ended by itself before it answered.</summary>
-    public LocalSettings Fell(string why) => Begun.Version == Good.Version ? this
-        : Failures + 1 < MostFailures ? this with { Failures = Failures + 1 }
+    public LocalSettings Failed(string why) => Begun.Version == Good.Version ? this
+        : Failures + 1 < MaxFailures ? this with { Failures = Failures + 1 }
         : this with { Failures = 0, Refused = Begun.Version, RefusedBecause = why };
 
     /// <summary>Clears the refusal, because an operator wants the refused version to be tried again.</summary>

@@ -28,7 +28,7 @@ public static class LogKeeping
     /// <summary>The transactions whose binary logs may be purged; null: none.</summary>
     /// <param name="reports">The last report of each member, however old.</param>
     /// <param name="fresh">The reports of members that are heard now.</param>
-    public static GtidSet? MayGo(
+    public static GtidSet? Purgeable(
         ClusterState state, DiskRoom room,
         IReadOnlyDictionary<NodeId, MemberReport> reports, IReadOnlyDictionary<NodeId, MemberReport> fresh)
     {

@@ -38,7 +38,7 @@ internal static class LogRewinding
         if (seen.State.Epochs.FirstOrDefault(e => e.Number > epoch && (!e.FirstSetUnknown || !seen.Rules.RewindToKnownSets)) is { } next)
         {
             var why = new Reason("rewind", $"transactions that are not part of epoch {next.Number} are removed from the binary log");
-            return LeaveFirstCommitAlone(seen, next)
+            return YieldToFirstCommit(seen, next)
                 ?? new MysqldAction.Rewind(epoch, own.ServerUuid, own.FirstSet, next.FirstSet.Union(seen.Local.Errant), why);
         }
 
@@ -55,7 +55,7 @@ internal static class LogRewinding
     /// <summary>
     /// Clients wait for the first commit of the next leader. If nodes share cores or a disk, a rewind and a start would delay it.
     /// </summary>
-    private static MysqldAction? LeaveFirstCommitAlone(MysqldInput seen, EpochRecord next) =>
+    private static MysqldAction? YieldToFirstCommit(MysqldInput seen, EpochRecord next) =>
         next is { Established: false, Closed: false } && seen.StoppedLately && seen.Rules.StartAfterFirstCommit
         && next.Ackers.Count(a => a != seen.Self && seen.Reports.GetValueOrDefault(a)?.Mysqld == MysqldState.Running) >= next.AcksNeeded
             ? Decisions.Hold("waiting-for-first-commit", $"mysqld is started after the first commit of epoch {next.Number}")

@@ -22,7 +22,7 @@ internal static class MembershipPolicy
             return ControllerDecision.Wait(refused);
         }
 
-        var next = Retarget(seen) ?? Admit(seen) ?? List(seen) ?? Leave(seen, open) ?? Accompany(seen, open) ?? Turn(seen, open)
+        var next = Retarget(seen) ?? Admit(seen) ?? AddLearner(seen) ?? Leave(seen, open) ?? GrowToThree(seen, open) ?? ChangeAckers(seen, open)
             ?? Replace(seen, open) ?? VotePreferences.Swap(seen, open) ?? Shrink(seen, open) ?? Grow(seen, open);
         return next is null ? ControllerDecision.Wait(refused) : next with { Reasons = [.. next.Reasons, .. refused] };
     }
@@ -34,7 +34,7 @@ internal static class MembershipPolicy
         return seen.State.Removed.TryGetValue(id, out var removed)
                 ? new Reason("removed", $"{name} ({address.Host}) was removed from the cluster ({removed.Reason}); "
                     + "empty its data directory, and it can join as a new node")
-            : seen.Standalone ? SingleVoterRules.TakesNobody(seen)
+            : seen.Standalone ? SingleVoterRules.RefuseGrowth(seen)
             : newcomer.HasData
                 ? new Reason("foreign-data", $"{name} ({address.Host}) may not join: its data directory holds data of its own;"
                     + " start it with an empty one")
@@ -81,7 +81,7 @@ internal static class MembershipPolicy
     /// <summary>
     /// Goes from one voter to three without an epoch for two voters. That is safe because no commit waits for acknowledgements yet.
     /// </summary>
-    private static ControllerDecision? Accompany(ControllerInput seen, EpochRecord open) =>
+    private static ControllerDecision? GrowToThree(ControllerInput seen, EpochRecord open) =>
         open.AcksNeeded == 0 && seen.Voters.Count == 2 && Grow(seen, open) is { Change: not null } grown ? grown : null;
 
     private static ControllerDecision? Admit(ControllerInput seen) =>
@@ -90,7 +90,7 @@ internal static class MembershipPolicy
             : null;
 
     /// <summary>Makes a member a learner, which receives the Raft log.</summary>
-    private static ControllerDecision? List(ControllerInput seen)
+    private static ControllerDecision? AddLearner(ControllerInput seen)
     {
         var known = seen.Voters.Union(seen.Learners);
         foreach (var member in seen.State.Members.Values.Where(m => !known.Contains(m.Id) && seen.State.Leaving?.Node != m.Id))
@@ -118,7 +118,7 @@ internal static class MembershipPolicy
         if (!seen.Voters.Contains(node))
         {
             return !leaving.Stays && seen.Learners.Contains(node)
-                ? TakesInFirst(seen, open, node)
+                ? WaitForXaEnds(seen, open, node)
                     ?? Change(seen.Voters, seen.Learners.Remove(node), "removed", $"{name} leaves: {leaving.Reason}")
                 : ControllerDecision.Propose(new EndLeaving(node, seen.WallClock));
         }
@@ -140,7 +140,7 @@ internal static class MembershipPolicy
                 SwitchoverPreparation.Start(seen, open, Successor(seen, open), $"{name} leaves: {leaving.Reason}"));
         }
 
-        if (seen.Rules.NewEpochBeforeRemoval && Turn(seen, open) is { } turn)
+        if (seen.Rules.NewEpochBeforeRemoval && ChangeAckers(seen, open) is { } turn)
         {
             return turn;
         }
@@ -153,7 +153,7 @@ internal static class MembershipPolicy
             };
         }
 
-        return (leaving.Stays ? null : TakesInFirst(seen, open, node)) ?? Change(
+        return (leaving.Stays ? null : WaitForXaEnds(seen, open, node)) ?? Change(
             seen.Voters.Remove(node), leaving.Stays ? seen.Learners.Add(node) : seen.Learners, leaving.Stays ? "learner" : "removed",
             leaving.Stays ? $"{name} no longer votes, and continues to follow: {leaving.Reason}" : $"{name} leaves: {leaving.Reason}");
     }
@@ -161,8 +161,8 @@ internal static class MembershipPolicy
     /// <summary>
     /// Waits if a client was told that an XA transaction has ended, and only the leaving member knows. Null: there is no such transaction.
     /// </summary>
-    private static ControllerDecision? TakesInFirst(ControllerInput seen, EpochRecord open, NodeId node) =>
-        Errants.AreTakenInSoon(seen, open, node) && seen.Rules.KeepXaEndsBeforeRemoval
+    private static ControllerDecision? WaitForXaEnds(ControllerInput seen, EpochRecord open, NodeId node) =>
+        Errants.AreCommittedSoon(seen, open, node) && seen.Rules.KeepXaEndsBeforeRemoval
             ? ControllerDecision.Wait(new Reason(
                 "leaving-waits", $"{seen.State.NameOf(node)} is leaving: the leader first has to learn how an XA transaction ended there"))
             : null;
@@ -208,7 +208,7 @@ internal static class MembershipPolicy
     /// Changes the ackers by a switchover from the leader to itself: the epoch is closed, its ackers promise, and the next epoch counts on
     /// the present voters. This happens only when enough of them follow already, so that writes continue at once.
     /// </summary>
-    private static ControllerDecision? Turn(ControllerInput seen, EpochRecord open)
+    private static ControllerDecision? ChangeAckers(ControllerInput seen, EpochRecord open)
     {
         if (!OutOfStep(seen, open))
         {
@@ -229,9 +229,9 @@ internal static class MembershipPolicy
         }
 
         var gone = open.Ackers.Except(ControllerPolicy.Ackers(seen, open.Leader)).Select(a => $"without {seen.State.NameOf(a)}");
-        var come = ControllerPolicy.Ackers(seen, open.Leader).Except(open.Ackers).Select(a => $"with {seen.State.NameOf(a)}");
+        var added = ControllerPolicy.Ackers(seen, open.Leader).Except(open.Ackers).Select(a => $"with {seen.State.NameOf(a)}");
         return ControllerDecision.Propose(new StartSwitchover(
-            open.Number, open.Leader, $"the set of acknowledging followers changes: {string.Join(", ", come.Concat(gone))}"));
+            open.Number, open.Leader, $"the set of acknowledging followers changes: {string.Join(", ", added.Concat(gone))}"));
     }
 
     /// <summary>Why the next epoch could not be established at once; null: it could.</summary>

@@ -10,7 +10,7 @@ internal static class Missing
 {
     /// <summary>There is a leader, but too few other nodes could promise if it were lost.</summary>
     public static Reason NoFailover(ControllerInput seen, EpochRecord open) =>
-        new("no-failover-possible", $"No failover is possible now: {Told(seen, Unable(seen, open))}");
+        new("no-failover-possible", $"No failover is possible now: {Describe(seen, Unable(seen, open))}");
 
     /// <summary>The ackers of an epoch that could not give a valid promise now.</summary>
     public static IReadOnlyList<NodeId> Unable(ControllerInput seen, EpochRecord open) =>
@@ -26,11 +26,11 @@ internal static class Missing
         return new Reason(
             "waiting-for-promises",
             $"No node can lead until {some}{Name(seen, closed.Leader)}, which led epoch {closed.Number}, is back:"
-                + " the last commits may exist only there. " + Told(seen, [.. missing.Append(closed.Leader).Distinct()]));
+                + " the last commits may exist only there. " + Describe(seen, [.. missing.Append(closed.Leader).Distinct()]));
     }
 
     /// <summary>What is wrong with each node, then what to do.</summary>
-    public static string Told(ControllerInput seen, IReadOnlyList<NodeId> nodes)
+    public static string Describe(ControllerInput seen, IReadOnlyList<NodeId> nodes)
     {
         var all = nodes.Select(n => Of(seen, n)).ToList();
         var silent = nodes.Where(n => !seen.Reports.ContainsKey(n)).Select(n => Host(seen, n)).ToList();

@@ -17,7 +17,7 @@ public static class MysqldPolicy
             return fence;
         }
 
-        if (Unreleased(seen) is { } release)
+        if (ReleaseIfGone(seen) is { } release)
         {
             return release;
         }
@@ -34,13 +34,13 @@ public static class MysqldPolicy
                 new MysqldAction.Initialise(new Reason("initialise", seen.State.Adopter == seen.Self && seen.State.Current is null
                     ? "this node's existing data is not taken over yet"
                     : "there is no data directory yet")),
-            { State: MysqldState.Stopped } => StartIfAsked(seen),
+            { State: MysqldState.Stopped } => StartIfAllowed(seen),
             { State: MysqldState.Running, Status: not null } => LeaderPolicy.AheadOfLog(seen) ?? Serve(seen),
             _ => Hold("mysqld-not-running", $"mysqld is {seen.Mysqld.State.ToString().ToLowerInvariant()}"),
         };
     }
 
-    private static MysqldAction? Unreleased(MysqldInput seen)
+    private static MysqldAction? ReleaseIfGone(MysqldInput seen)
     {
         var led = seen.Local.Led;
         if (led <= seen.Local.Released || seen.Mysqld.Busy)
@@ -53,7 +53,7 @@ public static class MysqldPolicy
         return over ? new MysqldAction.Release(led, new Reason("released", $"the mysqld that led epoch {led} is gone")) : null;
     }
 
-    private static MysqldAction StartIfAsked(MysqldInput seen) => seen switch
+    private static MysqldAction StartIfAllowed(MysqldInput seen) => seen switch
     {
         { Fresh: false } =>
             Hold("waiting-for-quorum", "mysqld stays down until a majority of the voters has confirmed the current epoch"),
@@ -72,7 +72,7 @@ public static class MysqldPolicy
         { Closed: true } closed => MakePromise(seen, closed),
         { } when (HandOverPolicy.StopToHandOver(seen) ?? LeaderPolicy.OpenAgain(seen)) is { } act => act,
         { } open when open.Leader == seen.Self => LeaderPolicy.Lead(seen, open),
-        { } open => ErrantPolicy.SeeToErrants(seen, open) ?? FollowerPolicy.FollowLeader(seen, open),
+        { } open => ErrantPolicy.Decide(seen, open) ?? FollowerPolicy.FollowLeader(seen, open),
     };
 
     private static MysqldAction MakePromise(MysqldInput seen, EpochRecord closed)
@@ -80,7 +80,7 @@ public static class MysqldPolicy
         var made = seen.Local.Promise;
         if (made is not null && made.Epoch >= closed.Number && made.BootId == seen.BootId && seen.Mysqld.Role == MysqldRole.Promised)
         {
-            return ApplierPolicy.ApplyOn(seen) ?? (MysqldAction)Hold(
+            return ApplierPolicy.Restart(seen) ?? (MysqldAction)Hold(
                 "promised", $"this node promised to accept nothing more from epochs up to {closed.Number}; waiting for the next leader");
         }
 

@@ -65,7 +65,7 @@ public sealed record MysqldView
     /// <summary>
     /// The scheduled events are enabled, or are being enabled, for this epoch and this run of mysqld; or that failed a moment ago.
     /// </summary>
-    public bool EventsSeenTo { get; init; }
+    public bool EventsHandled { get; init; }
 
     /// <summary>The members that were let in and locked out since mysqld started; null: that was not set yet.</summary>
     public ReplicationAccess? Access { get; init; }

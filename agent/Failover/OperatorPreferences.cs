@@ -50,7 +50,7 @@ internal static class OperatorPreferences
     {
         var wanted = able.Where(n => !Tags(seen.State, n).NoSync).ToImmutableSortedSet();
         var enough = !seen.Rules.ReplaceDeadAckers ? !wanted.IsEmpty
-            : !wanted.IsEmpty && wanted.Count(n => Lives(seen, n) && seen.Reports.GetValueOrDefault(n) is not { CannotApply: true })
+            : !wanted.IsEmpty && wanted.Count(n => IsAlive(seen, n) && seen.Reports.GetValueOrDefault(n) is not { CannotApply: true })
                 >= ControllerPolicy.AcksNeeded(seen, wanted);
         return enough && seen.Rules.HonourPreferences ? wanted : able;
     }
@@ -65,13 +65,13 @@ internal static class OperatorPreferences
             ? "too few of the followers whose acknowledgements count are alive"
             : null;
 
-    private static int Living(ControllerInput seen, ImmutableSortedSet<NodeId> nodes) => nodes.Count(node => Lives(seen, node));
+    private static int Living(ControllerInput seen, ImmutableSortedSet<NodeId> nodes) => nodes.Count(node => IsAlive(seen, node));
 
     /// <summary>
     /// Whether the node counts as alive: gossip has not confirmed it dead. That takes too long right after an epoch was closed, so then the
     /// node must also report a running mysqld, and the old leader must have released the epoch.
     /// </summary>
-    private static bool Lives(ControllerInput seen, NodeId node) => !seen.Dead.Contains(node)
+    private static bool IsAlive(ControllerInput seen, NodeId node) => !seen.Dead.Contains(node)
         && (seen.State.Current is not { Closed: true } closed || !seen.Rules.CountOnlyTheHeard
             || (seen.Reports.GetValueOrDefault(node) is { Mysqld: MysqldState.Running } report
                 && (node != closed.Leader || report.Released >= closed.Number)));
@@ -79,7 +79,7 @@ internal static class OperatorPreferences
     /// <summary>
     /// A maintenance that has expired ends first of all, because everything else may wait for the mysqld that it keeps down.
     /// </summary>
-    public static EndMaintenance? Over(ControllerInput seen) => seen.State.Maintenance
+    public static EndMaintenance? EndExpired(ControllerInput seen) => seen.State.Maintenance
         .Where(m => m.Value.Until <= seen.WallClock)
         .Select(m => new EndMaintenance(m.Key, m.Value.Until, "its time expired")).FirstOrDefault();
 

@@ -70,7 +70,7 @@ public static class PlanPolicy
             return null;
         }
 
-        if (Outlived(seen, open, plan) is { } over)
+        if (WhyObsolete(seen, open, plan) is { } over)
         {
             return Drop(seen, plan, over);
         }
@@ -133,7 +133,7 @@ public static class PlanPolicy
     public static string Text(long unixMilliseconds) =>
         DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds).ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    private static string? Outlived(ControllerInput seen, EpochRecord open, PlannedSwitchover plan) => plan.Target switch
+    private static string? WhyObsolete(ControllerInput seen, EpochRecord open, PlannedSwitchover plan) => plan.Target switch
     {
         null when open.Leader != plan.From && seen.Rules.PlansEndWithTheirLeader =>
             $"it was to replace {seen.State.NameOf(plan.From)}, "

@@ -29,7 +29,7 @@ public static class Readers
     public static string InTheWayOf(MemberReport? report) => report is { Blocking: { IsEmpty: false } sessions } ? Named(sessions) : "";
 
     /// <summary>Sentences about what a switchover without options does to these clients; empty: there are none.</summary>
-    public static string Fate(ImmutableArray<ClientSession> clients) =>
+    public static string DescribeImpact(ImmutableArray<ClientSession> clients) =>
         (clients.RemoveAll(c => c.IsPrepared()) is { IsEmpty: false } ended ? $". It would end {Named(ended)}" : "")
         + (clients.RemoveAll(c => !c.IsPrepared()) is { IsEmpty: false } kept ? $". The next leader would take over {Named(kept)}" : "");
 

@@ -9,10 +9,10 @@ namespace MySqlHa.Failover;
 /// <param name="DriverHeard">The controller that ran it before has been heard since this node became the controller.</param>
 /// <param name="DriverTimedOut">That controller had enough time to be heard.</param>
 /// <param name="Token">The number of the next restart; greater than all earlier ones.</param>
-public sealed record RollingSight(TimeSpan For, bool DriverHeard, bool DriverTimedOut, long Token);
+public sealed record RollingInput(TimeSpan For, bool DriverHeard, bool DriverTimedOut, long Token);
 
 /// <summary>The next step: a command to propose, a node whose agent gets an order, or nothing yet.</summary>
-public sealed record RollingAct(ClusterCommand? Propose = null, RollingStep? Tell = null)
+public sealed record RollingAct(ClusterCommand? Propose = null, RollingStep? Restart = null)
 {
     public static readonly RollingAct Wait = new();
 }
@@ -61,7 +61,7 @@ public static class RollingPolicy
         return
         [
             .. MemberOrder.ByAddress(seen.State.Members.Values).Select(m => m.Id)
-                .Where(m => m != seen.State.Leaving?.Node && ((all && !done.Contains(m)) || Waits(seen, m)))
+                .Where(m => m != seen.State.Leaving?.Node && ((all && !done.Contains(m)) || NeedsRestart(seen, m)))
                 .OrderBy(m => m == leader && seen.Rules.HandOverBeforeRestart),
         ];
     }
@@ -71,7 +71,7 @@ public static class RollingPolicy
         Short(seen.State, m) + (m == seen.State.Current?.Leader ? " (leads; hands over first)" : ""))) + AsFarAsKnown(seen, all);
 
     /// <summary>The configuration was changed a moment ago, and some members will soon report whether they need a restart.</summary>
-    public static bool ComesToKnow(ControllerInput seen, bool all) =>
+    public static bool AwaitsReports(ControllerInput seen, bool all) =>
         !all && NotKnown(seen).Any(m => seen.Reports.ContainsKey(m.Member.Id));
 
     /// <summary>", as far as is known: db3 is not heard"; empty: every member has reported whether it needs a restart.</summary>
@@ -94,11 +94,11 @@ public static class RollingPolicy
             + (rolling.Stopping is { } why ? $"; then it ends: {why.Text}" : "");
     }
 
-    public static RollingAct Decide(ControllerInput seen, RollingRestart rolling, RollingSight sight)
+    public static RollingAct Decide(ControllerInput seen, RollingRestart rolling, RollingInput sight)
     {
         if (rolling.Driver != seen.Self)
         {
-            return TakeUp(seen, rolling, sight);
+            return Resume(seen, rolling, sight);
         }
 
         return rolling.UnderWay switch
@@ -114,7 +114,7 @@ public static class RollingPolicy
     }
 
     /// <summary>Continues where the controller before left off. If that one is lost, only the current step is completed.</summary>
-    private static RollingAct TakeUp(ControllerInput seen, RollingRestart rolling, RollingSight sight)
+    private static RollingAct Resume(ControllerInput seen, RollingRestart rolling, RollingInput sight)
     {
         if (!seen.Rules.ContinueRollingRestart || (!sight.DriverHeard && !sight.DriverTimedOut))
         {
@@ -142,7 +142,7 @@ public static class RollingPolicy
             : End(seen, rolling, OperatorOutcome.Unknown, new Reason("not-back", dead));
     }
 
-    private static RollingAct Next(ControllerInput seen, RollingRestart rolling, RollingSight sight)
+    private static RollingAct Next(ControllerInput seen, RollingRestart rolling, RollingInput sight)
     {
         if (rolling.Stopping is { } stopping)
         {
@@ -186,10 +186,10 @@ public static class RollingPolicy
         return End(seen, rolling, OperatorOutcome.Done, new Reason("rolled", $"{done}; nothing waits for a restart any more{known}"));
     }
 
-    private static RollingAct WatchRestart(ControllerInput seen, RollingRestart rolling, RollingStep step, RollingSight sight)
+    private static RollingAct WatchRestart(ControllerInput seen, RollingRestart rolling, RollingStep step, RollingInput sight)
     {
         var (name, report) = (Short(seen.State, step.Node), seen.Reports.GetValueOrDefault(step.Node));
-        if (step.Token != 0 && (Follows(seen, step.Node) || SettingsPolicy.LeadsOn(seen.State.Current, report)) && IsAnother(report!, step))
+        if (step.Token != 0 && (Follows(seen, step.Node) || SettingsPolicy.IsLeading(seen.State.Current, report)) && HasRestarted(report!, step))
         {
             var ended = rolling.With(step with { EndedAt = seen.WallClock });
             return report!.Settings switch
@@ -226,7 +226,7 @@ public static class RollingPolicy
             return End(seen, rolling, OperatorOutcome.Unknown, away);
         }
 
-        var untaken = step.Token == 0 || (report is { Mysqld: MysqldState.Running } && !IsAnother(report, step));
+        var untaken = step.Token == 0 || (report is { Mysqld: MysqldState.Running } && !HasRestarted(report, step));
         if (!untaken)
         {
             return RollingAct.Wait;
@@ -242,7 +242,7 @@ public static class RollingPolicy
         if (!against.IsEmpty)
         {
             var what = step.Token == 0 ? $"{name} is not restarted" : $"{name} is not asked again to restart, but may still do so";
-            return Against(seen, rolling, sight, against, what);
+            return WaitOrEnd(seen, rolling, sight, against, what);
         }
 
         return step.Token == 0
@@ -253,10 +253,10 @@ public static class RollingPolicy
                 Settings = seen.State.Settings.Version,
                 Clients = report?.AtWork is { } atWork ? $"the restart ends {atWork}" : null,
             }))
-            : new RollingAct(Tell: step);
+            : new RollingAct(Restart: step);
     }
 
-    private static RollingAct WatchHandOver(ControllerInput seen, RollingRestart rolling, RollingStep step, RollingSight sight)
+    private static RollingAct WatchHandOver(ControllerInput seen, RollingRestart rolling, RollingStep step, RollingInput sight)
     {
         var (name, current) = (Short(seen.State, step.Node), seen.State.Current);
         if (current is { Closed: false, Established: true } next && next.Leader != step.Node
@@ -303,12 +303,12 @@ public static class RollingPolicy
             {
                 Clients = grace,
             })
-            : Against(seen, rolling, sight, against, $"{name} leads and cannot hand over");
+            : WaitOrEnd(seen, rolling, sight, against, $"{name} leads and cannot hand over");
     }
 
     /// <summary>Waits if all reasons are expected to pass soon; otherwise ends the rolling restart.</summary>
-    private static RollingAct Against(
-        ControllerInput seen, RollingRestart rolling, RollingSight sight, ImmutableArray<Reason> against, string what)
+    private static RollingAct WaitOrEnd(
+        ControllerInput seen, RollingRestart rolling, RollingInput sight, ImmutableArray<Reason> against, string what)
     {
         var told = rolling.UnderWay is { HandsOver: false, Token: > 0 };
         var why = new Reason(against[0].Code, $"{what}: {string.Join("; ", against.Select(r => r.Text))}");
@@ -325,7 +325,7 @@ public static class RollingPolicy
         && report.RoleEpoch == open.Number;
 
     /// <summary>The node's mysqld is another process than the one that was to be restarted.</summary>
-    private static bool IsAnother(MemberReport report, RollingStep step) =>
+    private static bool HasRestarted(MemberReport report, RollingStep step) =>
         report.Restarted >= step.Token || (step.Pid > 0 && report.MysqldPid > 0 && report.MysqldPid != step.Pid);
 
     /// <summary>Whether the node has reported, for the newest configuration, if it needs a restart.</summary>
@@ -357,7 +357,7 @@ public static class RollingPolicy
             + $" 'mysqlha restart {Short(seen.State, open.Leader)} --interrupt-writes'"
             + " restarts its mysqld, and nothing can be written until it leads again");
 
-    private static bool Waits(ControllerInput seen, NodeId node) =>
+    private static bool NeedsRestart(ControllerInput seen, NodeId node) =>
         seen.Reports.GetValueOrDefault(node) is { Settings.PendingRestart.IsEmpty: false };
 
     private static RollingAct Set(RollingRestart next, string text = "") =>

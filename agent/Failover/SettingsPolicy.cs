@@ -18,7 +18,7 @@ public static class SettingsPolicy
                 + $" but the configuration is at version {known.Version}; read it and try again")];
         }
 
-        if (WhoTries(seen) is null)
+        if (TrialNode(seen) is null)
         {
             return [new Reason("no-leader", "there is no leader and no member's mysqld runs, so no server can check the values")];
         }
@@ -36,9 +36,9 @@ public static class SettingsPolicy
         reasons.AddRange(unset.Where(u => !known.Values.ContainsKey(u)).Select(absent => new Reason(
             "not-set", $"{absent} is not set for the cluster; set: {there}")));
         var then = known.Values.RemoveRange(unset).SetItems(set);
-        if (then.Count > ClusterSettings.MostKeys)
+        if (then.Count > ClusterSettings.MaxKeys)
         {
-            reasons.Add(new Reason("too-many", $"{then.Count} settings are too many; set at most {ClusterSettings.MostKeys}"));
+            reasons.Add(new Reason("too-many", $"{then.Count} settings are too many; set at most {ClusterSettings.MaxKeys}"));
         }
         else if (reasons.Count == 0 && SettingValues.Same(then, known.Values))
         {
@@ -73,7 +73,7 @@ public static class SettingsPolicy
     /// The member whose mysqld tries a change: the leader, or without a leader any member whose mysqld runs, because a wrong setting may be
     /// what prevents an election. Null: there is none.
     /// </summary>
-    public static NodeId? WhoTries(ControllerInput seen) => seen.State.Current is { Closed: false, Established: true } open
+    public static NodeId? TrialNode(ControllerInput seen) => seen.State.Current is { Closed: false, Established: true } open
         ? open.Leader
         : seen.State.Members.Keys.Where(m => seen.Reports.GetValueOrDefault(m) is { Mysqld: MysqldState.Running, Status: not null })
             .Cast<NodeId?>().FirstOrDefault();
@@ -182,11 +182,11 @@ public static class SettingsPolicy
 
     /// <summary>The node was restarted, and follows with everything that the leader had, or leads again.</summary>
     public static bool IsBack(MemberReport? report, EpochRecord? open, long asked) => report?.Restarted == asked
-        && (LeadsOn(open, report) || (report is { Mysqld: MysqldState.Running, CatchingUp: false, Status.ReceiverRunning: true }
+        && (IsLeading(open, report) || (report is { Mysqld: MysqldState.Running, CatchingUp: false, Status.ReceiverRunning: true }
             && open is { Closed: false } && report.RoleEpoch == open.Number));
 
     /// <summary>The node leads the open epoch, and clients can write.</summary>
-    internal static bool LeadsOn(EpochRecord? open, MemberReport? report) =>
+    internal static bool IsLeading(EpochRecord? open, MemberReport? report) =>
         open is { Closed: false, Established: true } && report?.Node == open.Leader
         && report is { Leading: true, Mysqld: MysqldState.Running, Status: { Writable: true, OfflineMode: false } }
         && report.RoleEpoch == open.Number;

@@ -34,11 +34,11 @@ internal static class SingleVoterRules
         FailoverRequest { AcceptDataLoss: true } => null,
         SwitchoverRequest or SwitchoverCheckRequest or StepDownRequest => Of(seen),
         PlanSwitchoverRequest or DrillRequest or FailoverRequest => Of(seen),
-        VotersRequest or AddRequest or VotingRequest when seen.Standalone => TakesNobody(seen),
+        VotersRequest or AddRequest or VotingRequest when seen.Standalone => RefuseGrowth(seen),
         _ => null,
     };
 
-    public static Reason TakesNobody(ControllerInput seen) => new(
+    public static Reason RefuseGrowth(ControllerInput seen) => new(
         "standalone", $"{seen.State.NameOf(seen.Self)} is the only node (topology standalone) and accepts no others: to add nodes,"
             + " restart its agent with topology leader first");
 

@@ -12,7 +12,7 @@ namespace MySqlHa.Failover;
 internal static class SwitchoverPreparation
 {
     /// <summary>How many seconds the next leader may lag when the old one stops.</summary>
-    private const double MostBehind = 0.05;
+    private const double MaxLag = 0.05;
 
     /// <summary>
     /// A next leader that lags by more seconds when the preparation times out is probably applying a large transaction. If the old leader
@@ -30,7 +30,7 @@ internal static class SwitchoverPreparation
         var able = ControllerPolicy.SwitchoverTargets(seen)
             .OrderBy(n => OperatorPreferences.Order(seen, n))
             .ThenBy(n => seen.Reports[n].Status?.LagSeconds ?? double.MaxValue).ThenBy(n => n).ToList();
-        if (!open.Established || able.Count == 0 || (target is { } named && !able.Contains(named)) || !AllKnow(seen))
+        if (!open.Established || able.Count == 0 || (target is { } named && !able.Contains(named)) || !AllUnderstand(seen))
         {
             return plain;
         }
@@ -53,7 +53,7 @@ internal static class SwitchoverPreparation
             && switchover.Behind.Contains(report.Node) && state.Members.GetValueOrDefault(next)?.Address.Host == status.SourceHost);
 
     /// <summary>Whether all agents understand hand-overs. An agent that cannot read the log entry would stop.</summary>
-    private static bool AllKnow(ControllerInput seen) =>
+    private static bool AllUnderstand(ControllerInput seen) =>
         seen.State.Members.Keys.All(m => seen.Reports.GetValueOrDefault(m)?.Understands >= MemberReport.HandOvers);
 
     /// <summary>Decides while the followers get ready.</summary>
@@ -129,7 +129,7 @@ internal static class SwitchoverPreparation
         {
             yield return refusal;
         }
-        else if (!(seen.Reports[next].Status?.LagSeconds <= MostBehind))
+        else if (!(seen.Reports[next].Status?.LagSeconds <= MaxLag))
         {
             // Clients would wait until it has applied the rest.
             yield return new Reason("placing", $"{seen.State.NameOf(next)} has not applied everything yet");

@@ -31,7 +31,7 @@ internal static class VotePreferences
     /// <summary>Moves one vote from one member to another; null: the votes are as requested, or no move is possible yet.</summary>
     public static ControllerDecision? Swap(ControllerInput seen, EpochRecord open)
     {
-        if (Heir(seen, open, _ => true) is not { } heir || seen.Voters.Count < seen.State.VotersTarget)
+        if (Substitute(seen, open, _ => true) is not { } heir || seen.Voters.Count < seen.State.VotersTarget)
         {
             return null;
         }
@@ -103,7 +103,7 @@ internal static class VotePreferences
         }
         else if (!votes && voting)
         {
-            if (seen.Voters.Count <= seen.State.VotersTarget && Heir(seen, open, l => l != node) is null)
+            if (seen.Voters.Count <= seen.State.VotersTarget && Substitute(seen, open, l => l != node) is null)
             {
                 reasons.Add(new Reason("no-substitute", $"{seen.Voters.Count} members vote, and no other member is ready to replace"
                     + $" {name}; an even number of voters survives no more failures than one voter less. Add a member first, or let"
@@ -124,7 +124,7 @@ internal static class VotePreferences
         return reasons.ToImmutable();
     }
 
-    private static NodeId? Heir(ControllerInput seen, EpochRecord open, Func<NodeId, bool> fits) =>
+    private static NodeId? Substitute(ControllerInput seen, EpochRecord open, Func<NodeId, bool> fits) =>
         Eligible(seen, seen.Learners.Where(seen.State.Members.ContainsKey)).Where(fits)
             .Where(l => !seen.Rules.VoteOnlyWhenReady || (MembershipPolicy.NotReady(seen, open, l) is null && !seen.Dead.Contains(l)))
             .Select(l => (NodeId?)l).FirstOrDefault();

@@ -33,20 +33,20 @@ internal sealed class BroadcastQueue
 
     /// <summary>
     /// The next updates that fit into <paramref name="room"/> bytes, including a comma for each, and none about a member in
-    /// <paramref name="told"/>. Each counts as sent once.
+    /// <paramref name="included"/>. Each counts as sent once.
     /// </summary>
-    public List<MemberUpdate> Take(int room, int most, int transmissions, IReadOnlyCollection<NodeId> told)
+    public List<MemberUpdate> Take(int room, int most, int transmissions, IReadOnlyCollection<NodeId> included)
     {
         var taken = new List<Broadcast>();
-        var looks = Looks;
+        var attempts = MaxAttempts;
         foreach (var rumour in _order)
         {
-            if (taken.Count >= most || room < SmallestUpdate || looks-- == 0)
+            if (taken.Count >= most || room < SmallestUpdate || attempts-- == 0)
             {
                 break;
             }
 
-            if (rumour.Size + 1 <= room && !told.Contains(rumour.Update.Record.Id))
+            if (rumour.Size + 1 <= room && !included.Contains(rumour.Update.Record.Id))
             {
                 taken.Add(rumour);
                 room -= rumour.Size + 1;
@@ -69,7 +69,7 @@ internal sealed class BroadcastQueue
     private const int SmallestUpdate = 100;
 
     /// <summary>How many updates are tried for one message. If there are thousands, the next ones go into the next message.</summary>
-    private const int Looks = 80;
+    private const int MaxAttempts = 80;
 
     private void Put(Broadcast rumour)
     {

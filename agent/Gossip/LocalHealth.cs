@@ -8,10 +8,10 @@ internal sealed class LocalHealth(int worst)
 {
     public int Score { get; private set; }
 
-    public void Better() => Change(-1);
+    public void Improve() => Change(-1);
 
     /// <summary>Raises the score by the number of bad signs, which must not be negative.</summary>
-    public void Worse(int by) => Change(by);
+    public void Degrade(int by) => Change(by);
 
     /// <summary>Extends a time of the prober by this node's health.</summary>
     public TimeSpan Scaled(TimeSpan time) => time * (Score + 1);

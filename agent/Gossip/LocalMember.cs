@@ -19,7 +19,7 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
     /// <summary>
     /// Handles an update about this node. Returns true if the node was suspected at its current incarnation, so it was slow.
     /// </summary>
-    public bool Hear(MemberUpdate heard, Func<NodeId, string> nameOf)
+    public bool Apply(MemberUpdate heard, Func<NodeId, string> nameOf)
     {
         var said = heard.Record;
         if (HasLeft || options.Fault == SwimFault.NoRefutation)
@@ -31,7 +31,7 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
         {
             if (options.Fault != SwimFault.ForgetsFormerLife)
             {
-                Raise(said.Incarnation, ReasonToOvertake(heard));
+                Raise(said.Incarnation, ReasonToRaise(heard));
             }
 
             return false;
@@ -47,7 +47,7 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
 
         if (said.Incarnation == Record.Incarnation && said != Record && !Record.Facts.IsFullerThan(said.Facts))
         {
-            Raise(said.Incarnation, ReasonToOvertake(heard));
+            Raise(said.Incarnation, ReasonToRaise(heard));
         }
         else if (accused)
         {
@@ -58,7 +58,7 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
         return false;
     }
 
-    public void Say(MemberFacts facts)
+    public void SetFacts(MemberFacts facts)
     {
         if (facts != Record.Facts)
         {
@@ -74,7 +74,7 @@ internal sealed class LocalMember(MemberRecord record, SwimOptions options, Broa
         }
     }
 
-    private string ReasonToOvertake(MemberUpdate heard) =>
+    private string ReasonToRaise(MemberUpdate heard) =>
         heard.Record.Address != Record.Address
             ? $"found its id at {heard.Record.Place}: it ran there before, or two nodes share one id"
             : "replaced the gossip record from before its restart";

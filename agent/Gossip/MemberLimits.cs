@@ -15,7 +15,7 @@ internal static class MemberLimits
     public const int Parts = 256;
 
     /// <summary>The maximum number of seeds: the configured peers, and as many members.</summary>
-    public const int Seeds = 2 * NodeAddress.MostPeers;
+    public const int Seeds = 2 * NodeAddress.MaxPeers;
 
     public const long Incarnation = 1L << 50;
     public const int Host = NodeAddress.LongestHost;

@@ -51,20 +51,20 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
     /// <param name="now">This node's awake time.</param>
     /// <param name="heard">The update, with the node that originated it.</param>
     /// <param name="news">Whether to spread the update if the member is new to this node.</param>
-    public void Hear(Instant now, MemberUpdate heard, bool news = true)
+    public void Apply(Instant now, MemberUpdate heard, bool news = true)
     {
         var record = heard.Record;
         if (!_members.TryGetValue(record.Id, out var held))
         {
-            Meet(now, heard, news);
+            AddMember(now, heard, news);
         }
         else if (record.Incarnation > held.Record.Incarnation || (options.Fault == SwimFault.OldOverwritesNew && record != held.Record))
         {
-            HearNewer(now, held, heard);
+            ApplyNewer(now, held, heard);
         }
         else if (record.Incarnation == held.Record.Incarnation && record.Status > MemberStatus.Alive)
         {
-            Condemn(now, held, heard);
+            ApplyAccusation(now, held, heard);
         }
         else if (record.Incarnation == held.Record.Incarnation && record.Facts.IsFullerThan(held.Record.Facts))
         {
@@ -89,7 +89,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         }
         else
         {
-            Hear(now, new MemberUpdate(suspect, oneself.Id));
+            Apply(now, new MemberUpdate(suspect, oneself.Id));
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
             var held = _members[id].Record;
             var reason = $"is confirmed dead: it did not refute a suspicion for {suspicion.Age(now).TotalSeconds:0.0} s"
                 + $" (suspecting nodes: {suspicion.Accusers})";
-            Judge(now, held, MemberStatus.Confirmed, reason);
+            SetStatus(now, held, MemberStatus.Confirmed, reason);
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
             }
             else
             {
-                Judge(
+                SetStatus(
                     now, member.Record, MemberStatus.Departed,
                     $"counts as departed: it has been dead for {options.DepartedAfter.TotalHours:0.#} hours");
             }
@@ -137,7 +137,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         var dead = _gone.Values.Select(m => m.Record).Where(r => r.Status == MemberStatus.Confirmed && IsAt(owner, r)).ToList();
         foreach (var record in dead)
         {
-            Judge(
+            SetStatus(
                 now, record, MemberStatus.Departed,
                 $"counts as departed: it is dead, and another node, {owner.Facts.Name}, now has its address {owner.Place}");
         }
@@ -152,7 +152,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         }
     }
 
-    private void Meet(Instant now, MemberUpdate heard, bool news)
+    private void AddMember(Instant now, MemberUpdate heard, bool news)
     {
         // A departed member may have been forgotten here already. If it were accepted again from nodes that still remember it, that would
         // never end.
@@ -176,7 +176,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
         return oldest is not null;
     }
 
-    private void HearNewer(Instant now, Member held, MemberUpdate heard)
+    private void ApplyNewer(Instant now, Member held, MemberUpdate heard)
     {
         var record = heard.Record;
         if (record.Status == MemberStatus.Confirmed && held.IsLiving)
@@ -193,7 +193,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
     }
 
     /// <summary>Applies an accusation that has the same incarnation as the stored record.</summary>
-    private void Condemn(Instant now, Member held, MemberUpdate heard)
+    private void ApplyAccusation(Instant now, Member held, MemberUpdate heard)
     {
         switch (held.Record.Status)
         {
@@ -235,7 +235,7 @@ internal sealed class MemberTable(LocalMember oneself, SwimOptions options, Broa
     }
 
     /// <summary>Changes a member's status, with this node as the origin of the update.</summary>
-    private void Judge(Instant now, MemberRecord held, MemberStatus status, string reason) =>
+    private void SetStatus(Instant now, MemberRecord held, MemberStatus status, string reason) =>
         Put(now, held, new MemberUpdate(held with { Status = status }, oneself.Id), reason);
 
     private void Put(Instant now, MemberRecord? before, MemberUpdate update, string reason, bool news = true)

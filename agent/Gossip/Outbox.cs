@@ -20,7 +20,7 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
     public void Ping(MemberRecord to, long sequence) => Ping(to.Gossip, to.Id, sequence);
 
     public void Ping((string Host, int Port) to, NodeId target, long sequence) =>
-        Send(to, new Ping(oneself.Id, sequence, target, []), [oneself.Update, .. HeldAgainst(target)]);
+        Send(to, new Ping(oneself.Id, sequence, target, []), [oneself.Update, .. AccusationOf(target)]);
 
     /// <summary>Pings whichever node is at the address.</summary>
     public void PingAddress((string Host, int Port) to) => Send(to, new Ping(oneself.Id, NextSequence(), null, []), [oneself.Update]);
@@ -40,12 +40,12 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
     }
 
     /// <summary>Relays an answer, together with the target's record.</summary>
-    public void PassOn((string Host, int Port) to, long sequence, NodeId target) =>
+    public void Relay((string Host, int Port) to, long sequence, NodeId target) =>
         Send(to, new Ack(oneself.Id, sequence, target, []), table.Find(target) is { } held ? [held.Update] : []);
 
     public void Nack((string Host, int Port) to, long sequence, NodeId target) => Send(to, new Nack(oneself.Id, sequence, target, []), []);
 
-    public void News(MemberRecord to) => Send(to.Gossip, new News(oneself.Id, 0, []), HeldAgainst(to.Id));
+    public void News(MemberRecord to) => Send(to.Gossip, new News(oneself.Id, 0, []), AccusationOf(to.Id));
 
     /// <summary>Starts a comparison of tables by sending this node's digest.</summary>
     public void Compare(NodeId to) => _exchanges.Add((to, new StateExchange(ExchangeKind.Compare, [], TableDigest.Of(table.All))));
@@ -64,7 +64,7 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
     }
 
     /// <summary>After a difference was applied, sends the records that still differ on this node.</summary>
-    public void Rest(NodeId to, StateExchange theirs)
+    public void SendRemaining(NodeId to, StateExchange theirs)
     {
         var said = theirs.Members.ToHashSet();
         var rest = TableDigest.Differing(table.All, theirs.Sums).Where(m => !said.Contains(m)).ToImmutableArray();
@@ -94,7 +94,7 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
 
     private int Transmissions => options.Fault == SwimFault.TellsOnce ? 1 : options.Transmissions(table.Size);
 
-    private ImmutableArray<MemberUpdate> HeldAgainst(NodeId member) =>
+    private ImmutableArray<MemberUpdate> AccusationOf(NodeId member) =>
         table.Find(member) is { } held && held.Record.Status != MemberStatus.Alive ? [held.Update] : [];
 
     /// <summary>Caches the size of this node's own record, which is in nearly every datagram and rarely changes.</summary>
@@ -118,8 +118,8 @@ internal sealed class Outbox(LocalMember oneself, MemberTable table, BroadcastQu
         var room = options.Fault == SwimFault.IgnoresSize ? int.MaxValue : options.MaxDatagramBytes;
         room -= GossipCodec.Size(bare);
         room -= first.Sum(u => SizeOf(u) + 1);
-        var told = first.Select(u => u.Record.Id).ToArray();
-        var more = rumours.Take(room, MemberLimits.UpdatesPerMessage - first.Length, Transmissions, told);
+        var included = first.Select(u => u.Record.Id).ToArray();
+        var more = rumours.Take(room, MemberLimits.UpdatesPerMessage - first.Length, Transmissions, included);
         _datagrams.Add((to, bare with { Updates = [.. first, .. more] }));
     }
 }

@@ -9,7 +9,7 @@ namespace MySqlHa.Gossip;
 /// </summary>
 internal sealed class ProbeRelays(Outbox outbox, SwimOptions options)
 {
-    private const int Most = 256;
+    private const int MaxRelays = 256;
 
     private readonly SortedDictionary<long, Relay> _relays = [];
 
@@ -17,7 +17,7 @@ internal sealed class ProbeRelays(Outbox outbox, SwimOptions options)
 
     public void Begin(Instant now, (string Host, int Port) asker, PingRequest request)
     {
-        if (_relays.Count < Most)
+        if (_relays.Count < MaxRelays)
         {
             var sequence = outbox.NextSequence();
             var nackAt = now + (options.ProbeTimeout * 0.8);
@@ -26,12 +26,12 @@ internal sealed class ProbeRelays(Outbox outbox, SwimOptions options)
         }
     }
 
-    public void HearAck(Ack ack)
+    public void OnAck(Ack ack)
     {
         if (_relays.TryGetValue(ack.Sequence, out var relay) && relay.Target == ack.Of)
         {
             _ = _relays.Remove(ack.Sequence);
-            outbox.PassOn(relay.Asker, relay.Sequence, relay.Target);
+            outbox.Relay(relay.Asker, relay.Sequence, relay.Target);
         }
     }
 

@@ -9,21 +9,21 @@ namespace MySqlHa.Gossip;
 internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth health, SwimOptions options, Random random, Instant now)
 {
     /// <summary>How many suspects are pinged per period, in addition to the probed member.</summary>
-    private const int Hearings = 3;
+    private const int SuspectPings = 3;
 
     /// <summary>In a large ring, about this many members probe a suspect in a period, so that it is not flooded.</summary>
-    private const int Hearers = 32;
+    private const int Pingers = 32;
 
     private readonly List<NodeId> _round = [];
     private Probe? _probe;
     private Instant _next = now;
-    private Instant _nextHearing = now;
+    private Instant _nextSuspectPing = now;
 
     public Instant NextDeadline
     {
         get
         {
-            var next = table.HasSuspects ? Instant.Earlier(_nextHearing, _next) : _next;
+            var next = table.HasSuspects ? Instant.Earlier(_nextSuspectPing, _next) : _next;
             return _probe is { Answered: false, Indirect: false } probe ? Instant.Earlier(probe.AskOthersAt, next) : next;
         }
     }
@@ -41,23 +41,23 @@ internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth healt
             BeginProbe(now);
         }
 
-        if (table.HasSuspects && _nextHearing <= now)
+        if (table.HasSuspects && _nextSuspectPing <= now)
         {
-            _nextHearing = now + options.Period;
-            HearSuspects();
+            _nextSuspectPing = now + options.Period;
+            PingSuspects();
         }
     }
 
-    public void HearAck(Ack ack)
+    public void OnAck(Ack ack)
     {
         if (_probe is { Answered: false } probe && probe.Sequence == ack.Sequence && probe.Target == ack.Of)
         {
             probe.Answered = true;
-            health.Better();
+            health.Improve();
         }
     }
 
-    public void HearNack(Nack nack)
+    public void OnNack(Nack nack)
     {
         if (_probe is { Answered: false } probe && probe.Sequence == nack.Sequence && probe.Target == nack.Of)
         {
@@ -109,7 +109,7 @@ internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth healt
         }
 
         // Healthy nodes that were asked sent a nack. Each one that is silent too is a sign that the problem is on this node.
-        health.Worse(probe.Asked.Count == 0 ? 1 : probe.Silent.Count);
+        health.Degrade(probe.Asked.Count == 0 ? 1 : probe.Silent.Count);
         var helped = probe.Asked.Count switch { 0 => "", 1 => ", not even via another node", var n => $", not even via {n} others" };
         table.Accuse(now, probe.Target, $"is suspected: it answered no probe{helped}");
     }
@@ -119,17 +119,17 @@ internal sealed class Prober(MemberTable table, Outbox outbox, LocalHealth healt
     /// in each period, however healthy this node is, because the time to refute does not wait either. In a small ring each node does so; in
     /// a large one enough of them, at random.
     /// </summary>
-    private void HearSuspects()
+    private void PingSuspects()
     {
-        var suspects = table.Suspects.Where(m => m.Record.Id != _probe?.Target && IsMine()).Select(m => m.Record).ToArray();
+        var suspects = table.Suspects.Where(m => m.Record.Id != _probe?.Target && ShouldPing()).Select(m => m.Record).ToArray();
         random.Shuffle(suspects);
-        foreach (var suspect in suspects.Take(Hearings))
+        foreach (var suspect in suspects.Take(SuspectPings))
         {
             outbox.Ping(suspect, outbox.NextSequence());
         }
     }
 
-    private bool IsMine() => table.Size <= Hearers || options.Fault == SwimFault.AllHearSuspects || random.Next(table.Size) < Hearers;
+    private bool ShouldPing() => table.Size <= Pingers || options.Fault == SwimFault.AllHearSuspects || random.Next(table.Size) < Pingers;
 
     private MemberRecord? NextTarget()
     {

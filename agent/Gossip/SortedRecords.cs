@@ -13,12 +13,12 @@ internal sealed class SortedRecords(params IEnumerable<MemberRecord> first) : IR
     public MemberRecord this[int index] => _records[index];
 
     /// <summary>Null: no record has this id.</summary>
-    public MemberRecord? Find(NodeId id) => PlaceOf(id) is >= 0 and var place ? _records[place] : null;
+    public MemberRecord? Find(NodeId id) => IndexOf(id) is >= 0 and var place ? _records[place] : null;
 
     /// <summary>Adds the record, or replaces the one with the same id.</summary>
     public void Put(MemberRecord record)
     {
-        var place = PlaceOf(record.Id);
+        var place = IndexOf(record.Id);
         if (place >= 0)
         {
             _records[place] = record;
@@ -31,7 +31,7 @@ internal sealed class SortedRecords(params IEnumerable<MemberRecord> first) : IR
 
     public void Remove(NodeId id)
     {
-        if (PlaceOf(id) is >= 0 and var place)
+        if (IndexOf(id) is >= 0 and var place)
         {
             _records.RemoveAt(place);
         }
@@ -42,7 +42,7 @@ internal sealed class SortedRecords(params IEnumerable<MemberRecord> first) : IR
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>The record's index or, if it is missing, the bitwise complement of its insertion point.</summary>
-    private int PlaceOf(NodeId id)
+    private int IndexOf(NodeId id)
     {
         var (from, to) = (0, _records.Count - 1);
         while (from <= to)

@@ -131,7 +131,7 @@ public sealed class Swim
             _table.EndSuspicions(_now);
             _prober.Tick(_now);
             Rejoin();
-            ExchangeWithSomebody();
+            ExchangeWithRandomMember();
             if (_nextSweep <= _now)
             {
                 _nextSweep = _now + _options.Period;
@@ -148,7 +148,7 @@ public sealed class Swim
         var knew = _table.Find(message.Sender) is { IsLiving: true };
         foreach (var update in message.Updates)
         {
-            Hear(update);
+            Apply(update);
         }
 
         if (message.Sender == _oneself.Id || MemberLimits.ProblemOfHost(from.Host) is not null)
@@ -162,11 +162,11 @@ public sealed class Swim
                 _outbox.Ack(from, ping, ping.Updates.FirstOrDefault(u => u.Record.Id == ping.Sender)?.Record);
                 break;
             case Ack ack:
-                _prober.HearAck(ack);
-                _relays.HearAck(ack);
+                _prober.OnAck(ack);
+                _relays.OnAck(ack);
                 break;
             case Nack nack:
-                _prober.HearNack(nack);
+                _prober.OnNack(nack);
                 break;
             case PingRequest request when request.Target != _oneself.Id:
                 _relays.Begin(_now, from, request);
@@ -195,7 +195,7 @@ public sealed class Swim
         var held = _table.Version;
         foreach (var record in message.Members)
         {
-            Hear(new MemberUpdate(record, record.Status is MemberStatus.Alive ? record.Id : from), news);
+            Apply(new MemberUpdate(record, record.Status is MemberStatus.Alive ? record.Id : from), news);
         }
 
         if (from == _oneself.Id)
@@ -213,7 +213,7 @@ public sealed class Swim
                 differs |= _outbox.Difference(from, message.Sums);
                 break;
             case ExchangeKind.Difference:
-                _outbox.Rest(from, message);
+                _outbox.SendRemaining(from, message);
                 break;
             default:
                 break; // An answer's records were applied above.
@@ -233,7 +233,7 @@ public sealed class Swim
     {
         Check(MemberLimits.Problem(facts), nameof(facts));
         Wake(now);
-        _oneself.Say(facts);
+        _oneself.SetFacts(facts);
         _table.LocalMemberChanged();
     }
 
@@ -253,17 +253,17 @@ public sealed class Swim
     /// <summary>Returns the output collected since the last call.</summary>
     public SwimOutput TakeOutput() => _outbox.Take(_changes);
 
-    private void Hear(MemberUpdate update, bool news = true)
+    private void Apply(MemberUpdate update, bool news = true)
     {
         if (update.Record.Id != _oneself.Id)
         {
-            _table.Hear(_now, update, news);
+            _table.Apply(_now, update, news);
             return;
         }
 
-        if (_oneself.Hear(update, _table.NameOf))
+        if (_oneself.Apply(update, _table.NameOf))
         {
-            _health.Worse(1);
+            _health.Degrade(1);
         }
 
         _table.LocalMemberChanged();
@@ -325,7 +325,7 @@ public sealed class Swim
         return [.. _missing.Missing];
     }
 
-    private void ExchangeWithSomebody()
+    private void ExchangeWithRandomMember()
     {
         if (_nextExchange > _now)
         {
@@ -359,7 +359,7 @@ public sealed class Swim
         {
             _slept += awake - next;
             awake = next;
-            _health.Worse(1);
+            _health.Degrade(1);
         }
 
         _now = Instant.Later(_now, awake);

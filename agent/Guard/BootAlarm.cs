@@ -20,9 +20,9 @@ internal sealed partial class BootAlarm : IDisposable
 
     public BootAlarm(string file)
     {
-        _changes = Good(inotify_init1(CloseOnExec | NonBlocking), "a watch on files");
-        _timer = Good(timerfd_create(ClockBoottime, CloseOnExec | NonBlocking), "a timer");
-        _ = Good(inotify_add_watch(_changes, file, Modified), $"a watch on {file}");
+        _changes = Check(inotify_init1(CloseOnExec | NonBlocking), "a watch on files");
+        _timer = Check(timerfd_create(ClockBoottime, CloseOnExec | NonBlocking), "a timer");
+        _ = Check(inotify_add_watch(_changes, file, Modified), $"a watch on {file}");
     }
 
     /// <summary>May return early.</summary>
@@ -35,7 +35,7 @@ internal sealed partial class BootAlarm : IDisposable
             (at[2], at[3]) = (until.Micros / 1_000_000, Math.Max(1, until.Micros % 1_000_000 * 1000));
         }
 
-        _ = Good(timerfd_settime(_timer, Absolute, at, null), "setting a timer");
+        _ = Check(timerfd_settime(_timer, Absolute, at, null), "setting a timer");
         var waited = stackalloc PollFd[2];
         waited[0] = new PollFd { Descriptor = _changes, Events = PollIn };
         waited[1] = new PollFd { Descriptor = _timer, Events = PollIn };
@@ -50,7 +50,7 @@ internal sealed partial class BootAlarm : IDisposable
         _ = close(_changes);
     }
 
-    private static int Good(int result, string what) =>
+    private static int Check(int result, string what) =>
         result >= 0
             ? result
             : throw new IOException($"the system refused {what}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");

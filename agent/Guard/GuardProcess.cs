@@ -14,7 +14,7 @@ public sealed class GuardProcess : IDisposable
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
     private readonly Instant _began = BootClock.Now;
     private readonly ProcessName _self = ProcessName.Of(Environment.ProcessId);
-    private readonly FileStream _only;
+    private readonly FileStream _lockFile;
     private readonly LineFile _orders;
     private readonly LineFile _signs;
     private readonly BootAlarm _alarm;
@@ -28,7 +28,7 @@ public sealed class GuardProcess : IDisposable
     private GuardProcess(string runDirectory, TextWriter log)
     {
         _ = Directory.CreateDirectory(runDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        _only = Alone(GuardFiles.Lock(runDirectory));
+        _lockFile = TakeLock(GuardFiles.Lock(runDirectory));
         _orders = GuardFiles.Orders(runDirectory);
         _signs = GuardFiles.Signs(runDirectory);
         _alarm = new BootAlarm(_orders.Path);
@@ -42,12 +42,12 @@ public sealed class GuardProcess : IDisposable
         try
         {
             using var guard = new GuardProcess(Path.GetFullPath(runDirectory), log);
-            guard.Say($"the guard watches the mysqld of {Path.GetFullPath(runDirectory)}");
-            while (guard.Turn(untilIdle))
+            guard.Log($"the guard watches the mysqld of {Path.GetFullPath(runDirectory)}");
+            while (guard.RunOnce(untilIdle))
             {
             }
 
-            guard.Say("the guard exits: neither an agent nor a mysqld is running");
+            guard.Log("the guard exits: neither an agent nor a mysqld is running");
             return 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -59,14 +59,14 @@ public sealed class GuardProcess : IDisposable
 
     public void Dispose()
     {
-        Take(ProcessName.None);
+        Track(ProcessName.None);
         _alarm.Dispose();
         _signs.Dispose();
         _orders.Dispose();
-        _only.Dispose();
+        _lockFile.Dispose();
     }
 
-    private static FileStream Alone(string path)
+    private static FileStream TakeLock(string path)
     {
         const int wouldBlock = 11;
         try
@@ -79,22 +79,22 @@ public sealed class GuardProcess : IDisposable
         }
     }
 
-    private bool Turn(bool untilIdle)
+    private bool RunOnce(bool untilIdle)
     {
         // If a line cannot be read, the order before it stays in force.
         _order = GuardDeadline.Parse(_orders.Read(), BootClock.BootId) ?? _order;
-        Take(_order?.Mysqld ?? ProcessName.None);
+        Track(_order?.Mysqld ?? ProcessName.None);
         var now = BootClock.Now;
         if (_handle >= 0 && !_killed && _order!.IsDue(now))
         {
             LinuxProcess.Kill(_handle);
             _killed = true;
             var late = (now - _order.FenceAt).TotalMilliseconds;
-            Say($"the guard killed mysqld {_held.Pid}, {late:0.0} ms after its deadline: its agent did not extend the deadline");
+            Log($"the guard killed mysqld {_held.Pid}, {late:0.0} ms after its deadline: its agent did not extend the deadline");
         }
 
         _signs.Write(new GuardStatus(_order?.At ?? Instant.Zero, _self, _handle >= 0 ? _held : ProcessName.None).Line(BootClock.BootId));
-        if (untilIdle && now - Instant.Later(_began, _order?.At ?? Instant.Zero) > Idle && !_held.Lives)
+        if (untilIdle && now - Instant.Later(_began, _order?.At ?? Instant.Zero) > Idle && !_held.IsAlive)
         {
             return false;
         }
@@ -105,7 +105,7 @@ public sealed class GuardProcess : IDisposable
     }
 
     /// <summary>Opens a pidfd for this process, which can never refer to another one, and closes the one before.</summary>
-    private void Take(ProcessName process)
+    private void Track(ProcessName process)
     {
         if (process == _held && _handle >= 0)
         {
@@ -118,14 +118,14 @@ public sealed class GuardProcess : IDisposable
         }
 
         (_held, _handle, _killed) = (process, process.IsNone ? -1 : LinuxProcess.Open(process.Pid), false);
-        if (_handle >= 0 && !process.Lives)
+        if (_handle >= 0 && !process.IsAlive)
         {
             LinuxProcess.Close(_handle);
             _handle = -1;
         }
     }
 
-    private void Say(string text)
+    private void Log(string text)
     {
         var at = DateTimeOffset.Now.ToString("yyyy-MM-dd'T'HH:mm:ss.fffzzz", CultureInfo.InvariantCulture);
         _log.WriteLine($"{at} guard {_self.Pid}: {text}");

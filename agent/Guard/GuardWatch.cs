@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Guard;
 
 /// <summary>What the agent has to do about its guard.</summary>
-internal enum GuardCare
+internal enum GuardAction
 {
     None,
     Start,
@@ -19,9 +19,9 @@ internal static class GuardWatch
     /// <param name="lives">The process that answered last is running.</param>
     /// <param name="own">The agent starts its guard itself; otherwise a service manager does.</param>
     /// <param name="sinceStart">The time since the agent started one.</param>
-    public static GuardCare Care(TimeSpan silence, bool lives, bool own, TimeSpan sinceStart, Timing timing) =>
-        lives ? silence > timing.Lease * 1.5 ? GuardCare.Kill : GuardCare.None
-        : own && sinceStart > Timeout(timing) ? GuardCare.Start : GuardCare.None;
+    public static GuardAction Decide(TimeSpan silence, bool lives, bool own, TimeSpan sinceStart, Timing timing) =>
+        lives ? silence > timing.Lease * 1.5 ? GuardAction.Kill : GuardAction.None
+        : own && sinceStart > Timeout(timing) ? GuardAction.Start : GuardAction.None;
 
     /// <summary>Whether the guard counts as missing.</summary>
     public static bool IsMissing(TimeSpan silence, Timing timing) => silence > timing.Unguarded;

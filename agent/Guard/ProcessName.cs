@@ -12,7 +12,7 @@ internal readonly record struct ProcessName(int Pid, long StartTime)
 
     public bool IsNone => Pid == 0;
 
-    public bool Lives => Pid > 0 && LinuxProcess.StartTime(Pid) == StartTime;
+    public bool IsAlive => Pid > 0 && LinuxProcess.StartTime(Pid) == StartTime;
 
     public static ProcessName Of(int pid) => LinuxProcess.StartTime(pid) is { } start ? new ProcessName(pid, start) : None;
 }

@@ -9,8 +9,8 @@ internal static partial class HookLog
     public static partial void Ended(ILogger logger, string hook, int exitCode, long milliseconds, string lastLine);
 
     [LoggerMessage(7102, LogLevel.Warning, "Hook {Hook}: {Problem}")]
-    public static partial void Wrong(ILogger logger, string hook, string problem);
+    public static partial void Failed(ILogger logger, string hook, string problem);
 
     [LoggerMessage(7103, LogLevel.Warning, "Hooks are too slow: {Count} events are skipped")]
-    public static partial void Behind(ILogger logger, int count);
+    public static partial void EventsSkipped(ILogger logger, int count);
 }

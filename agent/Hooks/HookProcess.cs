@@ -14,12 +14,12 @@ internal sealed record HookOutcome(int? ExitCode, string LastLine, string Proble
 /// <summary>Runs an operator's executable, without input, with its own environment and a time limit.</summary>
 internal static class HookProcess
 {
-    private const int MostOutput = 64 * 1024;
+    private const int MaxOutput = 64 * 1024;
     private const int LongestLine = 500;
 
     /// <summary>The environment variable that identifies a hook's processes, even if their parent has ended.</summary>
     private const string Mark = "MYSQLHA_RUN";
-    private const int MostRounds = 10;
+    private const int MaxRounds = 10;
 
     /// <summary>The only variables that a hook gets from the agent's own environment, because others may contain secrets.</summary>
     private static readonly string[] Inherited = ["PATH", "HOME", "LANG", "TZ"];
@@ -86,7 +86,7 @@ internal static class HookProcess
         Try(() => process.Kill(entireProcessTree: true));
         var mark = Encoding.ASCII.GetBytes($"{Mark}={run}\0");
         // Repeated until none is left, because a process may have started another one meanwhile.
-        for (var round = 0; round < MostRounds && Running(mark) is { Count: > 0 } found; round++)
+        for (var round = 0; round < MaxRounds && Running(mark) is { Count: > 0 } found; round++)
         {
             found.ForEach(pid => Try(() =>
             {
@@ -117,11 +117,11 @@ internal static class HookProcess
     }
 
     /// <summary>Ignores processes that have ended meanwhile, or that belong to another user.</summary>
-    private static void Try(Action look)
+    private static void Try(Action action)
     {
         try
         {
-            look();
+            action();
         }
         catch (Exception e) when (e is Win32Exception or InvalidOperationException or ArgumentException or AggregateException
             or NotSupportedException or IOException or UnauthorizedAccessException)
@@ -146,9 +146,9 @@ internal static class HookProcess
                     lock (_gate)
                     {
                         _ = _text.Append(piece, 0, read);
-                        if (_text.Length > MostOutput)
+                        if (_text.Length > MaxOutput)
                         {
-                            _ = _text.Remove(0, _text.Length - (MostOutput / 2));
+                            _ = _text.Remove(0, _text.Length - (MaxOutput / 2));
                         }
                     }
                 }

@@ -21,7 +21,7 @@ public sealed record Suitability(bool Suitable, int? Priority, string Problem = 
 public sealed class HookRunner(HookOptions options, IEventSource events, Func<ClusterView> view, ILogger logger)
 {
     /// <summary>If more new events than this are waiting, the oldest are skipped, because current events matter more.</summary>
-    private const int MostBehind = 200;
+    private const int MaxBacklog = 200;
 
     /// <summary>For each hook, why it is not run. The same problem is logged only once.</summary>
     private readonly ConcurrentDictionary<string, string> _problems = new();
@@ -36,14 +36,14 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
             {
                 var happened = await events.WaitAsync(last, stopping);
                 last = happened[^1].Id;
-                if (happened.Count > MostBehind)
+                if (happened.Count > MaxBacklog)
                 {
-                    HookLog.Behind(logger, happened.Count - MostBehind);
+                    HookLog.EventsSkipped(logger, happened.Count - MaxBacklog);
                 }
 
-                foreach (var one in happened.Skip(happened.Count - MostBehind))
+                foreach (var one in happened.Skip(happened.Count - MaxBacklog))
                 {
-                    await TellAsync(one, stopping);
+                    await DispatchAsync(one, stopping);
                 }
             }
         }
@@ -69,7 +69,7 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
                     known = now;
                     if (now.Problem.Length > 0)
                     {
-                        HookLog.Wrong(logger, HookEvents.Suitability, now.Problem);
+                        HookLog.Failed(logger, HookEvents.Suitability, now.Problem);
                     }
 
                     changed(now);
@@ -115,7 +115,7 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
         });
     }
 
-    private async Task TellAsync(ClusterEvent happened, CancellationToken stopping)
+    private async Task DispatchAsync(ClusterEvent happened, CancellationToken stopping)
     {
         var seen = view();
         if (HookEvents.HookOf(happened, seen) is { } named)
@@ -141,7 +141,7 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
         }
         else
         {
-            HookLog.Wrong(logger, hook, outcome.Problem);
+            HookLog.Failed(logger, hook, outcome.Problem);
         }
     }
 
@@ -167,7 +167,7 @@ public sealed class HookRunner(HookOptions options, IEventSource events, Func<Cl
             _problems[hook] = problem;
             if (problem.Length > 0)
             {
-                HookLog.Wrong(logger, hook, problem);
+                HookLog.Failed(logger, hook, problem);
             }
         }
     }

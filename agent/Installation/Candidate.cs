@@ -26,7 +26,7 @@ internal sealed record Candidate(IMachine Machine, Survey Survey, string? Addres
     ];
 
     /// <summary>The same as a phrase, for messages.</summary>
-    public string Told => Needs.Count == 0 ? "has all that a node needs" : $"needs {string.Join(", ", Needs.Select(need => need switch
+    public string Summary => Needs.Count == 0 ? "has all that a node needs" : $"needs {string.Join(", ", Needs.Select(need => need switch
     {
         "mysql" => "MySQL",
         "agent" => $"mysqlha {Package!.Version}",

@@ -3,8 +3,8 @@ namespace MySqlHa.Installation;
 /// <summary>A script that runs on a machine, reads lines, and answers with lines.</summary>
 internal interface IConversation : IDisposable
 {
-    Task TellAsync(string line, CancellationToken cancellation);
+    Task WriteLineAsync(string line, CancellationToken cancellation);
 
     /// <summary>Returns the next line that the script prints; null: the script has ended.</summary>
-    Task<string?> HearAsync(CancellationToken cancellation);
+    Task<string?> NextLineAsync(CancellationToken cancellation);
 }

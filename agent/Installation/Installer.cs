@@ -8,8 +8,8 @@ namespace MySqlHa.Installation;
 /// Makes machines the nodes of one cluster. It first checks all machines, and changes nothing if there is an obstacle. It keeps what is
 /// already installed, so it can be run again at any time.
 /// </summary>
-/// <param name="tell">Called with one line for each step.</param>
-internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> machines, Action<string> tell)
+/// <param name="progress">Called with one line for each step.</param>
+internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> machines, Action<string> progress)
 {
     private const string DefaultGroup = "default";
 
@@ -17,14 +17,14 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
 
     /// <summary>Installs on machines that ssh reaches. Throws <see cref="InstallException"/> if it cannot begin or continue.</summary>
     public static async Task<InstallReport> RunAsync(
-        InstallRequest request, SshSettings ssh, Action<string> tell, CancellationToken cancellation)
+        InstallRequest request, SshSettings ssh, Action<string> progress, CancellationToken cancellation)
     {
         // ssh on Windows cannot share a connection.
         var sockets = OperatingSystem.IsWindows() ? null : Directory.CreateTempSubdirectory("mysqlha-");
         var machines = request.Hosts.Select(host => new SshMachine(host, ssh, sockets?.FullName)).ToList();
         try
         {
-            return await new Installer(request, machines, tell).RunAsync(cancellation);
+            return await new Installer(request, machines, progress).RunAsync(cancellation);
         }
         finally
         {
@@ -39,7 +39,7 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
 
     public async Task<InstallReport> RunAsync(CancellationToken cancellation)
     {
-        var (found, problems) = await LookAsync(cancellation);
+        var (found, problems) = await SurveyAsync(cancellation);
         var all = Candidate.Of(found, request.Packages);
         problems.AddRange(all.SelectMany(Obstacles.Of));
         if (found.Count == machines.Count)
@@ -69,7 +69,7 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
 
         foreach (var one in all)
         {
-            tell($"{one.Machine.Host.Name} ({one.Address}, {one.Survey.System}): {one.Told}");
+            progress($"{one.Machine.Host.Name} ({one.Address}, {one.Survey.System}): {one.Summary}");
         }
 
         if (request.DryRun)
@@ -95,7 +95,7 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
     }
 
     /// <summary>Surveys the machines. Returns those that answer, and why the others do not.</summary>
-    private async Task<(List<(IMachine Machine, Survey Survey)> Found, List<string> Problems)> LookAsync(CancellationToken cancellation)
+    private async Task<(List<(IMachine Machine, Survey Survey)> Found, List<string> Problems)> SurveyAsync(CancellationToken cancellation)
     {
         var script = RemoteScript.Survey(request.Packages);
         var refusals = await Task.WhenAll(machines.Select(machine => machine.ConnectAsync(mayAsk: false, cancellation)));
@@ -116,7 +116,7 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
             }
 
             var answer = await machine.RunAsync(script, [], said: null, cancellation);
-            return (Machine: machine, Survey: answer.Good ? new Survey(answer.Said) : null, Why: answer.Reason);
+            return (Machine: machine, Survey: answer.Good ? new Survey(answer.Lines) : null, Why: answer.Reason);
         }));
         return (
             [.. looks.Where(l => l.Survey is not null).Select(l => (l.Machine, l.Survey!))],
@@ -185,11 +185,11 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
             {
                 if (!line.StartsWith(Role, StringComparison.Ordinal))
                 {
-                    tell($"{one.Machine.Host.Name}: {line}");
+                    progress($"{one.Machine.Host.Name}: {line}");
                 }
             },
             cancellation);
-        if (answer.Said.Contains($"{Role}leader"))
+        if (answer.Lines.Contains($"{Role}leader"))
         {
             _leader = one.Name;
         }
@@ -198,7 +198,7 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
     }
 
     private Task<ShellAnswer> RunAsync(Candidate one, string script, byte[] input, CancellationToken cancellation) =>
-        one.Machine.RunAsync(script, input, line => tell($"{one.Machine.Host.Name}: {line}"), cancellation);
+        one.Machine.RunAsync(script, input, line => progress($"{one.Machine.Host.Name}: {line}"), cancellation);
 
     /// <summary>Returns the ring key of the existing nodes, otherwise a new one.</summary>
     private static async Task<string> RingKeyAsync(IEnumerable<Candidate> all, CancellationToken cancellation)
@@ -210,7 +210,7 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
 
         var answer = await owner.Machine.RunAsync(RemoteScript.RingKey, [], said: null, cancellation);
         return answer.Good
-            ? string.Join('\n', answer.Said) + "\n"
+            ? string.Join('\n', answer.Lines) + "\n"
             : throw new InstallException($"{owner.Machine.Host.Name}: its ring key cannot be read: {answer.Reason}");
     }
 }

@@ -47,7 +47,7 @@ internal static class Reachability
     {
         foreach (var question in questions.Append("go"))
         {
-            await talk.TellAsync(question, cancellation);
+            await talk.WriteLineAsync(question, cancellation);
         }
 
         return await UntilAsync("done", "closed ", talk, cancellation);
@@ -58,7 +58,7 @@ internal static class Reachability
         string last, string word, IConversation talk, CancellationToken cancellation)
     {
         var lines = new List<string>();
-        while (await talk.HearAsync(cancellation) is { } line)
+        while (await talk.NextLineAsync(cancellation) is { } line)
         {
             if (line == last)
             {

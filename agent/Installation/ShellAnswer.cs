@@ -1,9 +1,9 @@
 namespace MySqlHa.Installation;
 
 /// <summary>The output and exit code of a script that ran on a machine.</summary>
-/// <param name="Said">The lines that the script itself printed.</param>
+/// <param name="Lines">The lines that the script itself printed.</param>
 /// <param name="Error">Standard error. If the script failed, its last line is the reason.</param>
-internal sealed record ShellAnswer(int Code, IReadOnlyList<string> Said, string Error)
+internal sealed record ShellAnswer(int Code, IReadOnlyList<string> Lines, string Error)
 {
     public bool Good => Code == 0;
 

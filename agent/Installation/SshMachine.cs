@@ -32,8 +32,8 @@ internal sealed class SshMachine(InstallHost host, SshSettings settings, string?
             _kept?.Dispose();
             // 'cat' returns what it reads, and ends with its input, at the latest when this process ends.
             _kept = Start("cat", "ControlMaster=yes");
-            await _kept.TellAsync(":: connected", cancellation);
-            if (await _kept.HearAsync(cancellation) is null)
+            await _kept.WriteLineAsync(":: connected", cancellation);
+            if (await _kept.NextLineAsync(cancellation) is null)
             {
                 return WhyNot(await _kept.EndAsync(cancellation));
             }
@@ -43,7 +43,7 @@ internal sealed class SshMachine(InstallHost host, SshSettings settings, string?
         await login.WriteAsync(RemoteScript.Login, [], last: true, cancellation);
         string? refused = null;
         var said = false;
-        while (await login.HearAsync(cancellation) is { } line)
+        while (await login.NextLineAsync(cancellation) is { } line)
         {
             said = true;
             switch (line.Split(' ', 2))
@@ -70,7 +70,7 @@ internal sealed class SshMachine(InstallHost host, SshSettings settings, string?
         using var process = Start(_shell);
         var writing = process.WriteAsync(script, input, last: true, cancellation);
         var lines = new List<string>();
-        while (await process.HearAsync(cancellation) is { } line)
+        while (await process.NextLineAsync(cancellation) is { } line)
         {
             lines.Add(line);
             said?.Invoke(line);

@@ -59,9 +59,9 @@ internal sealed class SshProcess : IConversation
         }
     }
 
-    public Task TellAsync(string line, CancellationToken cancellation) => WriteAsync(line + "\n", [], last: false, cancellation);
+    public Task WriteLineAsync(string line, CancellationToken cancellation) => WriteAsync(line + "\n", [], last: false, cancellation);
 
-    public async Task<string?> HearAsync(CancellationToken cancellation)
+    public async Task<string?> NextLineAsync(CancellationToken cancellation)
     {
         while (await _process.StandardOutput.ReadLineAsync(cancellation) is { } line)
         {

@@ -19,7 +19,7 @@ internal readonly unsafe partial record struct FileOwner(uint User, uint Group)
     }
 
     /// <summary>Changes the owner of a folder and its contents, which needs root. Changes symbolic links, not their targets.</summary>
-    public void Take(string folder)
+    public void ApplyTo(string folder)
     {
         var all = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.None };
         foreach (var path in Directory.EnumerateFileSystemEntries(folder, "*", all).Append(folder))

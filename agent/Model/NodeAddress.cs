@@ -17,7 +17,7 @@ public sealed record NodeAddress(
     public const int LongestHost = 63;
 
     /// <summary>The maximum number of addresses in <c>peers</c>.</summary>
-    public const int MostPeers = 128;
+    public const int MaxPeers = 128;
 
     public override string ToString() => Host;
 }

@@ -165,7 +165,7 @@ public abstract record ServerRequest(long SeenEpoch) : OperatorRequest(SeenEpoch
 
 /// <summary>Reads what the server's statements cost, and which sessions wait for others. Changes nothing, but needs a token.</summary>
 /// <param name="By">One of <see cref="ServerLoad.Orders"/>.</param>
-/// <param name="Most">How many statements to return, 1 to <see cref="ServerLoad.MostStatements"/>.</param>
+/// <param name="Most">How many statements to return, 1 to <see cref="ServerLoad.MaxStatements"/>.</param>
 public sealed record QueriesRequest(long SeenEpoch, NodeId Node, string By, int Most) : ServerRequest(SeenEpoch);
 
 /// <summary>Ends a client's session; its transaction is rolled back.</summary>

@@ -10,10 +10,10 @@ public static class PlainText
     /// the text beside it.
     /// </summary>
     public static string OneLine(string text) =>
-        text.Any(IsUnseen) ? string.Concat(text.Select(c => IsUnseen(c) ? ' ' : c)) : text;
+        text.Any(IsInvisible) ? string.Concat(text.Select(c => IsInvisible(c) ? ' ' : c)) : text;
 
     /// <summary>Zero-width joiners and non-joiners are kept, because some scripts need them.</summary>
-    private static bool IsUnseen(char c) => c >= ' ' && c <= '~' ? false : char.GetUnicodeCategory(c) switch
+    private static bool IsInvisible(char c) => c >= ' ' && c <= '~' ? false : char.GetUnicodeCategory(c) switch
     {
         UnicodeCategory.Control or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator => true,
         UnicodeCategory.Format => c is not ('\u200C' or '\u200D'),

@@ -47,7 +47,7 @@ public static class RequestText
     };
 
     /// <summary>Whether the request only reads or checks, and changes nothing.</summary>
-    public static bool OnlyLooks(OperatorRequest request) =>
+    public static bool IsDryRun(OperatorRequest request) =>
         request is SwitchoverCheckRequest or PlanSwitchoverRequest { DryRun: true } or DrillRequest { DryRun: true }
             or RemoveRequest { DryRun: true } or ConfigRequest { DryRun: true } or RollingRequest { DryRun: true };
 

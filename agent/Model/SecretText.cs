@@ -18,10 +18,10 @@ public static partial class SecretText
     /// Whether the text is a secret that was written in a wrong place: a token, a ring or backup key, a PEM key, or an address with a
     /// password.
     /// </summary>
-    public static bool IsOne(string text) => Known().IsMatch(text);
+    public static bool IsSecret(string text) => Known().IsMatch(text);
 
     /// <summary>Whether the value of this configuration key may be a secret.</summary>
-    public static bool MayStandAt(string key) =>
+    public static bool IsSensitiveKey(string key) =>
         (key.StartsWith("telemetry", StringComparison.Ordinal) && key != "telemetry.protocol")
         || (key.StartsWith("webhooks", StringComparison.Ordinal) && !key.Contains(".events", StringComparison.Ordinal)
             && !key.EndsWith(".secret-file", StringComparison.Ordinal))

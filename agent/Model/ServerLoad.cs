@@ -9,7 +9,7 @@ public sealed record ServerLoad(DateTimeOffset? Since, IReadOnlyList<StatementCo
     /// <summary>The possible orders of the statements.</summary>
     public static readonly IReadOnlyList<string> Orders = ["total", "mean", "count", "rows"];
 
-    public const int MostStatements = 100;
+    public const int MaxStatements = 100;
 }
 
 /// <summary>Statements that differ only in their values.</summary>

@@ -132,7 +132,7 @@ public sealed class ClientProxy : IDisposable
             finally
             {
                 _crew.End(number);
-                loop.LetGo();
+                loop.CloseAll();
             }
         }
     }

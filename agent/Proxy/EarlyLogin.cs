@@ -46,7 +46,7 @@ internal sealed class EarlyLogin(bool announced)
     private bool _tls;
     private int _rest; // bytes still missing from the client's current TLS record
     private byte _before; // the type of the client's previous record
-    private Told _told;
+    private TlsStage _stage;
 
     /// <summary>The server's next packet may be the final OK.</summary>
     public bool MayCompleteLogin { get; private set; }
@@ -55,14 +55,14 @@ internal sealed class EarlyLogin(bool announced)
     public bool Listens => _kept.Length < MostKept;
 
     /// <summary>How far a client's TLS handshake is.</summary>
-    private enum Told
+    private enum TlsStage
     {
         Nothing,
 
         /// <summary>Something encrypted that is not the known end of a handshake, such as a client certificate.</summary>
         Sealed,
         Finished,
-        WhoItIs,
+        AccountSent,
     }
 
     /// <summary>
@@ -70,35 +70,35 @@ internal sealed class EarlyLogin(bool announced)
     /// (session tickets) arrives before the client has named its account. If the end of the handshake cannot be recognised, the login has
     /// to wait too.
     /// </summary>
-    public bool HoldsClient => announced && _kept.Length > 0 && (!_tls || _told is Told.Sealed or Told.WhoItIs);
+    public bool HoldsClient => announced && _kept.Length > 0 && (!_tls || _stage is TlsStage.Sealed or TlsStage.AccountSent);
 
-    /// <param name="said">The first part of the message.</param>
-    public void ClientSpoke(ReadOnlySpan<byte> said)
+    /// <param name="bytes">The first part of the message.</param>
+    public void OnClientData(ReadOnlySpan<byte> bytes)
     {
         if (!_clientSpoke)
         {
-            _begun = [.. _begun, .. said];
-            said = _begun;
-            if (IsCut(said))
+            _begun = [.. _begun, .. bytes];
+            bytes = _begun;
+            if (IsCut(bytes))
             {
                 return;
             }
 
-            (_clientSpoke, _tls) = (true, AsksForTls(said));
-            said = _tls ? said[(PacketHead + RequestLength)..] : said;
+            (_clientSpoke, _tls) = (true, AsksForTls(bytes));
+            bytes = _tls ? bytes[(PacketHead + RequestLength)..] : bytes;
         }
 
-        MayCompleteLogin |= !_tls || HasData(said);
+        MayCompleteLogin |= !_tls || HasData(bytes);
     }
 
     /// <summary>Handles a packet of the server that may end the login.</summary>
     /// <returns>What can be passed on to the client now, of this packet and of those held back.</returns>
-    public ReadOnlyMemory<byte> Weigh(ReadOnlySpan<byte> said)
+    public ReadOnlyMemory<byte> OnServerData(ReadOnlySpan<byte> bytes)
     {
-        byte[] all = [.. _kept, .. said];
+        byte[] all = [.. _kept, .. bytes];
         var passes = _tls ? Records(all) : Packets(all);
         _kept = all[passes..];
-        return announced ? all.AsMemory(all.Length - said.Length) : all.AsMemory(0, passes);
+        return announced ? all.AsMemory(all.Length - bytes.Length) : all.AsMemory(0, passes);
     }
 
     /// <summary>Returns everything that was held back, to be passed on now.</summary>
@@ -125,14 +125,14 @@ internal sealed class EarlyLogin(bool announced)
     /// The length of records that cannot end the login. A record that is followed by another one is not the last, because no client sends a
     /// statement before the OK; nor is one that is too short.
     /// </summary>
-    private static int Records(ReadOnlySpan<byte> said)
+    private static int Records(ReadOnlySpan<byte> bytes)
     {
         var passes = 0;
-        while (said.Length - passes >= RecordHead && said[passes] is >= FirstRecordType and <= LastRecordType)
+        while (bytes.Length - passes >= RecordHead && bytes[passes] is >= FirstRecordType and <= LastRecordType)
         {
-            var length = BinaryPrimitives.ReadUInt16BigEndian(said[(passes + 3)..]);
+            var length = BinaryPrimitives.ReadUInt16BigEndian(bytes[(passes + 3)..]);
             var end = passes + RecordHead + length;
-            if (end > said.Length || (said[passes] == ApplicationData && length > LongestIntermediate && end == said.Length))
+            if (end > bytes.Length || (bytes[passes] == ApplicationData && length > LongestIntermediate && end == bytes.Length))
             {
                 break;
             }
@@ -146,33 +146,33 @@ internal sealed class EarlyLogin(bool announced)
     /// <summary>
     /// Whether the client has sent anything after the TLS handshake. (TLS 1.3 encrypts the last part of the handshake too.)
     /// </summary>
-    private bool HasData(ReadOnlySpan<byte> said)
+    private bool HasData(ReadOnlySpan<byte> bytes)
     {
         var data = false;
-        var at = Math.Min(_rest, said.Length);
+        var at = Math.Min(_rest, bytes.Length);
         _rest -= at;
-        while (at < said.Length)
+        while (at < bytes.Length)
         {
-            if (said.Length - at < RecordHead || said[at] is < FirstRecordType or > LastRecordType)
+            if (bytes.Length - at < RecordHead || bytes[at] is < FirstRecordType or > LastRecordType)
             {
-                _told = Told.WhoItIs;
+                _stage = TlsStage.AccountSent;
                 return true;
             }
 
-            var length = BinaryPrimitives.ReadUInt16BigEndian(said[(at + 3)..]);
-            data |= said[at] == ApplicationData;
-            _told = said[at] switch
+            var length = BinaryPrimitives.ReadUInt16BigEndian(bytes[(at + 3)..]);
+            data |= bytes[at] == ApplicationData;
+            _stage = bytes[at] switch
             {
-                ApplicationData when _told == Told.Finished => Told.WhoItIs,
-                ApplicationData when _told < Told.Finished => length is ShortFinished or LongFinished ? Told.Finished : Told.Sealed,
+                ApplicationData when _stage == TlsStage.Finished => TlsStage.AccountSent,
+                ApplicationData when _stage < TlsStage.Finished => length is ShortFinished or LongFinished ? TlsStage.Finished : TlsStage.Sealed,
 
                 // TLS 1.2 does not mark the encrypted end of its handshake as data, and in TLS 1.3 a second ClientHello may follow there.
-                Handshake when _before == ChangeCipher && !IsHello(said[(at + RecordHead)..], length) => Told.Finished,
-                _ => _told,
+                Handshake when _before == ChangeCipher && !IsHello(bytes[(at + RecordHead)..], length) => TlsStage.Finished,
+                _ => _stage,
             };
-            _before = said[at];
+            _before = bytes[at];
             var end = at + RecordHead + length;
-            (at, _rest) = (Math.Min(end, said.Length), Math.Max(end - said.Length, 0));
+            (at, _rest) = (Math.Min(end, bytes.Length), Math.Max(end - bytes.Length, 0));
         }
 
         return data;
@@ -182,14 +182,14 @@ internal sealed class EarlyLogin(bool announced)
     private static bool IsHello(ReadOnlySpan<byte> content, int length) =>
         content.Length >= 4 && (BinaryPrimitives.ReadUInt32BigEndian(content) ^ (1U << 24)) == length - 4;
 
-    private static int Packets(ReadOnlySpan<byte> said)
+    private static int Packets(ReadOnlySpan<byte> bytes)
     {
         var passes = 0;
-        while (said.Length - passes > PacketHead)
+        while (bytes.Length - passes > PacketHead)
         {
-            var length = said[passes] | (said[passes + 1] << 8) | (said[passes + 2] << 16);
+            var length = bytes[passes] | (bytes[passes + 1] << 8) | (bytes[passes + 2] << 16);
             var end = passes + PacketHead + length;
-            if (length == 0 || end > said.Length || said[passes + PacketHead] == Ok)
+            if (length == 0 || end > bytes.Length || bytes[passes + PacketHead] == Ok)
             {
                 break;
             }
@@ -201,10 +201,10 @@ internal sealed class EarlyLogin(bool announced)
     }
 
     /// <summary>Whether the message may be a request for TLS whose rest has not arrived yet.</summary>
-    private static bool IsCut(ReadOnlySpan<byte> said) =>
-        said.Length < PacketHead || (said.Length < PacketHead + RequestLength && said[..PacketHead].SequenceEqual("\x20\0\0\x01"u8));
+    private static bool IsCut(ReadOnlySpan<byte> bytes) =>
+        bytes.Length < PacketHead || (bytes.Length < PacketHead + RequestLength && bytes[..PacketHead].SequenceEqual("\x20\0\0\x01"u8));
 
-    private static bool AsksForTls(ReadOnlySpan<byte> said) => said.Length >= PacketHead + RequestLength
-        && said[0] == RequestLength && said[1] == 0 && said[2] == 0 && said[3] == 1
-        && (BinaryPrimitives.ReadUInt32LittleEndian(said[PacketHead..]) & ClientSsl) != 0;
+    private static bool AsksForTls(ReadOnlySpan<byte> bytes) => bytes.Length >= PacketHead + RequestLength
+        && bytes[0] == RequestLength && bytes[1] == 0 && bytes[2] == 0 && bytes[3] == 1
+        && (BinaryPrimitives.ReadUInt32LittleEndian(bytes[PacketHead..]) & ClientSsl) != 0;
 }

@@ -106,7 +106,7 @@ internal sealed class ProxyCrew(ProxyOptions options, ProxyCounters counters)
     }
 
     /// <summary>Whether this client belongs to the half that is disconnected before a switchover. The first one does not.</summary>
-    public bool LetsGoEarly() => Interlocked.Increment(ref _asked) % 2 == 0;
+    public bool DisconnectsEarly() => Interlocked.Increment(ref _asked) % 2 == 0;
 
     /// <summary>Counts one more waiting client. False: the limit is reached.</summary>
     public bool MayWait()
@@ -116,9 +116,9 @@ internal sealed class ProxyCrew(ProxyOptions options, ProxyCounters counters)
             return true;
         }
 
-        WaitsNoMore();
+        EndWait();
         return false;
     }
 
-    public void WaitsNoMore() => Interlocked.Decrement(ref _waiting);
+    public void EndWait() => Interlocked.Decrement(ref _waiting);
 }

@@ -8,8 +8,8 @@ internal sealed partial class ProxyLoop
 {
     private void Take(ClientRoutes routes)
     {
-        var announced = routes.Successor is not null && _book.Routes.Successor != routes.Successor;
-        _book.Routes = routes;
+        var announced = routes.Successor is not null && _selector.Routes.Successor != routes.Successor;
+        _selector.Routes = routes;
         _announcedAt = announced ? _now : _announcedAt;
         foreach (var session in _sessions.All())
         {
@@ -38,8 +38,8 @@ internal sealed partial class ProxyLoop
                 case { Stage: SessionStage.Leaving } when routes.Successor is null:
                     session.Stage = SessionStage.Open;
                     break;
-                case { ReadWrite: true, Stage: SessionStage.Open } when announced && crew.LetsGoEarly():
-                    LetGoEarly(session);
+                case { ReadWrite: true, Stage: SessionStage.Open } when announced && crew.DisconnectsEarly():
+                    DisconnectEarly(session);
                     break;
                 case { ReadWrite: false, Stage: SessionStage.Open or SessionStage.Connecting }
                     when !routes.Serving.Contains(session.Target!.Node):
@@ -71,7 +71,7 @@ internal sealed partial class ProxyLoop
     /// The leader is about to stop for a switchover. Half of its clients are disconnected and log in to the next one, while the other half
     /// continue to write. So not all of them have to log in after the change.
     /// </summary>
-    private void LetGoEarly(Session session)
+    private void DisconnectEarly(Session session)
     {
         if (session is { Used: true, IsQuiet: false })
         {
@@ -124,23 +124,23 @@ internal sealed partial class ProxyLoop
     /// <summary>Connects the session to a server, or lets it wait for one.</summary>
     private void Place(Session session)
     {
-        if ((_book.Routes.Writer is null || _now - _announcedAt < News)
-            && _book.JoinSuccessor(session.ReadWrite, session.Refused) is { } successor
-            && Connect(session, successor, new EarlyLogin(announced: true), _book.Routes.SuccessorEpoch))
+        if ((_selector.Routes.Writer is null || _now - _announcedAt < AnnouncementTimeout)
+            && _selector.JoinSuccessor(session.ReadWrite, session.Refused) is { } successor
+            && Connect(session, successor, new EarlyLogin(announced: true), _selector.Routes.SuccessorEpoch))
         {
             return;
         }
 
-        while (_book.Join(session.ReadWrite, session.Refused) is { } target)
+        while (_selector.Join(session.ReadWrite, session.Refused) is { } target)
         {
-            if (Connect(session, target, early: null, _book.Routes.Epoch))
+            if (Connect(session, target, early: null, _selector.Routes.Epoch))
             {
                 return;
             }
         }
 
-        if (_book.JoinEarly(session.ReadWrite, session.Refused) is { } next
-            && Connect(session, next, new EarlyLogin(announced: false), _book.Routes.Epoch))
+        if (_selector.JoinEarly(session.ReadWrite, session.Refused) is { } next
+            && Connect(session, next, new EarlyLogin(announced: false), _selector.Routes.Epoch))
         {
             return;
         }
@@ -157,7 +157,7 @@ internal sealed partial class ProxyLoop
         var socket = SocketCalls.Connect(new IPEndPoint(IPAddress.Parse(target.Host), target.Port));
         if (socket < 0)
         {
-            _book.Left(target.Node);
+            _selector.Left(target.Node);
             _counters.Add(ProxyCount.ConnectFailed);
             session.Refused.Add(target.Node);
             return false;
@@ -175,7 +175,7 @@ internal sealed partial class ProxyLoop
         if (!crew.MayWait())
         {
             _counters.Add(ProxyCount.TurnedAway);
-            Say(session, $"there is no server to connect to now, and {_options.MostWaiting} clients wait for one already");
+            CloseWithError(session, $"there is no server to connect to now, and {_options.MostWaiting} clients wait for one already");
             return;
         }
 
@@ -189,7 +189,7 @@ internal sealed partial class ProxyLoop
     {
         if (session is { Stage: SessionStage.Waiting, Timed: >= 0 })
         {
-            crew.WaitsNoMore();
+            crew.EndWait();
         }
 
         session.Stage = next;
@@ -227,7 +227,7 @@ internal sealed partial class ProxyLoop
     }
 
     /// <summary>Tells a client that got no server why, and closes the connection.</summary>
-    private void Say(Session session, string why)
+    private void CloseWithError(Session session, string why)
     {
         _ = SocketCalls.Send(session.Client.Socket, ErrorPacket.Of(ErrorPacket.NoServer, why));
         Close(session);
@@ -247,7 +247,7 @@ internal sealed partial class ProxyLoop
             return;
         }
 
-        _book.Left(session.Target!.Node);
+        _selector.Left(session.Target!.Node);
         _relay.Forget(server);
         if (server.Asked != Readiness.None)
         {

@@ -19,14 +19,14 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
 
     // An announced switchover that does not take place within this time, in milliseconds, may have been dropped. The present leader accepts
     // writes meanwhile, so new clients go there again.
-    private const int News = 500;
+    private const int AnnouncementTimeout = 500;
 
     // A server that refuses a login closes the connection at once. If it closes it later than this, in milliseconds, the last packet was no
     // refusal.
     private const int RefusalWithin = 20;
     private readonly SessionTable _sessions = new();
     private readonly LostPeers _lostPeers = new();
-    private readonly RouteSelector _book = new(crew.Loads);
+    private readonly RouteSelector _selector = new(crew.Loads);
     private readonly SocketInterest _interest = new(poller);
     private readonly ClientListener _listener = new(crew, poller, listeners);
     private readonly Relay _relay = new(crew.Options.MostHeld / crew.Options.Threads);
@@ -35,9 +35,9 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     private readonly ConcurrentQueue<(bool ReadWrite, int Client)> _given = new();
     private ClientRoutes? _routes;
     private int _clients;
-    private long _told;
+    private long _countedBytes;
     private long _now;
-    private long _lookAt;
+    private long _nextCheckAt;
     private long _askAgainAt;
     private long _announcedAt;
     private volatile bool _stopping;
@@ -101,7 +101,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
                 Close(lost);
             }
 
-            Tell();
+            CountBytes();
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     }
 
     /// <summary>Closes every session. Nothing may be handed to it afterwards.</summary>
-    public void LetGo()
+    public void CloseAll()
     {
         while (_given.TryDequeue(out var given))
         {
@@ -126,15 +126,15 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             Close(session);
         }
 
-        Tell();
+        CountBytes();
     }
 
-    private void Tell()
+    private void CountBytes()
     {
-        if (_relay.Carried != _told)
+        if (_relay.Carried != _countedBytes)
         {
-            _counters.Add(ProxyCount.Bytes, _relay.Carried - _told);
-            _told = _relay.Carried;
+            _counters.Add(ProxyCount.Bytes, _relay.Carried - _countedBytes);
+            _countedBytes = _relay.Carried;
         }
     }
 
@@ -190,7 +190,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         var good = !leaves && (ready & Readiness.Error) == 0 && ((ready & Readiness.Output) == 0 || _relay.Flush(end));
         if (good && !holds && (ready & (Readiness.Input | Readiness.Over)) != 0)
         {
-            good = end == server && session.Early is { MayCompleteLogin: true } early ? Hear(session, early) : Carry(session, end, other);
+            good = end == server && session.Early is { MayCompleteLogin: true } early ? RelayLogin(session, early) : Carry(session, end, other);
         }
 
         var answered = session is { Stage: SessionStage.Ending or SessionStage.Leaving, IsQuiet: true };
@@ -206,9 +206,9 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
             return;
         }
 
-        if (client.Ended && server.Held.IsEmpty && !server.ToldOfTheEnd)
+        if (client.Ended && server.Held.IsEmpty && !server.ShutdownSent)
         {
-            server.ToldOfTheEnd = true;
+            server.ShutdownSent = true;
             SocketCalls.EndSending(server.Socket);
         }
 
@@ -223,7 +223,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     private bool Carry(Session session, SocketEnd end, SocketEnd other)
     {
         var good = _relay.Take(end, other, out var moved);
-        if (session is { ReadWrite: false, Used: false } && end == session.Server && _book.Routes.Readers.Length > 1)
+        if (session is { ReadWrite: false, Used: false } && end == session.Server && _selector.Routes.Readers.Length > 1)
         {
             moved = Greeting.WithoutId(moved);
         }
@@ -234,7 +234,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
     }
 
     /// <summary>Handles a packet that may complete the login to a leader that is not writable yet.</summary>
-    private bool Hear(Session session, EarlyLogin early)
+    private bool RelayLogin(Session session, EarlyLogin early)
     {
         var (client, server) = (session.Client, session.Server);
         var good = _relay.Take(server, client, out var said);
@@ -242,7 +242,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         {
             session.Asking = false;
             session.Heard = _now;
-            good = good && _relay.Give(client, early.Weigh(said).Span);
+            good = good && _relay.Give(client, early.OnServerData(said).Span);
         }
 
         return good && (!server.Ended || _relay.Give(client, early.TakeRefusal(_now - session.Heard <= RefusalWithin).Span));
@@ -259,20 +259,20 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         session.Asking = byClient;
         if (byClient)
         {
-            session.Early?.ClientSpoke(moved);
+            session.Early?.OnClientData(moved);
         }
     }
 
     /// <summary>Checks deadlines at most once per interval, however often this thread is woken.</summary>
     private void Expire()
     {
-        if (_now < _lookAt)
+        if (_now < _nextCheckAt)
         {
             return;
         }
 
         var ask = _now >= _askAgainAt;
-        (_lookAt, _askAgainAt) = (_now + Beat, ask ? _now + AskAgainAfter : _askAgainAt);
+        (_nextCheckAt, _askAgainAt) = (_now + Beat, ask ? _now + AskAgainAfter : _askAgainAt);
         _listener.ListenAgain(_now);
 
         for (var i = _sessions.Timed.Count - 1; i >= 0; i--)
@@ -303,7 +303,7 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
                 break;
             case SessionStage.Waiting or SessionStage.Early:
                 _counters.Add(ProxyCount.WaitedInVain);
-                Say(session, $"no {(session.ReadWrite ? "writable leader" : "server")} for {_options.Timeout.TotalSeconds:0.#} s");
+                CloseWithError(session, $"no {(session.ReadWrite ? "writable leader" : "server")} for {_options.Timeout.TotalSeconds:0.#} s");
                 break;
             default:
                 _counters.Add(ProxyCount.ClosedByEpoch);

@@ -135,12 +135,12 @@ internal static unsafe partial class SocketCalls
     /// </summary>
     private static void Prepare(int socket)
     {
-        const int KeepAlive = 9, NoDelay = 1, IdleSeconds = 4, IntervalSeconds = 5, Questions = 6;
+        const int KeepAlive = 9, NoDelay = 1, IdleSeconds = 4, IntervalSeconds = 5, ProbeCount = 6;
         Set(socket, Tcp, NoDelay, 1);
         Set(socket, SocketLevel, KeepAlive, 1);
         Set(socket, Tcp, IdleSeconds, 30);
         Set(socket, Tcp, IntervalSeconds, 10);
-        Set(socket, Tcp, Questions, 3);
+        Set(socket, Tcp, ProbeCount, 3);
     }
 
     private static void Set(int socket, int level, int option, int value) => _ = setsockopt(socket, level, option, &value, sizeof(int));

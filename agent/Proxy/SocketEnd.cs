@@ -17,7 +17,7 @@ internal sealed class SocketEnd
     public bool Ended { get; set; }
 
     /// <summary>The peer was told that nothing more will be sent.</summary>
-    public bool ToldOfTheEnd { get; set; }
+    public bool ShutdownSent { get; set; }
 
     /// <summary>
     /// Bytes that it has not accepted yet. While there are any, nothing more is read for it, so at most one piece is buffered.
@@ -44,6 +44,6 @@ internal sealed class SocketEnd
     public void Clear()
     {
         Took(_count);
-        (Socket, Asked, Ended, ToldOfTheEnd) = (-1, Readiness.None, false, false);
+        (Socket, Asked, Ended, ShutdownSent) = (-1, Readiness.None, false, false);
     }
 }

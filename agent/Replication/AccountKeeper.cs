@@ -19,15 +19,15 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
     private const string Root = "'root'@'localhost'";
     private const int NoSuchGrant = 1141;
     private const int ListedAtOnce = 20;
-    private readonly HashSet<string> _goneHere = [];
+    private readonly HashSet<string> _droppedLocally = [];
     private MysqlSession _session = new(access);
     private HashSet<string> _patterns = [];
     private string _problem = "";
 
     /// <summary>Checks the accounts once and corrects them. Returns notices for operators.</summary>
-    public async Task<ImmutableArray<Reason>> SeeToAsync(AccountOrder order, CancellationToken cancellation)
+    public async Task<ImmutableArray<Reason>> ReconcileAsync(AccountOrder order, CancellationToken cancellation)
     {
-        var seen = await _session.UseAsync(connection => connection.RowAsync(AccountStatements.Look), cancellation);
+        var seen = await _session.UseAsync(connection => connection.RowAsync(AccountStatements.State), cancellation);
         if (seen.Flag("closed"))
         {
             return [];
@@ -40,21 +40,21 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
 
         // The count of acknowledging followers included such readers.
         var acknowledged = !await _session.UseAsync(readers.EndAsync, cancellation) && seen.Flag("acknowledged");
-        var told = seen.Number("rights") >= Rights.Version
+        var notices = seen.Number("rights") >= Rights.Version
             ? await _session.UseAsync(connection => CorrectAsync(connection, order, acknowledged), cancellation)
-            : acknowledged ? await RaiseAsync(order, cancellation) : [];
-        return told.AddRange(readers.TakeNews());
+            : acknowledged ? await UpgradeRightsAsync(order, cancellation) : [];
+        return notices.AddRange(readers.TakeNotices());
     }
 
     /// <summary>Uses the same connection, because it has all rights.</summary>
-    public Task<OperatorAnswer> SeeToUsersAsync(UserRequest request, AccountOrder order, CancellationToken cancellation) =>
+    public Task<OperatorAnswer> HandleUserAsync(UserRequest request, AccountOrder order, CancellationToken cancellation) =>
         _session.UseAsync(async connection => request switch
         {
             AddUserRequest add => await ToolAccounts.AddAsync(connection, add, order.NewPassword()),
             RemoveUserRequest remove => await ToolAccounts.RemoveAsync(connection, remove.Name),
             UserPasswordRequest change => await ToolAccounts.ChangePasswordAsync(connection, change.Name, order.NewPassword()),
             RepairUserRequest when order.Accounts.Application is { } application => await ToolAccounts.RepairAsync(connection, application),
-            ListUsersRequest => await ToolAccounts.ToldAsync(connection),
+            ListUsersRequest => await ToolAccounts.AnswerListAsync(connection),
             _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
         }, cancellation);
 
@@ -63,7 +63,7 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
     /// <summary>
     /// Gives the accounts of an older cluster the rights of this version, once. All of it is replicated, and may be repeated.
     /// </summary>
-    private async Task<ImmutableArray<Reason>> RaiseAsync(AccountOrder order, CancellationToken cancellation)
+    private async Task<ImmutableArray<Reason>> UpgradeRightsAsync(AccountOrder order, CancellationToken cancellation)
     {
         var known = await _session.UseAsync(connection => connection.RowAsync(AccountStatements.HasRights), cancellation);
         var able = known.Number("n") > 0;
@@ -75,7 +75,7 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
         }
         else if (!able)
         {
-            return Once("the accounts of this cluster keep the rights of an earlier version until each mysqld has been restarted once:"
+            return ReportOnce("the accounts of this cluster keep the rights of an earlier version until each mysqld has been restarted once:"
                 + " mysqlha restart --rolling --all");
         }
 
@@ -96,7 +96,7 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
         return [new Reason("rights-renewed", "the accounts of the cluster have the rights of this version now")];
     }
 
-    private ImmutableArray<Reason> Once(string problem)
+    private ImmutableArray<Reason> ReportOnce(string problem)
     {
         var before = _problem;
         _problem = problem;
@@ -167,13 +167,13 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
 
     private async Task<ImmutableArray<Reason>> CorrectAsync(DbConnection connection, AccountOrder order, bool acknowledged)
     {
-        var told = await DropStrangersAsync(connection, order, acknowledged);
+        var notices = await DropShadowingAsync(connection, order, acknowledged);
         if (acknowledged)
         {
             await readers.ReplicateAsync(connection);
         }
 
-        return told.AddRange(await NewPatternsAsync(connection));
+        return notices.AddRange(await NewPatternsAsync(connection));
     }
 
     private async Task<ImmutableArray<Reason>> NewPatternsAsync(DbConnection connection)
@@ -192,29 +192,29 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
         return [new Reason("grant-pattern", $"names of schemas are taken literally, so these grants match no others: {names}. {Remedy}")];
     }
 
-    private async Task<ImmutableArray<Reason>> DropStrangersAsync(DbConnection connection, AccountOrder order, bool acknowledged)
+    private async Task<ImmutableArray<Reason>> DropShadowingAsync(DbConnection connection, AccountOrder order, bool acknowledged)
     {
-        var told = ImmutableArray.CreateBuilder<Reason>();
-        var strangers = await connection.QueryAsync(AccountStatements.Strangers);
+        var notices = ImmutableArray.CreateBuilder<Reason>();
+        var strangers = await connection.QueryAsync(AccountStatements.Shadowing);
         foreach (var row in strangers.Where(r => r.Text("user") != order.Accounts.Application?.User))
         {
             var account = AccountStatements.Account(row.Text("user"), row.Text("host"));
             // This account may already lock followers out, and then no follower would acknowledge that it is dropped.
             var drop = AccountStatements.Drop(account);
             await (acknowledged ? connection.ExecuteAsync(drop) : connection.UnloggedAsync(drop));
-            _ = acknowledged ? _goneHere.Remove(account) : _goneHere.Add(account);
-            told.Add(new Reason(
+            _ = acknowledged ? _droppedLocally.Remove(account) : _droppedLocally.Add(account);
+            notices.Add(new Reason(
                 "account-dropped",
                 $"the account {PlainText.OneLine(account)} was dropped: it would match members when they log in, and lock them out"));
         }
 
-        foreach (var account in acknowledged ? _goneHere.ToList() : [])
+        foreach (var account in acknowledged ? _droppedLocally.ToList() : [])
         {
             await connection.ExecuteAsync(AccountStatements.Drop(account)); // on the followers too
-            _ = _goneHere.Remove(account);
+            _ = _droppedLocally.Remove(account);
         }
 
-        return told.ToImmutable();
+        return notices.ToImmutable();
     }
 
     private static Task DoAsync(MysqlSession session, string statement, CancellationToken cancellation) =>

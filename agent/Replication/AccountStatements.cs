@@ -8,7 +8,7 @@ internal static class AccountStatements
         "EXISTS (SELECT 1 FROM mysql.global_grants g WHERE g.USER = u.User AND g.HOST = u.Host AND g.PRIV = 'SYSTEM_USER')";
 
     /// <summary>Checked first, because the server may no longer lead, and commits may be waiting.</summary>
-    public const string Look =
+    public const string State =
         """
         SELECT @@global.super_read_only AS closed, @@global.log_bin_trust_function_creators AS trusts_creators,
           NOT @@global.rpl_semi_sync_source_enabled OR CAST((SELECT VARIABLE_VALUE FROM performance_schema.global_status
@@ -27,7 +27,7 @@ internal static class AccountStatements
     /// MySQL prefers accounts for a specific host. (An account with a node's full account name is handled when that node's account is
     /// created.)
     /// </summary>
-    public const string Strangers =
+    public const string Shadowing =
         $"""
         SELECT u.User AS user, u.Host AS host FROM mysql.user u
           WHERE u.Host <> '%' AND (u.User LIKE 'mysqlha\\_%' OR (u.User = '' AND u.Host <> 'localhost')) AND NOT {IsShielded}

@@ -10,7 +10,7 @@ namespace MySqlHa.Replication;
 /// </summary>
 public static class Adopting
 {
-    private const int MostNames = 10;
+    private const int MaxNames = 10;
 
     private const string OtherEngines =
         """
@@ -36,27 +36,27 @@ public static class Adopting
     /// <param name="statements">From <see cref="BootstrapSql.Statements"/> and similar; each may be repeated.</param>
     /// <param name="application">Must not exist in the data already, because its password would be changed.</param>
     /// <param name="mark">A random uuid.</param>
-    /// <param name="tell">Receives what will not work as before, before anything is written.</param>
+    /// <param name="warn">Receives what will not work as before, before anything is written.</param>
     public static async Task<Outcome<Nothing>> AdoptAsync(
-        string socket, IReadOnlyList<string> statements, MysqlAccount application, Guid mark, Action<string> tell,
+        string socket, IReadOnlyList<string> statements, MysqlAccount application, Guid mark, Action<string> warn,
         CancellationToken cancellation)
     {
         await using var session = new MysqlSession(new LocalServerAccess(socket, "root", ""));
-        return await LocalServer.RunAsync(session, connection => AdoptAsync(connection, statements, application, mark, tell), cancellation);
+        return await LocalServer.RunAsync(session, connection => AdoptAsync(connection, statements, application, mark, warn), cancellation);
     }
 
     private static async Task<Nothing> AdoptAsync(
-        DbConnection connection, IReadOnlyList<string> statements, MysqlAccount application, Guid mark, Action<string> tell)
+        DbConnection connection, IReadOnlyList<string> statements, MysqlAccount application, Guid mark, Action<string> warn)
     {
-        var problems = await ProblemsAsync(connection, application.User, MostNames);
+        var problems = await ProblemsAsync(connection, application.User, MaxNames);
         if (problems.Count > 0)
         {
             throw new RefusedException(RefusalReason.Unfit, string.Join("; ", problems));
         }
 
-        foreach (var note in await AdoptionNotes.LookAsync(connection, ownOptions: false))
+        foreach (var note in await AdoptionNotes.CollectAsync(connection, ownOptions: false))
         {
-            tell(note);
+            warn(note);
         }
 
         await connection.ExecuteAsync("SET SESSION sql_log_bin = 0");

@@ -6,7 +6,7 @@ namespace MySqlHa.Replication;
 /// <summary>Lists what would not work as before in adopted data, each with what to do.</summary>
 internal static class AdoptionNotes
 {
-    private const string OfPeople = "u.account_locked = 'N' AND u.User NOT LIKE 'mysqlha%' AND u.User NOT LIKE 'mysql.%'";
+    private const string IsUser = "u.account_locked = 'N' AND u.User NOT LIKE 'mysqlha%' AND u.User NOT LIKE 'mysql.%'";
 
     private const string Name = "CONCAT(QUOTE(u.User), '@', QUOTE(u.Host))";
 
@@ -27,29 +27,29 @@ internal static class AdoptionNotes
     [
         ($"""
             SELECT CONCAT('the account ', {Name}, ' cannot log in: its plugin ', u.plugin, ' is not loaded') AS note FROM mysql.user u
-              WHERE {OfPeople} AND u.plugin NOT IN (SELECT PLUGIN_NAME FROM information_schema.PLUGINS
+              WHERE {IsUser} AND u.plugin NOT IN (SELECT PLUGIN_NAME FROM information_schema.PLUGINS
                 WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE' AND {(ownOptions ? BuiltIn : "TRUE")})
                 AND u.plugin NOT IN (SELECT p.name FROM mysql.plugin p)
             """,
             "ALTER USER … IDENTIFIED WITH caching_sha2_password BY '…'"),
         ($"""
             SELECT CONCAT('the account ', {Name}, ' can log in on its own machine alone') AS note FROM mysql.user u
-              WHERE {OfPeople} AND {OwnMachine} AND NOT (u.User = 'root' AND u.Host = 'localhost') AND {OnlyThere}
+              WHERE {IsUser} AND {OwnMachine} AND NOT (u.User = 'root' AND u.Host = 'localhost') AND {OnlyThere}
             """,
             "RENAME USER … TO …@'%', because applications connect from other machines and through the nodes' proxies"),
         ($"""
             SELECT CONCAT('the account ', {Name}, ' cannot log in: host names are not resolved') AS note FROM mysql.user u
-              WHERE {OfPeople} AND u.User <> '' AND {HostName}
+              WHERE {IsUser} AND u.User <> '' AND {HostName}
             """,
             "RENAME USER … to one with an address or '%'"),
         ($"""
             SELECT CONCAT('the account ', {Name}, ' can log in from these addresses alone') AS note FROM mysql.user u
-              WHERE {OfPeople} AND u.User <> '' AND u.Host NOT IN ('%', '') AND NOT {OwnMachine} AND NOT ({HostName}) AND {OnlyThere}
+              WHERE {IsUser} AND u.User <> '' AND u.Host NOT IN ('%', '') AND NOT {OwnMachine} AND NOT ({HostName}) AND {OnlyThere}
             """,
             "if the nodes have other addresses, RENAME USER … TO …@'%', because clients of the nodes' proxies come from the nodes"),
         ($"""
             SELECT CONCAT('the account ', {Name}, ' will be dropped: nodes would log in as this account, and fail') AS note
-              FROM mysql.user u WHERE {OfPeople} AND u.User = '' AND u.Host NOT IN ('%', 'localhost')
+              FROM mysql.user u WHERE {IsUser} AND u.User = '' AND u.Host NOT IN ('%', 'localhost')
             """,
             "use a named account"),
         ($"""
@@ -82,7 +82,7 @@ internal static class AdoptionNotes
 
     /// <summary>Changes nothing.</summary>
     /// <param name="ownOptions">The server runs with its owner's options; false: with the cluster's.</param>
-    public static async Task<ImmutableArray<string>> LookAsync(DbConnection connection, bool ownOptions)
+    public static async Task<ImmutableArray<string>> CollectAsync(DbConnection connection, bool ownOptions)
     {
         var notes = ImmutableArray.CreateBuilder<string>();
         foreach (var (query, remedy) in All(ownOptions))

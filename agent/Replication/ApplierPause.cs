@@ -15,7 +15,7 @@ internal static class ApplierPause
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
-    private const string Look =
+    private const string State =
         """
         SELECT (SELECT SERVICE_STATE FROM performance_schema.replication_applier_status WHERE CHANNEL_NAME = '') AS applier,
           @@global.gtid_executed AS executed
@@ -36,7 +36,7 @@ internal static class ApplierPause
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            if (await LookAsync(connection) is { Applier: not "ON" })
+            if (await ReadStateAsync(connection) is { Applier: not "ON" })
             {
                 throw new RefusedException(RefusalReason.NotApplied, "This server is not applying a leader's transactions at the moment.");
             }
@@ -44,10 +44,10 @@ internal static class ApplierPause
             await StopAsync(connection);
             try
             {
-                var before = await LookAsync(connection);
+                var before = await ReadStateAsync(connection);
                 var tables = await begin(connection);
                 // The agent may have started it, because it restarts stopped appliers.
-                if (before.Applier == "OFF" && await LookAsync(connection) == before)
+                if (before.Applier == "OFF" && await ReadStateAsync(connection) == before)
                 {
                     return new TablesMoment(GtidSet.Parse(before.Executed), tables);
                 }
@@ -70,7 +70,7 @@ internal static class ApplierPause
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == StillStopping)
         {
             // The applier stops after its current transaction. Only then can it be started again.
-            while (await LookAsync(connection) is { Applier: "ON" })
+            while (await ReadStateAsync(connection) is { Applier: "ON" })
             {
                 await Task.Delay(50);
             }
@@ -80,9 +80,9 @@ internal static class ApplierPause
         }
     }
 
-    private static async Task<(string Applier, string Executed)> LookAsync(DbConnection connection)
+    private static async Task<(string Applier, string Executed)> ReadStateAsync(DbConnection connection)
     {
-        var seen = await connection.RowAsync(Look);
+        var seen = await connection.RowAsync(State);
         return (seen.Text("applier"), seen.Text("executed"));
     }
 }

@@ -37,7 +37,7 @@ internal sealed class ChangeReaders
 
     private const string Sessions = "SELECT ID AS id FROM information_schema.PROCESSLIST";
 
-    private readonly ConcurrentQueue<Reason> _untold = new();
+    private readonly ConcurrentQueue<Reason> _notices = new();
     private readonly ConcurrentDictionary<string, Nothing> _revokedHere = new();
 
     /// <summary>Returns whether there were any, after MySQL has stopped counting them.</summary>
@@ -69,7 +69,7 @@ internal sealed class ChangeReaders
         var did = named || readers.Length == 1 ? "acknowledged" : "may be the reader that acknowledged";
         foreach (var who in readers.Select(r => $"{PlainText.OneLine(r.Text("user"))}@{r.Text("host")}"))
         {
-            _untold.Enqueue(new Reason("reader-ended", $"{who} read the binary log and {did} commits as if it were a member: its connection"
+            _notices.Enqueue(new Reason("reader-ended", $"{who} read the binary log and {did} commits as if it were a member: its connection"
                 + " was ended, and its account lost REPLICATION SLAVE. Switch its semi-sync off, and give it a new account with"
                 + " 'mysqlha user add'"));
         }
@@ -94,9 +94,9 @@ internal sealed class ChangeReaders
     }
 
     /// <summary>Returns the notices that have not been reported yet.</summary>
-    public IEnumerable<Reason> TakeNews()
+    public IEnumerable<Reason> TakeNotices()
     {
-        while (_untold.TryDequeue(out var reason))
+        while (_notices.TryDequeue(out var reason))
         {
             yield return reason;
         }

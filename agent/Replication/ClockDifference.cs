@@ -24,23 +24,23 @@ internal sealed class ClockDifference
     /// </summary>
     /// <param name="source">The leader's server_uuid.</param>
     /// <param name="second">When it arrived, by this host's clock.</param>
-    /// <param name="needed">Microseconds from its commit, by the leader's clock, to its arrival, by this host's.</param>
-    public long See(string source, long second, long needed)
+    /// <param name="delay">Microseconds from its commit, by the leader's clock, to its arrival, by this host's.</param>
+    public long Observe(string source, long second, long delay)
     {
         lock (_gate)
         {
             if (source != _source)
             {
-                (_source, _second, _least, _before, _difference) = (source, second, needed, null, 0);
+                (_source, _second, _least, _before, _difference) = (source, second, delay, null, 0);
             }
             else if (second != _second)
             {
                 _difference = _before is { } before && Math.Abs(before - _least) <= SameTime ? Math.Min(before, _least) : _difference;
-                (_before, _second, _least) = (_least, second, needed);
+                (_before, _second, _least) = (_least, second, delay);
             }
 
-            _least = Math.Min(_least, needed);
-            return _difference = Math.Min(_difference, needed);
+            _least = Math.Min(_least, delay);
+            return _difference = Math.Min(_difference, delay);
         }
     }
 }

@@ -30,9 +30,9 @@ internal sealed class Cloning(LocalServerAccess access, MysqlSession effects) : 
         DroppedData = true;
         var before = await DroppedAsync(cancellation);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var stands = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var watching = WatchAsync(progress, order.Timeout, stands, over.Token);
-        var outcome = await LocalServer.RunAsync(_clone, connection => CloneAsync(connection, order), stands.Token);
+        using var stalled = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var watching = WatchAsync(progress, order.Timeout, stalled, over.Token);
+        var outcome = await LocalServer.RunAsync(_clone, connection => CloneAsync(connection, order), stalled.Token);
         await over.CancelAsync();
         await watching;
         if (outcome is Outcome<Nothing>.Failed { ErrorNumber: NotSupervised })
@@ -98,7 +98,7 @@ internal sealed class Cloning(LocalServerAccess access, MysqlSession effects) : 
 
     private static async Task<Nothing> CloneAsync(DbConnection connection, CloneOrder order)
     {
-        await connection.ExecuteAsync($"{Statements.WaitNotForLocks}; {Statements.AllowDonor(order.DonorHost, order.DonorPort)}");
+        await connection.ExecuteAsync($"{Statements.LimitLockWait}; {Statements.AllowDonor(order.DonorHost, order.DonorPort)}");
         await connection.ExecuteAsync(Statements.Clone(order));
         return default;
     }
@@ -112,7 +112,7 @@ internal sealed class Cloning(LocalServerAccess access, MysqlSession effects) : 
 
     /// <summary>Reports the progress, and cancels the clone if there is none for too long.</summary>
     private async Task WatchAsync(
-        IProgress<CloneProgress> progress, TimeSpan timeout, CancellationTokenSource stands, CancellationToken cancellation)
+        IProgress<CloneProgress> progress, TimeSpan timeout, CancellationTokenSource stalled, CancellationToken cancellation)
     {
         var (last, since) = (new CloneProgress("", 0, 0), Stopwatch.GetTimestamp());
         while (!cancellation.IsCancellationRequested)
@@ -137,7 +137,7 @@ internal sealed class Cloning(LocalServerAccess access, MysqlSession effects) : 
 
             if (Stopwatch.GetElapsedTime(since) > timeout * (Silent.Contains(last.Stage) ? 6 : 1))
             {
-                await stands.CancelAsync();
+                await stalled.CancelAsync();
                 return;
             }
         }

@@ -17,7 +17,7 @@ public sealed record CopySource(string Version, ImmutableSortedDictionary<string
 /// </summary>
 public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cloning) : IAsyncDisposable
 {
-    private const int MostNames = 10;
+    private const int MaxNames = 10;
 
     private const string Settings =
         """
@@ -38,10 +38,10 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
 
     private const string Running = "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE INFO LIKE 'CLONE LOCAL DATA%'";
 
-    private readonly MysqlSession _look = new(agent);
+    private readonly MysqlSession _control = new(agent);
     private readonly MysqlSession _clone = new(new LocalServerAccess(agent.Socket, cloning.User, cloning.Password));
 
-    public Task<Outcome<CopySource>> LookAsync(CancellationToken cancellation) => LocalServer.RunAsync(_look, async connection =>
+    public Task<Outcome<CopySource>> InspectAsync(CancellationToken cancellation) => LocalServer.RunAsync(_control, async connection =>
     {
         var row = await connection.RowAsync(Settings);
         var unfit = ImmutableArray.CreateBuilder<string>();
@@ -62,8 +62,8 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
             var found = await connection.QueryAsync(query);
             if (found.Length > 0)
             {
-                var more = found.Length > MostNames ? $" and {found.Length - MostNames} more" : "";
-                unfit.Add($"{what}: {string.Join(", ", found.Take(MostNames).Select(r => r.Text("name")))}{more}");
+                var more = found.Length > MaxNames ? $" and {found.Length - MaxNames} more" : "";
+                unfit.Add($"{what}: {string.Join(", ", found.Take(MaxNames).Select(r => r.Text("name")))}{more}");
             }
         }
     }, cancellation);
@@ -78,7 +78,7 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
     public async Task<Outcome<Nothing>> RunAsync(string directory, int mebibytesPerSecond, CancellationToken cancellation)
     {
         var rate = 0L;
-        var prepared = await LocalServer.RunAsync(_look, async connection =>
+        var prepared = await LocalServer.RunAsync(_control, async connection =>
         {
             rate = (await connection.RowAsync($"SELECT @@global.{Rate} AS rate")).Number("rate");
             return await SetRateAsync(connection, mebibytesPerSecond);
@@ -93,7 +93,7 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
         {
             try
             {
-                await connection.ExecuteAsync(Statements.WaitNotForLocks);
+                await connection.ExecuteAsync(Statements.LimitLockWait);
                 cancellation.ThrowIfCancellationRequested();
                 await connection.ExecuteAsync($"CLONE LOCAL DATA DIRECTORY = {Sql.Quoted(directory)}");
                 return default(Nothing);
@@ -105,30 +105,30 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
         }, cancellation);
 
         // A cancelled call leaves its statement on the server, where it may not have begun yet.
-        for (var timeout = Soon(); cancellation.IsCancellationRequested && !ended.Task.IsCompleted && !timeout.IsCancellationRequested;)
+        for (var timeout = Deadline(); cancellation.IsCancellationRequested && !ended.Task.IsCompleted && !timeout.IsCancellationRequested;)
         {
             _ = await EndAsync();
             _ = await Task.WhenAny(ended.Task, Task.Delay(20, CancellationToken.None));
         }
 
-        _ = await LocalServer.RunAsync(_look, connection => SetRateAsync(connection, rate), Soon());
+        _ = await LocalServer.RunAsync(_control, connection => SetRateAsync(connection, rate), Deadline());
         return outcome;
     }
 
     /// <summary>Ends running copies, also those of an earlier agent. Done: none is running.</summary>
     public Task<Outcome<Nothing>> EndAsync() =>
-        LocalServer.RunAsync(_look, connection => Leading.KillAllAsync(connection, Running), Soon());
+        LocalServer.RunAsync(_control, connection => Leading.KillAllAsync(connection, Running), Deadline());
 
     /// <summary>Needed if an agent was killed that had changed the rate.</summary>
-    public Task<Outcome<Nothing>> ForgetRateAsync() => LocalServer.RunAsync(_look, async connection =>
+    public Task<Outcome<Nothing>> ResetRateAsync() => LocalServer.RunAsync(_control, async connection =>
     {
         await connection.ExecuteAsync($"SET GLOBAL {Rate} = DEFAULT");
         return default(Nothing);
-    }, Soon());
+    }, Deadline());
 
     public async ValueTask DisposeAsync()
     {
-        await _look.DisposeAsync();
+        await _control.DisposeAsync();
         await _clone.DisposeAsync();
     }
 
@@ -152,7 +152,7 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
         return default;
     }
 
-    private static CancellationToken Soon() => new CancellationTokenSource(TimeSpan.FromSeconds(20)).Token;
+    private static CancellationToken Deadline() => new CancellationTokenSource(TimeSpan.FromSeconds(20)).Token;
 
     [GeneratedRegex(@"\A[0-9]+\.[0-9]+\.[0-9]+")]
     private static partial Regex VersionPattern();

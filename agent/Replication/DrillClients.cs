@@ -57,9 +57,9 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
             await DoAsync(connection, $"INSERT INTO {Schema}.probe (id) VALUES (0)", LongTimeout);
             _ = await AskAsync(connection, $"SELECT COUNT(*) FROM {Schema}.probe");
         }
-        catch (Exception e) when (IsOfClient(e))
+        catch (Exception e) when (IsDriverError(e))
         {
-            throw new DrillClientsException(Sentence(e));
+            throw new DrillClientsException(Describe(e));
         }
     }
 
@@ -101,9 +101,9 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
             var there = held.ToHashSet();
             return (_acknowledged.Count(a => !there.Contains(a.Id)), held.Count - there.Count);
         }
-        catch (Exception e) when (IsOfClient(e))
+        catch (Exception e) when (IsDriverError(e))
         {
-            throw new DrillClientsException($"the rows cannot be read back on {node.Host}: {Sentence(e)}");
+            throw new DrillClientsException($"the rows cannot be read back on {node.Host}: {Describe(e)}");
         }
     }
 
@@ -118,7 +118,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
                 await DoAsync(connection, $"DROP DATABASE IF EXISTS {Schema}", LongTimeout);
                 return true;
             }
-            catch (Exception e) when (IsOfClient(e))
+            catch (Exception e) when (IsDriverError(e))
             {
                 // A follower refuses; the leader is among the others.
             }
@@ -153,10 +153,10 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
                 await DoAsync(connection, insert, Timeout);
                 _acknowledged.Enqueue((id, Stopwatch.GetTimestamp(), client));
             }
-            catch (Exception e) when (IsOfClient(e))
+            catch (Exception e) when (IsDriverError(e))
             {
                 // Whatever the error is, the row is not acknowledged, and another node may accept it.
-                LetGo(connection);
+                Abandon(connection);
                 connection = null;
                 node = (node + 1) % nodes.Count;
             }
@@ -164,7 +164,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
             await Task.Delay(Pause);
         }
 
-        LetGo(connection);
+        Abandon(connection);
     }
 
     private async Task<DbConnection> ConnectAsync((string Host, int Port) node, TimeSpan timeout)
@@ -178,7 +178,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
         }
         catch
         {
-            LetGo(connection, opening);
+            Abandon(connection, opening);
             throw;
         }
     }
@@ -206,13 +206,13 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
     }
 
     /// <summary>Closes the connection as soon as possible, without waiting.</summary>
-    private static void LetGo(DbConnection? connection, Task? busy = null) => _ = Task.Run(async () =>
+    private static void Abandon(DbConnection? connection, Task? busy = null) => _ = Task.Run(async () =>
     {
         try
         {
             await (busy ?? Task.CompletedTask);
         }
-        catch (Exception e) when (IsOfClient(e))
+        catch (Exception e) when (IsDriverError(e))
         {
             // The caller has already handled the failure.
         }
@@ -221,17 +221,17 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
         {
             connection?.Dispose();
         }
-        catch (Exception e) when (IsOfClient(e))
+        catch (Exception e) when (IsDriverError(e))
         {
             // No caller is left to report this to.
         }
     });
 
     // Drivers throw these when the server dies; one driver throws NullReferenceException.
-    private static bool IsOfClient(Exception e) =>
+    private static bool IsDriverError(Exception e) =>
         e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException or SocketException;
 
-    private string Sentence(Exception e) => e is DbException error && MysqlDriver.ErrorNumber(error) is var number
+    private string Describe(Exception e) => e is DbException error && MysqlDriver.ErrorNumber(error) is var number
         ? number switch
         {
             1044 or 1142 or 1227 => $"the account '{user}' lacks privileges for a drill ({number}: {error.Message}): "

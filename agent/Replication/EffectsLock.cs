@@ -27,7 +27,7 @@ internal sealed class EffectsLock
     public async Task TakeAsync(DbConnection connection, bool fromAnyone)
     {
         // Any account may request any lock, and the first in the queue gets it when it is free.
-        _ = await Leading.KillAllAsync(connection, Statements.StrangersAtLock);
+        _ = await Leading.KillAllAsync(connection, Statements.LockContenders);
         var row = await connection.RowAsync(Statements.LockHolder);
         var me = row.Number("me");
         if (row["holder"] is { } text)

@@ -17,7 +17,7 @@ internal static partial class Errant
     public const int UnknownBranch = 1397;
 
     /// <summary>Returns when each commit was acknowledged.</summary>
-    public static async Task<Nothing> TakeInAsync(
+    public static async Task<Nothing> ImportAsync(
         DbConnection connection, IEnumerable<ErrantTransaction> errant, bool asLeader, SemaphoreSlim writing)
     {
         if (!asLeader)
@@ -53,13 +53,13 @@ internal static partial class Errant
     {
         try
         {
-            await connection.ExecuteAsync(Statements.Under(transaction.Gtid, transaction.Statement));
+            await connection.ExecuteAsync(Statements.WithGtid(transaction.Gtid, transaction.Statement));
         }
         catch (DbException e) when (MysqlDriver.ErrorNumber(e) == UnknownBranch)
         {
             // The XA transaction has ended here too, so only its GTID is missing.
-            await connection.ExecuteAsync($"ROLLBACK; {Statements.OwnIdentifiers}");
-            await connection.ExecuteAsync(Statements.Under(transaction.Gtid, statement: null));
+            await connection.ExecuteAsync($"ROLLBACK; {Statements.AutomaticGtids}");
+            await connection.ExecuteAsync(Statements.WithGtid(transaction.Gtid, statement: null));
         }
     }
 
@@ -68,20 +68,20 @@ internal static partial class Errant
     /// continues.
     /// </summary>
     /// <param name="endOf">How an XA transaction ended here; null: unknown.</param>
-    /// <param name="whatever">Continue even if it ended differently.</param>
-    public static async Task<bool> PassKnownEndAsync(DbConnection connection, Func<string, bool?> endOf, bool whatever)
+    /// <param name="force">Continue even if it ended differently.</param>
+    public static async Task<bool> PassKnownEndAsync(DbConnection connection, Func<string, bool?> endOf, bool force)
     {
         foreach (var row in await connection.QueryAsync(Statements.UnknownBranch))
         {
             var wanted = XaEnd.Read("", 0, Query().Match(row.Text("error_text")).Groups["text"].Value);
-            if (!whatever && wanted is not null && endOf(wanted.Branch) is { } here && here != wanted.Commit)
+            if (!force && wanted is not null && endOf(wanted.Branch) is { } here && here != wanted.Commit)
             {
                 return false;
             }
 
             if (row.Text("gtid") is { Length: > 0 } gtid)
             {
-                await connection.ExecuteAsync(Statements.Under(gtid, statement: null));
+                await connection.ExecuteAsync(Statements.WithGtid(gtid, statement: null));
             }
         }
 

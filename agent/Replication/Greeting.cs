@@ -16,7 +16,7 @@ public static class Greeting
     /// <param name="from">This node's IP address from which its receiver connects.</param>
     /// <param name="host">An IP address.</param>
     /// <param name="deadline">After this time the greeting counts as missing.</param>
-    public static async Task<bool> ComesAsync(string from, string host, int port, TimeSpan deadline, CancellationToken cancellation)
+    public static async Task<bool> WaitAsync(string from, string host, int port, TimeSpan deadline, CancellationToken cancellation)
     {
         if (!IPAddress.TryParse(host, out var to) || !IPAddress.TryParse(from, out var own))
         {
@@ -24,19 +24,19 @@ public static class Greeting
         }
 
         using var socket = new Socket(to.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        return await ComesAsync(socket, new IPEndPoint(own, 0), new IPEndPoint(to, port), deadline, cancellation);
+        return await WaitAsync(socket, new IPEndPoint(own, 0), new IPEndPoint(to, port), deadline, cancellation);
     }
 
     /// <summary>
     /// The same for a server behind a Unix socket. It greets before it checks any account, so no lock of a client or a commit can delay it.
     /// </summary>
-    public static async Task<bool> ComesAsync(string path, TimeSpan deadline, CancellationToken cancellation)
+    public static async Task<bool> WaitAsync(string path, TimeSpan deadline, CancellationToken cancellation)
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        return await ComesAsync(socket, null, new UnixDomainSocketEndPoint(path), deadline, cancellation);
+        return await WaitAsync(socket, null, new UnixDomainSocketEndPoint(path), deadline, cancellation);
     }
 
-    private static async Task<bool> ComesAsync(
+    private static async Task<bool> WaitAsync(
         Socket socket, EndPoint? from, EndPoint to, TimeSpan deadline, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

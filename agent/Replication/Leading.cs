@@ -19,7 +19,7 @@ internal static class Leading
     {
         var executed = order.After is { } last ? await WaitForAsync(connection, last) : await EndReceivingAsync(connection);
         await order.Recorded;
-        if (order.LockedOut.Count > 0 && await MayComeInAsync(connection, order.LockedOut))
+        if (order.LockedOut.Count > 0 && await HaveAccessAsync(connection, order.LockedOut))
         {
             // From now on, commits that super_read_only had refused are possible. They have to wait for W acknowledgements, and for a
             // running lease.
@@ -55,7 +55,7 @@ internal static class Leading
     /// Removed members are locked out for ever, and that is replicated. Writing it again at each promotion would take longer than
     /// everything else.
     /// </summary>
-    private static async Task<bool> MayComeInAsync(DbConnection connection, IReadOnlyList<string> users)
+    private static async Task<bool> HaveAccessAsync(DbConnection connection, IReadOnlyList<string> users)
     {
         try
         {

@@ -10,7 +10,7 @@ namespace MySqlHa.Replication;
 /// </summary>
 internal static class Loads
 {
-    private const int MostWaits = 50;
+    private const int MaxWaits = 50;
 
     private const string SystemSchemas = "mysql|sys|performance_schema|information_schema|mysqlha";
 
@@ -29,22 +29,22 @@ internal static class Loads
             FROM performance_schema.data_locks l WHERE l.ENGINE_LOCK_ID = d.REQUESTING_ENGINE_LOCK_ID AND l.ENGINE = d.ENGINE LIMIT 1) AS locked
           FROM performance_schema.data_lock_waits d
         UNION SELECT w.OWNER_THREAD_ID, h.OWNER_THREAD_ID, COALESCE(NULLIF(CONCAT_WS('.', w.OBJECT_SCHEMA, w.OBJECT_NAME), ''), LOWER(w.OBJECT_TYPE))
-          FROM {MetadataLocks.KeptAway} AND w.OWNER_THREAD_ID <> h.OWNER_THREAD_ID
+          FROM {MetadataLocks.Conflicts} AND w.OWNER_THREAD_ID <> h.OWNER_THREAD_ID
         """;
 
     /// <summary>Uses a connection of its own, so that it delays nothing else.</summary>
-    public static async Task<OperatorAnswer> SeeToAsync(LocalServerAccess access, ServerRequest request, CancellationToken cancellation)
+    public static async Task<OperatorAnswer> HandleAsync(LocalServerAccess access, ServerRequest request, CancellationToken cancellation)
     {
         await using var session = new MysqlSession(access);
         return await session.UseAsync(connection => request switch
         {
-            QueriesRequest queries => TellAsync(connection, queries),
+            QueriesRequest queries => ReportAsync(connection, queries),
             KillRequest kill => KillAsync(connection, kill.Session),
             _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
         }, cancellation);
     }
 
-    private static async Task<OperatorAnswer> TellAsync(DbConnection connection, QueriesRequest asked)
+    private static async Task<OperatorAnswer> ReportAsync(DbConnection connection, QueriesRequest asked)
     {
         if (!(await connection.RowAsync("SELECT @@performance_schema AS counts")).Flag("counts"))
         {
@@ -53,7 +53,7 @@ internal static class Loads
                 "performance_schema is off on this server, so there are no statistics of statements; remove that from 'settings'"));
         }
 
-        var costs = await connection.QueryAsync(Costs(asked.By, Math.Clamp(asked.Most, 1, ServerLoad.MostStatements)));
+        var costs = await connection.QueryAsync(Costs(asked.By, Math.Clamp(asked.Most, 1, ServerLoad.MaxStatements)));
         var since = costs is [var any, ..] ? DateTimeOffset.FromUnixTimeSeconds(any.Number("since")) : default(DateTimeOffset?);
         var load = new ServerLoad(since, [.. costs.Select(CostOf)], await BlockedAsync(connection));
         return new OperatorAnswer(OperatorOutcome.Done, new Reason("queries", string.Create(
@@ -88,7 +88,7 @@ internal static class Loads
 
     private static async Task<ImmutableArray<BlockedSession>> BlockedAsync(DbConnection connection)
     {
-        var waits = (await connection.QueryAsync($"SELECT * FROM ({Waits}) both_kinds LIMIT {MostWaits}")).ToList();
+        var waits = (await connection.QueryAsync($"SELECT * FROM ({Waits}) both_kinds LIMIT {MaxWaits}")).ToList();
         if (waits.Count == 0)
         {
             return [];

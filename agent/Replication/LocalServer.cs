@@ -76,7 +76,7 @@ public sealed class LocalServer : IAsyncDisposable
     }
 
     /// <summary>Queries the server's status, on a connection of its own.</summary>
-    public Task<ProbeOutcome> ProbeAsync(CancellationToken cancellation) => _probe.LookAsync(cancellation);
+    public Task<ProbeOutcome> ProbeAsync(CancellationToken cancellation) => _probe.RunAsync(cancellation);
 
     /// <summary>
     /// R1: stops receiving, then returns everything that the server holds. The caller makes the promise durable before it sends it. A
@@ -155,7 +155,7 @@ public sealed class LocalServer : IAsyncDisposable
             }
 
             var commit = await ServerSession.CommittingAsync(connection);
-            return new ClientsAtWork(found, commit, await _branches.LookAsync(connection, atLeast));
+            return new ClientsAtWork(found, commit, await _branches.ListAsync(connection, atLeast));
         }, cancellation);
 
     /// <summary>
@@ -289,17 +289,17 @@ public sealed class LocalServer : IAsyncDisposable
         RunAsync(_effects, connection => Leading.SetAccessAsync(connection, letIn, lockedOut), cancellation);
 
     /// <summary>On a writable server: corrects the accounts. Returns notices for operators.</summary>
-    public Task<Outcome<ImmutableArray<Reason>>> SeeToAccountsAsync(AccountOrder order, CancellationToken cancellation) =>
-        Outcomes.OfAsync(() => _accounts.SeeToAsync(order, cancellation), () => "accounts");
+    public Task<Outcome<ImmutableArray<Reason>>> FixAccountsAsync(AccountOrder order, CancellationToken cancellation) =>
+        Outcomes.OfAsync(() => _accounts.ReconcileAsync(order, cancellation), () => "accounts");
 
     /// <summary>Called regularly on a leader: ends sessions whose global read lock is older than the limit and blocks a write.</summary>
     public Task<Outcome<ImmutableArray<Reason>>> EndReadLocksAsync(TimeSpan limit, CancellationToken cancellation) =>
         RunAsync(_clients, connection => _readLocks.EndAsync(connection, limit), cancellation);
 
     /// <summary>Carries out an operator's request on this server.</summary>
-    public Task<Outcome<OperatorAnswer>> SeeToAsync(ServerRequest request, AccountOrder order, CancellationToken cancellation) =>
+    public Task<Outcome<OperatorAnswer>> HandleAsync(ServerRequest request, AccountOrder order, CancellationToken cancellation) =>
         Outcomes.OfAsync(() => request is UserRequest users
-            ? _accounts.SeeToUsersAsync(users, order, cancellation) : Loads.SeeToAsync(_access, request, cancellation), () => "a request");
+            ? _accounts.HandleUserAsync(users, order, cancellation) : Loads.HandleAsync(_access, request, cancellation), () => "a request");
 
     /// <summary>Undoes <see cref="LockOutAsync"/>.</summary>
     public Task<Outcome<Nothing>> LetInAsync(string user, CancellationToken cancellation) => RunAsync(_effects, async connection =>
@@ -338,14 +338,14 @@ public sealed class LocalServer : IAsyncDisposable
     /// <param name="asLeader">
     /// Only while this server is writable, each with its acknowledgements. Otherwise only while it is read-only.
     /// </param>
-    public Task<Outcome<Nothing>> TakeInAsync(IEnumerable<ErrantTransaction> errant, bool asLeader, CancellationToken cancellation) =>
-        RunAsync(_errant, connection => Errant.TakeInAsync(connection, errant, asLeader, _writing), cancellation);
+    public Task<Outcome<Nothing>> ImportAsync(IEnumerable<ErrantTransaction> errant, bool asLeader, CancellationToken cancellation) =>
+        RunAsync(_errant, connection => Errant.ImportAsync(connection, errant, asLeader, _writing), cancellation);
 
     /// <summary>
     /// R16: if the applier stopped at the end of an XA transaction that ended the same way here, it continues. False: it ended differently.
     /// </summary>
-    public Task<Outcome<bool>> PassKnownEndAsync(Func<string, bool?> endOf, bool whatever, CancellationToken cancellation) =>
-        RunAsync(_errant, connection => Errant.PassKnownEndAsync(connection, endOf, whatever), cancellation);
+    public Task<Outcome<bool>> PassKnownEndAsync(Func<string, bool?> endOf, bool force, CancellationToken cancellation) =>
+        RunAsync(_errant, connection => Errant.PassKnownEndAsync(connection, endOf, force), cancellation);
 
     /// <summary>The names of all schemas.</summary>
     public Task<Outcome<IReadOnlyList<string>>> SchemasAsync(CancellationToken cancellation) =>
@@ -377,7 +377,7 @@ public sealed class LocalServer : IAsyncDisposable
     }
 
     internal static Task<Outcome<T>> RunAsync<T>(MysqlSession session, Func<DbConnection, Task<T>> work, CancellationToken cancellation) =>
-        Outcomes.OfAsync(() => session.UseAsync(work, cancellation), () => session.LastAsked);
+        Outcomes.OfAsync(() => session.UseAsync(work, cancellation), () => session.LastSql);
 
     /// <summary>Uses a new connection, because the statement may wait for as long as a commit.</summary>
     private async Task<Outcome<Nothing>> OnOwnConnectionAsync(string statement, CancellationToken cancellation)

@@ -20,7 +20,7 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
     private const string Blockers =
         $"""
         SELECT DISTINCT {Statements.Sessions} {Statements.OfClients} AND t.THREAD_ID IN (
-          SELECT h.OWNER_THREAD_ID FROM {MetadataLocks.KeptAway} AND w.OWNER_THREAD_ID IN ({Appliers})
+          SELECT h.OWNER_THREAD_ID FROM {MetadataLocks.Conflicts} AND w.OWNER_THREAD_ID IN ({Appliers})
           UNION SELECT BLOCKING_THREAD_ID FROM performance_schema.data_lock_waits WHERE REQUESTING_THREAD_ID IN ({Appliers})
           UNION SELECT u.OWNER_THREAD_ID FROM performance_schema.metadata_locks a
             JOIN performance_schema.threads f ON f.THREAD_ID = a.OWNER_THREAD_ID AND f.PROCESSLIST_STATE = 'Waiting for table flush'
@@ -41,7 +41,7 @@ public sealed record LockHolders(ImmutableArray<ServerSession> Sessions, bool Un
             AND (p.STATE LIKE 'Waiting for % lock' OR p.STATE = 'Waiting for table flush' OR x.trx_id IS NOT NULL)
             AND p.ID NOT IN (
               SELECT t.PROCESSLIST_ID FROM performance_schema.threads t WHERE t.PROCESSLIST_ID IS NOT NULL AND t.THREAD_ID IN (
-                SELECT w.OWNER_THREAD_ID FROM {MetadataLocks.KeptAway} AND w.OWNER_THREAD_ID <> h.OWNER_THREAD_ID
+                SELECT w.OWNER_THREAD_ID FROM {MetadataLocks.Conflicts} AND w.OWNER_THREAD_ID <> h.OWNER_THREAD_ID
                   AND h.OWNER_THREAD_ID IN ({Appliers})
                 UNION SELECT REQUESTING_THREAD_ID FROM performance_schema.data_lock_waits WHERE BLOCKING_THREAD_ID IN ({Appliers})))
         """;

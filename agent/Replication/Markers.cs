@@ -5,11 +5,11 @@ namespace MySqlHa.Replication;
 
 /// <summary>
 /// The leader's markers: small commits, each on a connection of its own, so that a waiting one delays no other. At most
-/// <see cref="MostUnderWay"/> at a time; beyond that one per second, because the next one may complete all others.
+/// <see cref="MaxInFlight"/> at a time; beyond that one per second, because the next one may complete all others.
 /// </summary>
 internal sealed class Markers(LocalServerAccess access, ChangeReaders readers) : IAsyncDisposable
 {
-    private const int MostUnderWay = 16;
+    private const int MaxInFlight = 16;
     private const int Slots = 1024;
     private readonly Lock _gate = new();
     private readonly Stack<MysqlSession> _idle = new();
@@ -38,7 +38,7 @@ internal sealed class Markers(LocalServerAccess access, ChangeReaders readers) :
         int slot;
         lock (_gate)
         {
-            if (_underWay >= MostUnderWay && Stopwatch.GetElapsedTime(_last) < TimeSpan.FromSeconds(1))
+            if (_underWay >= MaxInFlight && Stopwatch.GetElapsedTime(_last) < TimeSpan.FromSeconds(1))
             {
                 return new Outcome<MarkerCommitted>.Refused(
                     new Refusal(RefusalReason.Busy, $"{_underWay} markers still wait for their acknowledgements."));
@@ -56,7 +56,7 @@ internal sealed class Markers(LocalServerAccess access, ChangeReaders readers) :
         lock (_gate)
         {
             _underWay--;
-            if (_idle.Count < MostUnderWay)
+            if (_idle.Count < MaxInFlight)
             {
                 _idle.Push(session);
             }

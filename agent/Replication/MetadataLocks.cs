@@ -20,7 +20,7 @@ internal static class MetadataLocks
         """;
 
     /// <summary>Which granted lock (h) blocks a requested one (w), by MySQL's compatibility table of metadata locks.</summary>
-    public const string KeptAway =
+    public const string Conflicts =
         $"""
         performance_schema.metadata_locks w JOIN {Granted} h
             ON h.OBJECT_TYPE = w.OBJECT_TYPE AND h.OBJECT_SCHEMA <=> w.OBJECT_SCHEMA AND h.OBJECT_NAME <=> w.OBJECT_NAME

@@ -16,7 +16,7 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
     private int _abandoned;
 
     /// <summary>The beginning of the last statement.</summary>
-    public string LastAsked => _last?.LastAsked() ?? "";
+    public string LastSql => _last?.LastSql() ?? "";
 
     /// <summary>Runs once on each new connection before any work.</summary>
     public Func<DbConnection, Task> OnOpen { get; init; } = _ => Task.CompletedTask;
@@ -51,7 +51,7 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
                     _connection = null;
                     _ = Interlocked.Increment(ref _abandoned);
                     _ = running.ContinueWith(_ =>
-                        LetGo(connection), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+                        CloseAbandoned(connection), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
                 }
                 else if (e is DbException && !IsServersAnswer(e))
                 {
@@ -122,7 +122,7 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
         return await work(connection);
     }
 
-    private void LetGo(DbConnection connection)
+    private void CloseAbandoned(DbConnection connection)
     {
         _ = Interlocked.Decrement(ref _abandoned);
         connection.Dispose();

@@ -12,7 +12,7 @@ internal sealed class PreparedBranches
 {
     public const string List = "XA RECOVER CONVERT XID";
 
-    private const int Most = 20;
+    private const int Limit = 20;
 
     /// <summary>MySQL refreshes INNODB_TRX only if nobody has read it for 0.1 s.</summary>
     private static readonly TimeSpan CacheTime = TimeSpan.FromMilliseconds(110);
@@ -20,7 +20,7 @@ internal sealed class PreparedBranches
     private Dictionary<string, long> _since = [];
 
     /// <summary>Returns the transactions that have been prepared for at least this time, oldest first.</summary>
-    public async Task<ImmutableArray<(string Xid, long Milliseconds)>> LookAsync(DbConnection connection, TimeSpan atLeast)
+    public async Task<ImmutableArray<(string Xid, long Milliseconds)>> ListAsync(DbConnection connection, TimeSpan atLeast)
     {
         var rows = await connection.QueryAsync(List);
         var now = Stopwatch.GetTimestamp();
@@ -28,7 +28,7 @@ internal sealed class PreparedBranches
         return
         [
             .. _since.OrderBy(b => b.Value).Select(b => (b.Key, Age: Stopwatch.GetElapsedTime(b.Value, now)))
-                .Where(b => b.Age >= atLeast).Take(Most).Select(b => (b.Key, (long)b.Age.TotalMilliseconds)),
+                .Where(b => b.Age >= atLeast).Take(Limit).Select(b => (b.Key, (long)b.Age.TotalMilliseconds)),
         ];
     }
 

@@ -12,15 +12,15 @@ namespace MySqlHa.Replication;
 /// </summary>
 internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
 {
-    private const int MostHanging = 8;
+    private const int MaxHanging = 8;
     private readonly MysqlSession _session = new(access) { Blocks = true };
     private readonly ClockDifference _clocks = new();
 
-    public async Task<ProbeOutcome> LookAsync(CancellationToken cancellation)
+    public async Task<ProbeOutcome> RunAsync(CancellationToken cancellation)
     {
-        if (_session.Abandoned >= MostHanging)
+        if (_session.Abandoned >= MaxHanging)
         {
-            return new ProbeOutcome.Hangs($"mysqld has not answered {MostHanging} earlier probes.");
+            return new ProbeOutcome.Hangs($"mysqld has not answered {MaxHanging} earlier probes.");
         }
 
         var started = Stopwatch.GetTimestamp();
@@ -75,7 +75,7 @@ internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
                 (int)variables.Number("wait_count"),
                 variables.Flag("replica_enabled"),
                 counters["rpl_semi_sync_replica_status"].Flag("value")),
-            Lag(receiver, executed.Contains(received), answers[3], answers[2] is [var queue] ? ClocksDiffer(queue) : 0),
+            Lag(receiver, executed.Contains(received), answers[3], answers[2] is [var queue] ? ClockSkew(queue) : 0),
             Counter("threads_connected"),
             variables.Text("markers"),
             counters["rpl_semi_sync_source_wait_sessions"].Number("logins_wait") > 0,
@@ -112,11 +112,11 @@ internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
     }
 
     /// <summary>In microseconds. MySQL has no times for a transaction that it did not receive since it started.</summary>
-    private long ClocksDiffer(Row queue) => queue["queued_at"] is not null && queue["queued_after"] is not null
-        ? _clocks.See(queue.Text("source_uuid"), queue.Number("queued_at"), queue.Number("queued_after"))
+    private long ClockSkew(Row queue) => queue["queued_at"] is not null && queue["queued_after"] is not null
+        ? _clocks.Observe(queue.Text("source_uuid"), queue.Number("queued_at"), queue.Number("queued_after"))
         : 0;
 
-    private static TimeSpan? Lag(ReceiverStatus receiver, bool allApplied, ImmutableArray<Row> applier, long clocksDiffer)
+    private static TimeSpan? Lag(ReceiverStatus receiver, bool allApplied, ImmutableArray<Row> applier, long clockSkew)
     {
         if (allApplied)
         {
@@ -126,7 +126,7 @@ internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
         // The transaction that is being applied, or else the one that waits for a worker, or else (if the applier is off) the last one.
         long? Age(string column) => applier is [var row] && row[column] is not null ? row.Number(column) : null;
         var age = Age("applying_age") ?? Age("queued_age") ?? Age("applied_age");
-        return age is { } microseconds ? TimeSpan.FromMicroseconds(Math.Max(0, microseconds - clocksDiffer)) : null;
+        return age is { } microseconds ? TimeSpan.FromMicroseconds(Math.Max(0, microseconds - clockSkew)) : null;
     }
 
     internal static ReplicationState State(string word) => word switch

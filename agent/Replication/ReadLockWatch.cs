@@ -27,16 +27,16 @@ internal sealed class ReadLockWatch
     {
         var holders = (await connection.QueryAsync(Holders)).DistinctBy(r => r.Number("id")).ToDictionary(r => r.Number("id"));
         _since = holders.Keys.ToDictionary(id => id, id => _since.GetValueOrDefault(id, Stopwatch.GetTimestamp()));
-        var told = ImmutableArray.CreateBuilder<Reason>();
+        var notices = ImmutableArray.CreateBuilder<Reason>();
         foreach (var (id, holder) in holders.Where(h => h.Value.Flag("blocks") && Stopwatch.GetElapsedTime(_since[h.Key]) >= limit))
         {
             await Leading.KillAsync(connection, id);
             _ = _since.Remove(id);
-            told.Add(new Reason("session-ended", $"session {id} of {PlainText.OneLine(holder.Text("user"))}@{holder.Text("host")} was"
+            notices.Add(new Reason("session-ended", $"session {id} of {PlainText.OneLine(holder.Text("user"))}@{holder.Text("host")} was"
                 + $" ended: its global read lock was older than {limit.TotalSeconds:0} s and blocked all writes. Dump from a follower, or"
                 + " with --single-transaction"));
         }
 
-        return told.ToImmutable();
+        return notices.ToImmutable();
     }
 }

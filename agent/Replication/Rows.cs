@@ -60,7 +60,7 @@ internal static class Sql
     private static readonly ConditionalWeakTable<DbConnection, string> Last = [];
 
     /// <summary>The beginning of the last statement of a connection, without values, so without secrets. Empty: there was none.</summary>
-    public static string LastAsked(this DbConnection connection) =>
+    public static string LastSql(this DbConnection connection) =>
         Last.TryGetValue(connection, out var sql)
             ? string.Join(' ', sql.Split(default(char[]), 4, StringSplitOptions.RemoveEmptyEntries).Take(3))
             : "";

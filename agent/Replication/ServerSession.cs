@@ -9,7 +9,7 @@ namespace MySqlHa.Replication;
 /// <param name="KeepsWritable">SET GLOBAL super_read_only would wait for it.</param>
 public sealed record ServerSession(long Id, string Account, string Doing, long Milliseconds, bool KeepsWritable)
 {
-    private const int Most = 20;
+    private const int Limit = 20;
 
     /// <summary>The largest commit. All others wait until the followers have received it.</summary>
     private const string LargestCommit =
@@ -50,12 +50,12 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
     {
         var rows = await connection.QueryAsync(Statements.ClientsAtWork);
         return [.. rows.Select(Of).Where(s => s.Milliseconds >= atLeast.TotalMilliseconds)
-            .OrderByDescending(s => s.Milliseconds).Take(Most)];
+            .OrderByDescending(s => s.Milliseconds).Take(Limit)];
     }
 
     /// <summary>Sessions that lock tables or the server, or whose statement or transaction is a second old, longest first.</summary>
     internal static async Task<ImmutableArray<ServerSession>> BusyAsync(DbConnection connection) =>
-        [.. (await connection.QueryAsync(Busy)).Select(Of).OrderByDescending(s => s.Milliseconds).Take(Most)];
+        [.. (await connection.QueryAsync(Busy)).Select(Of).OrderByDescending(s => s.Milliseconds).Take(Limit)];
 
     /// <summary>On a writable server: the session that is committing the most rows, at least 100,000; null: none.</summary>
     internal static async Task<(ServerSession Session, long Rows)?> CommittingAsync(DbConnection connection) =>

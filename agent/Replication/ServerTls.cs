@@ -10,7 +10,7 @@ public static class ServerTls
     /// <param name="certificate">The file with the certificate and its private key.</param>
     /// <param name="authority">The file with the CA's certificate.</param>
     /// <param name="mayReplace">Whether the certificate in this file may be replaced; empty: there is none.</param>
-    public static async Task<Outcome<bool>> ShowAsync(
+    public static async Task<Outcome<bool>> LoadAsync(
         LocalServerAccess access, string certificate, string authority, Func<string, bool> mayReplace, CancellationToken cancellation)
     {
         await using var aside = new MysqlSession(access);

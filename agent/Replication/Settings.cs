@@ -76,13 +76,13 @@ internal static partial class Settings
     }
 
     /// <summary>Tries values that look like numbers as numbers first, because only the server knows the type of a variable.</summary>
-    private static async Task<(int Error, string Why)> SetAsync(DbConnection connection, string name, string? value, string behind)
+    private static async Task<(int Error, string Why)> SetAsync(DbConnection connection, string name, string? value, string suffix)
     {
         name = name == "default_time_zone" ? "time_zone" : name; // the option and the variable have different names
         var (error, why) = await TryAsync(
-            connection, $"SET GLOBAL {Sql.Name(name)} = {(value is null ? "DEFAULT" : Literal(value))}{behind}");
+            connection, $"SET GLOBAL {Sql.Name(name)} = {(value is null ? "DEFAULT" : Literal(value))}{suffix}");
         return error == WrongType && why.Contains($"'{name}'", StringComparison.Ordinal) && value is not null && Literal(value)[0] != '\''
-            ? await TryAsync(connection, $"SET GLOBAL {Sql.Name(name)} = {Sql.Quoted(value)}{behind}")
+            ? await TryAsync(connection, $"SET GLOBAL {Sql.Name(name)} = {Sql.Quoted(value)}{suffix}")
             : (error, why);
     }
 

@@ -24,7 +24,7 @@ internal static class Statements
     public const string TakeLock = $"SELECT GET_LOCK('{LockName}', 5) AS taken";
 
     /// <summary>Other accounts' sessions that hold the lock or wait for it.</summary>
-    public const string StrangersAtLock =
+    public const string LockContenders =
         $"""
         SELECT t.PROCESSLIST_ID AS id FROM performance_schema.metadata_locks l
           JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
@@ -311,10 +311,10 @@ internal static class Statements
     /// <summary>Commits a transaction under the GTID that another server gave it. If this server has it already, it is skipped.</summary>
     /// <param name="gtid">Such as <c>uuid:7</c>.</param>
     /// <param name="statement">Null: it changes nothing.</param>
-    public static string Under(string gtid, string? statement) =>
-        $"SET SESSION gtid_next = {Sql.Quoted(gtid)}; {statement ?? "BEGIN; COMMIT"}; {OwnIdentifiers}";
+    public static string WithGtid(string gtid, string? statement) =>
+        $"SET SESSION gtid_next = {Sql.Quoted(gtid)}; {statement ?? "BEGIN; COMMIT"}; {AutomaticGtids}";
 
-    public const string OwnIdentifiers = "SET SESSION gtid_next = 'AUTOMATIC'";
+    public const string AutomaticGtids = "SET SESSION gtid_next = 'AUTOMATIC'";
 
     /// <summary>Where the applier stopped because an XA transaction is unknown (1397): it has already ended here.</summary>
     public const string UnknownBranch =
@@ -360,7 +360,7 @@ internal static class Statements
     /// <summary>
     /// No session can hold a lock any more, but a prepared XA transaction can. The next attempt begins with an empty directory.
     /// </summary>
-    public const string WaitNotForLocks = "SET SESSION lock_wait_timeout = 20";
+    public const string LimitLockWait = "SET SESSION lock_wait_timeout = 20";
 
     /// <summary>All sessions except the agent's, whatever their rights.</summary>
     public const string OtherSessions =

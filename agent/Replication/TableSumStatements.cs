@@ -10,7 +10,7 @@ namespace MySqlHa.Replication;
 internal sealed class TableSumStatements(TableShape table)
 {
     /// <summary>Excludes the schemas of the system and of the cluster, which a restore changes.</summary>
-    private const string OfPeople =
+    private const string InUserSchema =
         $"TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'mysqlha', '{BootstrapSql.ElectionSchema}')";
 
     /// <summary>Columns of all tables, and of their primary keys.</summary>
@@ -19,15 +19,15 @@ internal sealed class TableSumStatements(TableShape table)
         SELECT TABLE_SCHEMA AS table_schema, TABLE_NAME AS table_name, COLUMN_NAME AS name, DATA_TYPE AS kind,
           CONCAT_WS(' ', COLUMN_TYPE, CHARACTER_SET_NAME) AS type, EXTRA LIKE '%VIRTUAL GENERATED%' AS is_virtual
           FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
-          WHERE TABLE_TYPE = 'BASE TABLE' AND {OfPeople} ORDER BY TABLE_SCHEMA, TABLE_NAME, ORDINAL_POSITION;
+          WHERE TABLE_TYPE = 'BASE TABLE' AND {InUserSchema} ORDER BY TABLE_SCHEMA, TABLE_NAME, ORDINAL_POSITION;
         SELECT TABLE_SCHEMA AS table_schema, TABLE_NAME AS table_name, COLUMN_NAME AS name, SUB_PART AS part FROM information_schema.STATISTICS
-          WHERE INDEX_NAME = 'PRIMARY' AND {OfPeople} ORDER BY TABLE_SCHEMA, TABLE_NAME, SEQ_IN_INDEX
+          WHERE INDEX_NAME = 'PRIMARY' AND {InUserSchema} ORDER BY TABLE_SCHEMA, TABLE_NAME, SEQ_IN_INDEX
         """;
 
     public const string Sizes =
         $"""
         SELECT TABLE_SCHEMA AS table_schema, TABLE_NAME AS table_name, COALESCE(DATA_LENGTH, 0) AS bytes FROM information_schema.TABLES
-          WHERE TABLE_TYPE = 'BASE TABLE' AND {OfPeople}
+          WHERE TABLE_TYPE = 'BASE TABLE' AND {InUserSchema}
         """;
 
     /// <summary>Types whose sort order is the same when they are compared with a variable.</summary>
@@ -37,7 +37,7 @@ internal sealed class TableSumStatements(TableShape table)
         "char", "varchar", "binary", "varbinary",
     ];
 
-    private static readonly ImmutableHashSet<string> Whole = ["tinyint", "smallint", "mediumint", "int", "bigint"];
+    private static readonly ImmutableHashSet<string> Integers = ["tinyint", "smallint", "mediumint", "int", "bigint"];
 
     private static readonly ImmutableHashSet<string> Strings = ["char", "varchar", "binary", "varbinary", "enum", "set"];
 
@@ -50,7 +50,7 @@ internal sealed class TableSumStatements(TableShape table)
     /// <summary>The key's only column, if it is an integer; otherwise null.</summary>
     public string? Number =>
         table.Key is [var only] && table.Columns.First(c => c.Name == only) is { Type: not "bigint unsigned" } column
-            && Whole.Contains(column.Kind)
+            && Integers.Contains(column.Kind)
             ? only : null;
 
     private string From => $"{Sql.Name(table.Schema)}.{Sql.Name(table.Name)}";
@@ -79,17 +79,17 @@ internal sealed class TableSumStatements(TableShape table)
     {
         string[] limits =
             [.. isFirst ? Array.Empty<string>() : [$"({After("from")})"], .. isLast ? Array.Empty<string>() : [$"NOT ({After("to")})"]];
-        var longest = _key.IsEmpty ? $"/*+ MAX_EXECUTION_TIME({LongestWhole}) */ " : "";
+        var longest = _key.IsEmpty ? $"/*+ MAX_EXECUTION_TIME({FullScanTimeout}) */ " : "";
         return $"SELECT {longest}COUNT(*) AS n, HEX(BIT_XOR(UNHEX(IFNULL(SHA2(CONCAT_WS(',', '', {Values}), 256), '00')))) AS sum"
             + $" FROM {FromInOrder}"
             + (limits.Length > 0 ? $" WHERE {string.Join(" AND ", limits)}" : "");
     }
 
     /// <summary>The next part begins where this one ended.</summary>
-    public string GoOn => $"SET {Each(i => $"@mysqlha_from{i} = @mysqlha_to{i}")}";
+    public string Advance => $"SET {Each(i => $"@mysqlha_from{i} = @mysqlha_to{i}")}";
 
     /// <summary>In milliseconds, for a table that cannot be read in parts. An ALTER TABLE may have to wait that long.</summary>
-    private const string LongestWhole = "60000";
+    private const string FullScanTimeout = "60000";
 
     private string Values => string.Join(", ", table.Columns.Where(c => !c.IsVirtual).Select(c => Value(Sql.Name(c.Name), c.Kind)));
 

@@ -31,7 +31,7 @@ public sealed class TableSums : IAsyncDisposable
     /// <summary>
     /// On a follower: from now on, tables are read as they are at this moment. The applier pauses briefly, and always continues.
     /// </summary>
-    public Task<Outcome<TablesMoment>> HoldMomentAsync(CancellationToken cancellation) => ApplierPause.TakeAsync(_access, async control =>
+    public Task<Outcome<TablesMoment>> SnapshotAsync(CancellationToken cancellation) => ApplierPause.TakeAsync(_access, async control =>
     {
         _ = await _session.UseAsync(async connection =>
         {
@@ -64,16 +64,16 @@ public sealed class TableSums : IAsyncDisposable
     public Task<Outcome<RowsSum>> NextAsync(TableShape table, bool isFirst, long rows, CancellationToken cancellation) =>
         LocalServer.RunAsync(_session, connection => WithoutLocksAsync(connection, async () =>
         {
-            var say = new TableSumStatements(table);
-            var end = table.Key.IsEmpty ? null : (await connection.QueryAllAsync(say.FindEnd(isFirst, rows)))[^1][0];
+            var sql = new TableSumStatements(table);
+            var end = table.Key.IsEmpty ? null : (await connection.QueryAllAsync(sql.FindEnd(isFirst, rows)))[^1][0];
             var isLast = end?.Flag("found") != true;
-            var sum = await connection.RowAsync(say.Sum(isFirst, isLast));
+            var sum = await connection.RowAsync(sql.Sum(isFirst, isLast));
             if (!isLast)
             {
-                await connection.ExecuteAsync(say.GoOn);
+                await connection.ExecuteAsync(sql.Advance);
             }
 
-            return new RowsSum(sum.Number("n"), sum.Text("sum"), isLast || say.Number is null ? null : end!.Number("last"), isLast);
+            return new RowsSum(sum.Number("n"), sum.Text("sum"), isLast || sql.Number is null ? null : end!.Number("last"), isLast);
         }), cancellation);
 
     /// <summary>

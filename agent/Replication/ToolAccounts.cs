@@ -30,7 +30,7 @@ internal static class ToolAccounts
             .OrderBy(u => u.Name, StringComparer.Ordinal),
     ];
 
-    public static async Task<OperatorAnswer> ToldAsync(DbConnection connection)
+    public static async Task<OperatorAnswer> AnswerListAsync(DbConnection connection)
     {
         var all = await ListAsync(connection);
         return Done("users", string.Create(CultureInfo.InvariantCulture, $"{all.Length} accounts of tools")) with { Users = all };
@@ -145,7 +145,7 @@ internal static class ToolAccounts
     /// </summary>
     private static async Task RequireAcknowledgementsAsync(DbConnection connection)
     {
-        var seen = await connection.RowAsync(AccountStatements.Look);
+        var seen = await connection.RowAsync(AccountStatements.State);
         if (seen.Number("rights") < Rights.Version)
         {
             throw new RefusedException(RefusalReason.NotInForce, "the cluster's accounts still have the rights of an earlier version: "

@@ -10,18 +10,18 @@ internal sealed class AccountUpkeep(MysqldSetup setup, DeferredLoop loop)
 {
     private static readonly TimeSpan LongestReadLock = TimeSpan.FromSeconds(10);
 
-    public async Task<string> LookAsync(LocalServer server, CancellationToken life) =>
-        Tell(await server.SeeToAccountsAsync(setup.AccountsToBe(loop), life));
+    public async Task<string> CheckAsync(LocalServer server, CancellationToken life) =>
+        Report(await server.FixAccountsAsync(setup.WantedAccounts(loop), life));
 
     /// <summary>Runs apart from the other work, which may wait for such a lock.</summary>
     public async Task<string> EndReadLocksAsync(LocalServer server, CancellationToken life) =>
-        Tell(await server.EndReadLocksAsync(LongestReadLock, life));
+        Report(await server.EndReadLocksAsync(LongestReadLock, life));
 
-    private string Tell(Outcome<ImmutableArray<Reason>> outcome)
+    private string Report(Outcome<ImmutableArray<Reason>> outcome)
     {
         foreach (var what in outcome is Outcome<ImmutableArray<Reason>>.Done done ? done.Value : [])
         {
-            loop.PostSurely(new AccountsNoted(what));
+            loop.PostOrWait(new AccountsNoted(what));
         }
 
         return outcome is Outcome<ImmutableArray<Reason>>.Failed or Outcome<ImmutableArray<Reason>>.Refused

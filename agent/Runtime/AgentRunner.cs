@@ -47,10 +47,10 @@ public static class AgentRunner
         try
         {
             (int Code, bool DiskFull) life;
-            while ((life = await LiveAsync(options, logger, stopping)).DiskFull)
+            while ((life = await RunNodeAsync(options, logger, stopping)).DiskFull)
             {
                 NodeLog.WaitsForRoom(logger, options.Data);
-                await DiskWatch.UntilRoomAsync(options.Data, stopping);
+                await DiskWatch.WaitForSpaceAsync(options.Data, stopping);
                 NodeLog.HasRoom(logger, options.Data);
             }
 
@@ -69,7 +69,7 @@ public static class AgentRunner
         }
     }
 
-    private static async Task<(int Code, bool DiskFull)> LiveAsync(AgentOptions options, ILogger logger, CancellationToken stopping)
+    private static async Task<(int Code, bool DiskFull)> RunNodeAsync(AgentOptions options, ILogger logger, CancellationToken stopping)
     {
         var files = OpenFiles.Raise(); // before the guard and mysqld are started, which inherit it
         var keys = RingKeys.Load(options.RingKeyPath);
@@ -126,7 +126,7 @@ public static class AgentRunner
         var coreOptions = CoreOptionsOf(options, self) with { Adopts = effects.Adopts };
         var core = new NodeCore(coreOptions, restored, new Random(BitConverter.ToInt32(RandomNumberGenerator.GetBytes(4))), BootClock.Now);
         var loop = new NodeLoop(core, log, localFile, lease, guard, announced, logger) { Effects = effects };
-        late.Is(loop, core);
+        late.Attach(loop, core);
         await using var ring = RingTransport.Start(new RingOptions(self, options.Listen, options.Ports.Ring, keys), loop, logger);
         loop.Ring = ring;
         using var proxy = options.Proxy is { } settings
@@ -137,9 +137,9 @@ public static class AgentRunner
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var living = RunLoopAsync(loop, logger, ends.Token);
         var watching = Task.WhenAll(
-            DiskWatch.WatchAsync(options.Data, DiskWatch.Free, loop.PostSurely, logger, ends.Token),
-            RoomWatch.WatchAsync(options.Data, RoomWatch.Look, loop.PostSurely, logger, ends.Token),
-            SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostSurely, logger, ends.Token),
+            DiskWatch.WatchAsync(options.Data, DiskWatch.Free, loop.PostOrWait, logger, ends.Token),
+            RoomWatch.WatchAsync(options.Data, RoomWatch.Measure, loop.PostOrWait, logger, ends.Token),
+            SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostOrWait, logger, ends.Token),
             ErrorLogWatch.WatchAsync(effects.ErrorLog, effects.Upkeep.ReopenErrorLog, logger, ends.Token),
             Watching.UntilCancelledAsync("the system's certificates", CertificatesEvery, SystemCertificates.Refresh, logger, ends.Token),
             guard.WatchAsync(loop, ends.Token),
@@ -158,7 +158,7 @@ public static class AgentRunner
             var code = await living;
             if (loop.EndedByFullDisk)
             {
-                await effects.MakeRoomAsync(core.LogsThatMayGo(), stopping);
+                await effects.MakeRoomAsync(core.PurgeableLogs(), stopping);
             }
 
             return (code, loop.EndedByFullDisk);
@@ -222,7 +222,7 @@ public static class AgentRunner
                 certificate.Use(now);
                 api.UseRing(now.All.Select(k => k.ApiToken), ApiCertificateOf(options, now.First));
             },
-            loop.PostSurely);
+            loop.PostOrWait);
         return Task.Run(() => watch.WatchAsync(logger, stopping), CancellationToken.None);
     }
 
@@ -276,7 +276,7 @@ public static class AgentRunner
         Tags = options.Tags,
         RelayLogSurvivesPowerLoss = options.Durability == Durability.Power,
         OwnSettings = [.. options.Settings.Keys.Select(Configuration.MysqldSettings.Bare)],
-        AgainstSetting = SettingRules.Against,
+        AgainstSetting = SettingRules.Refusal,
     };
 
     private static ProxyOptions ProxyOptionsOf(ProxySettings proxy) =>
@@ -304,7 +304,7 @@ public static class AgentRunner
             TlsRequired = options.Api.TlsRequired,
             CertificatePath = options.Api.Certificate,
             KeyPath = options.Api.Key,
-            OnProblem = problem => loop.PostSurely(new AccessNoted(problem)),
+            OnProblem = problem => loop.PostOrWait(new AccessNoted(problem)),
         },
     };
 }

@@ -11,42 +11,42 @@ internal sealed class BackupConditions(DeferredLoop loop)
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, string> _problems = [];
-    private BackupsNoted _told = new("");
+    private BackupsNoted _reported = new("");
 
     /// <summary>Sets the problem of one part of the backups; empty: none.</summary>
-    public void Problem(string part, string problem)
+    public void SetProblem(string part, string problem)
     {
         lock (_gate)
         {
             _problems[part] = problem;
-            Tell(_told with { Problem = string.Join("; ", _problems.Values.Where(p => p.Length > 0)) });
+            Report(_reported with { Problem = string.Join("; ", _problems.Values.Where(p => p.Length > 0)) });
         }
     }
 
     /// <summary>Sets the description of the transactions that are in no backup; empty: none.</summary>
-    public void Gap(string gap)
+    public void SetGap(string gap)
     {
         lock (_gate)
         {
-            Tell(_told with { Gap = gap });
+            Report(_reported with { Gap = gap });
         }
     }
 
     /// <summary>Updates the status of the backups.</summary>
-    public void Seen(Func<BackupsStatus, BackupsStatus> change)
+    public void Update(Func<BackupsStatus, BackupsStatus> change)
     {
         lock (_gate)
         {
-            Tell(_told with { Status = change(_told.Status ?? new BackupsStatus()) });
+            Report(_reported with { Status = change(_reported.Status ?? new BackupsStatus()) });
         }
     }
 
-    private void Tell(BackupsNoted noted)
+    private void Report(BackupsNoted noted)
     {
-        if (noted != _told)
+        if (noted != _reported)
         {
-            _told = noted;
-            loop.PostSurely(noted);
+            _reported = noted;
+            loop.PostOrWait(noted);
         }
     }
 }

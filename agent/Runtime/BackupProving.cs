@@ -14,7 +14,7 @@ internal sealed class BackupProving(
     OpenBackups backups, AgentOptions options, MysqldSetup setup, MysqldHost host, BackupTurn turn, DeferredLoop loop,
     BackupConditions conditions, ILogger logger)
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Every = TimeSpan.FromDays(1);
     private static readonly TimeSpan Overdue = TimeSpan.FromDays(2);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromHours(1);
@@ -22,7 +22,7 @@ internal sealed class BackupProving(
     /// <summary>How many checks of the storage, one a minute, may fail in a row.</summary>
     private const int Tolerated = 15;
 
-    private int _looksInVain;
+    private int _failedChecks;
     private DateTimeOffset _notBefore;
     private string _notMade = "";
 
@@ -38,7 +38,7 @@ internal sealed class BackupProving(
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        ClearAway();
+        RemoveLeftovers();
         while (!cancellation.IsCancellationRequested)
         {
             try
@@ -50,9 +50,9 @@ internal sealed class BackupProving(
             }
             catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException)
             {
-                if (++_looksInVain > Tolerated)
+                if (++_failedChecks > Tolerated)
                 {
-                    Tell($"the agent cannot check whether the backups were compared: {e.Message}");
+                    Report($"the agent cannot check whether the backups were compared: {e.Message}");
                 }
             }
             catch (OperationCanceledException)
@@ -60,7 +60,7 @@ internal sealed class BackupProving(
                 return;
             }
 
-            await Task.Delay(Look, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(CheckInterval, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -92,8 +92,8 @@ internal sealed class BackupProving(
         if (loop.View is not { Established: true, Standalone: false } view || BaseCopying.Copier(view) != view.Self
             || backups.Vault is not { } vault)
         {
-            Tell(""); // another node is responsible
-            TellLack("");
+            Report(""); // another node is responsible
+            ReportShortage("");
             return false;
         }
 
@@ -104,10 +104,10 @@ internal sealed class BackupProving(
         }
 
         var (now, newest) = (DateTimeOffset.UtcNow, await ProofRecords.NewestAsync(vault, cancellation));
-        _looksInVain = 0;
-        See(newest);
+        _failedChecks = 0;
+        UpdateStatus(newest);
         var since = newest?.Begun ?? BaseCopies.TimeOf(copies[0]) ?? now;
-        Tell(newest is { Holds: false } ? $"the backups do not restore what the cluster held: {Why(newest)}"
+        Report(newest is { Holds: false } ? $"the backups do not restore what the cluster held: {Why(newest)}"
             : now - since > Overdue ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"no backup was restored and compared since {since.UtcDateTime:yyyy-MM-dd HH:mm} UTC"
@@ -131,20 +131,20 @@ internal sealed class BackupProving(
             }
 
             _ = turn.EndWhenLeadingAsync(ends);
-            var proof = await BackupProof.RunAsync(Order(), vault, new Progress<ProofProgress>(p => turn.Tell(Describe(p))), ends.Token);
+            var proof = await BackupProof.RunAsync(Order(), vault, new Progress<ProofProgress>(p => turn.Report(Describe(p))), ends.Token);
             _notMade = "";
-            TellLack("");
-            Tell(proof);
+            ReportShortage("");
+            Report(proof);
         }
         catch (Exception e) when (e is ProofException or BackupStorageException or BackupConflictException or BackupDamagedException
             or BackupKeyException or IOException or UnauthorizedAccessException)
         {
-            NotMade(e.Message);
-            TellLack(e is ProofException { LacksRoom: true } or UnauthorizedAccessException ? e.Message : "");
+            RecordFailure(e.Message);
+            ReportShortage(e is ProofException { LacksSpace: true } or UnauthorizedAccessException ? e.Message : "");
         }
         catch (OperationCanceledException)
         {
-            NotMade("this node leads now, or its server or agent ended; another node runs the comparison");
+            RecordFailure("this node leads now, or its server or agent ended; another node runs the comparison");
         }
         finally
         {
@@ -152,38 +152,38 @@ internal sealed class BackupProving(
         }
     }
 
-    private void Tell(string problem) => conditions.Problem("proof", problem);
+    private void Report(string problem) => conditions.SetProblem("proof", problem);
 
-    private void TellLack(string lack)
+    private void ReportShortage(string lack)
     {
         _lacksRoom = lack.Length > 0;
-        conditions.Problem("proof-room", _lacksRoom ? $"the backups cannot be proved on {options.Name}: {lack}" : "");
+        conditions.SetProblem("proof-room", _lacksRoom ? $"the backups cannot be proved on {options.Name}: {lack}" : "");
     }
 
     private static string ScratchIn(string folder) => Path.Combine(folder, "backup-proof");
 
-    private void See(ProofRecord? proof) => conditions.Seen(known => known with
+    private void UpdateStatus(ProofRecord? proof) => conditions.Update(known => known with
     {
         Proof = proof is null ? null
             : new ProofStatus(proof.Begun, (long)(proof.Ended - proof.Begun).TotalSeconds, proof.Holds, proof.Compared),
     });
 
-    private void Tell(ProofRecord proof)
+    private void Report(ProofRecord proof)
     {
-        See(proof);
+        UpdateStatus(proof);
         var what = proof.Holds ? Compared(proof) : Why(proof);
         if (proof.Holds)
         {
             BackupLog.Proved(logger, what);
-            Tell("");
+            Report("");
         }
         else
         {
             BackupLog.Disproved(logger, what);
-            Tell($"the backups do not restore what the cluster held: {what}");
+            Report($"the backups do not restore what the cluster held: {what}");
         }
 
-        loop.PostSurely(new AccountsNoted(new Reason("backup-proved", proof.Holds
+        loop.PostOrWait(new AccountsNoted(new Reason("backup-proved", proof.Holds
             ? $"the newest backup was restored on {options.Name}, and matches the cluster: {what}"
             : $"the newest backup was restored on {options.Name}, and does not match the cluster: {what}")));
     }
@@ -195,13 +195,13 @@ internal sealed class BackupProving(
         $"{proof.Compared} tables with {proof.BytesCompared >> 20} MiB are equal"
         + $"{(proof.NotCompared.IsEmpty ? "" : $", {proof.NotCompared.Length} were not compared")}");
 
-    private void NotMade(string why)
+    private void RecordFailure(string why)
     {
         BackupLog.NotProved(logger, why);
         (_notMade, _notBefore) = (why, DateTimeOffset.UtcNow + AfterFailure);
     }
 
-    private void ClearAway()
+    private void RemoveLeftovers()
     {
         try
         {

@@ -6,7 +6,7 @@ namespace MySqlHa.Runtime;
 /// Ensures that a node does only one thing at a time that reads or writes all its data: a base copy, or a proof of the backups. The node's
 /// view shows the progress.
 /// </summary>
-internal sealed class BackupTurn(DeferredLoop loop, TimeSpan look)
+internal sealed class BackupTurn(DeferredLoop loop, TimeSpan pollInterval)
 {
     private readonly Lock _gate = new();
     private string? _doing;
@@ -40,7 +40,7 @@ internal sealed class BackupTurn(DeferredLoop loop, TimeSpan look)
     }
 
     /// <summary>Reports the progress of the task. Progress that is reported after its end is ignored.</summary>
-    public void Tell(string what)
+    public void Report(string what)
     {
         lock (_gate)
         {
@@ -76,7 +76,7 @@ internal sealed class BackupTurn(DeferredLoop loop, TimeSpan look)
                     await ends.CancelAsync();
                 }
 
-                await Task.Delay(look, ends.Token);
+                await Task.Delay(pollInterval, ends.Token);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)

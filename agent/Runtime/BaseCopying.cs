@@ -13,7 +13,7 @@ internal sealed class BaseCopying(
     BackupSettings settings, OpenBackups backups, AgentOptions options, MysqldSetup setup, MysqldHost host, BackupTurn turn,
     DeferredLoop loop, BackupConditions conditions, ILogger logger)
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan AfterFailures = TimeSpan.FromMinutes(15);
 
     /// <summary>How many copies may fail in a row before that is reported as a problem.</summary>
@@ -22,11 +22,11 @@ internal sealed class BaseCopying(
     /// <summary>In MiB per second. A clone reads and writes that much, which leaves most of the 125 MiB/s of a plain EBS volume.</summary>
     public const int UsualRate = 20;
 
-    private static readonly TimeSpan Count = TimeSpan.FromDays(1);
+    private static readonly TimeSpan CountInterval = TimeSpan.FromDays(1);
 
     private bool _cleared;
     private int _failures;
-    private int _looksInVain;
+    private int _failedChecks;
     private string _madeFor = "";
     private DateTimeOffset _counted;
 
@@ -37,19 +37,19 @@ internal sealed class BaseCopying(
     {
         while (!cancellation.IsCancellationRequested)
         {
-            var pause = Look;
+            var pause = CheckInterval;
             try
             {
-                await ClearAwayAsync(cancellation);
+                await RemoveLeftoversAsync(cancellation);
                 if (await IsDueAsync(cancellation) && Take())
                 {
                     await CopyAsync(onLeader: false, cancellation);
-                    pause = _failures > Tolerated ? AfterFailures : Look;
+                    pause = _failures > Tolerated ? AfterFailures : CheckInterval;
                 }
             }
             catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException)
             {
-                Failed(++_looksInVain > Tolerated, "copy-due", $"the agent cannot check whether a base copy is due: {e.Message}");
+                Failed(++_failedChecks > Tolerated, "copy-due", $"the agent cannot check whether a base copy is due: {e.Message}");
             }
             catch (OperationCanceledException)
             {
@@ -80,7 +80,7 @@ internal sealed class BaseCopying(
     /// <summary>
     /// Removes what a killed agent left, which is as large as the data. The next copy may be another node's, or be made in another folder.
     /// </summary>
-    private async Task ClearAwayAsync(CancellationToken cancellation)
+    private async Task RemoveLeftoversAsync(CancellationToken cancellation)
     {
         List<string> left = _cleared ? [] : [.. new[] { Scratch, ScratchIn(options.Data) }.Where(Directory.Exists)];
         if (left.Count == 0 || loop.View is not { Established: true } || backups.Vault is not { } vault
@@ -115,7 +115,7 @@ internal sealed class BaseCopying(
         {
             if (loop.View is { Established: true } other && Copier(other) is { } copier && copier != other.Self)
             {
-                InOrder(); // another node is responsible
+                ClearProblems(); // another node is responsible
             }
 
             return false;
@@ -123,14 +123,14 @@ internal sealed class BaseCopying(
 
         var ids = await BaseCopies.IdsAsync(vault, cancellation);
         var newest = BaseCopies.NewestOf(ids, DateTimeOffset.UtcNow);
-        conditions.Seen(known => known with { Copied = newest });
-        _looksInVain = 0;
-        conditions.Problem("copy-due", newest is { } last && DateTimeOffset.UtcNow - last > settings.Every * 2
+        conditions.Update(known => known with { Copied = newest });
+        _failedChecks = 0;
+        conditions.SetProblem("copy-due", newest is { } last && DateTimeOffset.UtcNow - last > settings.Every * 2
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"the newest base copy is from {last.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and the next one is overdue")
             : "");
-        if (newest is not null && DateTimeOffset.UtcNow - _counted > Count)
+        if (newest is not null && DateTimeOffset.UtcNow - _counted > CountInterval)
         {
             await CountAsync(vault, cancellation);
         }
@@ -138,7 +138,7 @@ internal sealed class BaseCopying(
         var isDue = IsDue(DateTimeOffset.UtcNow - newest, settings.Every, GapOf(view), _madeFor);
         if (!isDue)
         {
-            InOrder();
+            ClearProblems();
         }
 
         return isDue;
@@ -165,7 +165,7 @@ internal sealed class BaseCopying(
         {
             var onAws = settings.To.IsBucket && settings.S3.Endpoint?.Host.EndsWith(".amazonaws.com", StringComparison.Ordinal) != false;
             var stored = await StoredObjects.CountAsync(vault, onAws, _counted, cancellation);
-            conditions.Seen(known => known with { Stored = stored });
+            conditions.Update(known => known with { Stored = stored });
         }
         catch (BackupStorageException e)
         {
@@ -173,11 +173,11 @@ internal sealed class BaseCopying(
         }
     }
 
-    private void InOrder()
+    private void ClearProblems()
     {
-        (_failures, _looksInVain) = (0, 0);
-        conditions.Problem("copy", "");
-        conditions.Problem("copy-due", "");
+        (_failures, _failedChecks) = (0, 0);
+        conditions.SetProblem("copy", "");
+        conditions.SetProblem("copy-due", "");
     }
 
     /// <summary>
@@ -207,15 +207,15 @@ internal sealed class BaseCopying(
             var gap = GapOf(loop.View);
             _ = onLeader || loop.View is { Standalone: true } ? Task.CompletedTask : turn.EndWhenLeadingAsync(ends);
             var order = Order() with { ArchivedFrom = await ArchiveEnd.RequiredAsync(vault, loop.View?.Epoch ?? 0, ends.Token) };
-            var copy = await BaseCopier.RunAsync(order, vault, new Progress<CopyProgress>(p => turn.Tell(Describe(p))), ends.Token);
+            var copy = await BaseCopier.RunAsync(order, vault, new Progress<CopyProgress>(p => turn.Report(Describe(p))), ends.Token);
             var bytes = copy.Files.Sum(f => f.Length);
             BackupLog.Copied(logger, options.Name, bytes, (long)(copy.Ended - copy.Begun).TotalSeconds);
-            loop.PostSurely(new AccountsNoted(new Reason("backup-made", string.Create(
+            loop.PostOrWait(new AccountsNoted(new Reason("backup-made", string.Create(
                 CultureInfo.InvariantCulture,
                 $"a base copy of {options.Name} is complete: {bytes >> 20} MiB in {(copy.Ended - copy.Begun).TotalSeconds:0} s"))));
             _madeFor = gap;
-            InOrder();
-            conditions.Seen(known => known with { Copied = copy.Begun });
+            ClearProblems();
+            conditions.Update(known => known with { Copied = copy.Begun });
             var (copies, logs) = await Retirement.RunAsync(vault, settings.Keep, settings.Rule, DateTimeOffset.UtcNow, ends.Token);
             if (copies + logs > 0)
             {
@@ -245,11 +245,11 @@ internal sealed class BaseCopying(
     {
         if (lasts)
         {
-            conditions.Problem(part, why);
+            conditions.SetProblem(part, why);
         }
         else
         {
-            loop.PostSurely(new AccountsNoted(new Reason("backups", why)));
+            loop.PostOrWait(new AccountsNoted(new Reason("backups", why)));
         }
     }
 

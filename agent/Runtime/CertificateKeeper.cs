@@ -31,29 +31,29 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
 
     /// <summary>Updates the files, and returns their content. If that changes, mysqld has to read them again.</summary>
     /// <param name="server">The server whose client CA is included.</param>
-    public string Look(MysqldOptions server)
+    public string Refresh(MysqldOptions server)
     {
         lock (_gate)
         {
             var (now, ring) = (DateTimeOffset.UtcNow, Volatile.Read(ref _keys));
             string[] hosts = [.. Own(), .. members(), .. Named()];
             var text = DurableFile.Read(Files.CertificateFile) is { } bytes ? Encoding.UTF8.GetString(bytes) : "";
-            var there = _present?.Pem == text ? _present : MysqldCertificate.Parse(text);
-            var issuer = MysqldCertificate.IssuerFor(ring, there);
+            var current = _present?.Pem == text ? _present : MysqldCertificate.Parse(text);
+            var issuer = MysqldCertificate.IssuerFor(ring, current);
             // The CA file is written first. A mysqld that starts before the second file is written finds the old certificate's CA in it
             // too.
             var authorities = ring.AuthorityPem + ShownCertificate.AuthorityOfClients(server);
             _ = Directory.CreateDirectory(
                 Path.GetDirectoryName(Files.CertificateFile)!, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             Write(Files.AuthorityFile, authorities);
-            if (there?.Serves(issuer, hosts, now) != true)
+            if (current?.Serves(issuer, hosts, now) != true)
             {
-                there = MysqldCertificate.Mint(issuer, hosts, now);
-                Write(Files.CertificateFile, there.Pem);
+                current = MysqldCertificate.Mint(issuer, hosts, now);
+                Write(Files.CertificateFile, current.Pem);
             }
 
-            _present = there;
-            return authorities + there.Pem;
+            _present = current;
+            return authorities + current.Pem;
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
     private static void Write(string path, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
-        if (DurableFile.Read(path) is not { } there || !there.AsSpan().SequenceEqual(bytes))
+        if (DurableFile.Read(path) is not { } current || !current.AsSpan().SequenceEqual(bytes))
         {
             DurableFile.WriteAtomically(path, bytes, DurableFile.Private);
         }

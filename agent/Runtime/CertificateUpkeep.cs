@@ -20,9 +20,9 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
     private RunningMysqld? _on;
     private (DateTimeOffset Until, string Why) _refused;
 
-    public async Task<string> LookAsync()
+    public async Task<string> CheckAsync()
     {
-        var text = certificate.Look(setup.Options);
+        var text = certificate.Refresh(setup.Options);
         if (DateTimeOffset.UtcNow < _refused.Until)
         {
             return _refused.Why;
@@ -33,11 +33,11 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
             return certificate.Problem;
         }
 
-        var outcome = await ShowAsync();
+        var outcome = await LoadAsync();
         if (outcome is Outcome<bool>.Done { Value: var clusters })
         {
             (_shown, _on) = (text, running);
-            loop.PostSurely(new CertificateNoted(clusters ? MemberView.OfCluster : MemberView.OfOwner));
+            loop.PostOrWait(new CertificateNoted(clusters ? MemberView.OfCluster : MemberView.OfOwner));
         }
         else if (outcome is Outcome<bool>.Failed or Outcome<bool>.Refused)
         {
@@ -50,10 +50,10 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
     }
 
     /// <summary>The mysqld of an older agent still has the certificate that MySQL created; the cluster's replaces it.</summary>
-    private Task<Outcome<bool>> ShowAsync()
+    private Task<Outcome<bool>> LoadAsync()
     {
         var (files, agent) = (certificate.Files, setup.Accounts.Agent);
-        return ServerTls.ShowAsync(
+        return ServerTls.LoadAsync(
             new LocalServerAccess(setup.Options.Socket, agent.User, agent.Password),
             files.CertificateFile,
             files.AuthorityFile,

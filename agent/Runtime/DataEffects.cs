@@ -166,7 +166,7 @@ internal sealed class DataEffects(
         }
         finally
         {
-            mysqld.EndInOrder();
+            mysqld.ShutDown();
             exit = await mysqld.Exited;
         }
 
@@ -184,7 +184,7 @@ internal sealed class DataEffects(
         EffectLog.TakenOver(logger, Directory);
         return new EffectResult();
 
-        void Note(string note) => loop.PostSurely(new AccountsNoted(new Reason("adopt-note", PlainText.OneLine(note))));
+        void Note(string note) => loop.PostOrWait(new AccountsNoted(new Reason("adopt-note", PlainText.OneLine(note))));
     }
 
     /// <summary>Null: the clone is complete, and mysqld is down. Otherwise the reason.</summary>

@@ -14,19 +14,19 @@ internal sealed class DeferredLoop
     private NodeLoop? _loop;
     private NodeCore? _core;
 
-    public void Is(NodeLoop loop, NodeCore core)
+    public void Attach(NodeLoop loop, NodeCore core)
     {
         lock (_gate)
         {
             (_loop, _core) = (loop, core);
-            _early.ForEach(loop.PostSurely);
+            _early.ForEach(loop.PostOrWait);
             _early.Clear();
         }
     }
 
     public void Post(CoreInput input) => _loop?.Post(input);
 
-    public void PostSurely(CoreInput input)
+    public void PostOrWait(CoreInput input)
     {
         lock (_gate)
         {
@@ -37,7 +37,7 @@ internal sealed class DeferredLoop
             }
         }
 
-        _loop.PostSurely(input);
+        _loop.PostOrWait(input);
     }
 
     /// <summary>The latest view; null: there is none yet.</summary>

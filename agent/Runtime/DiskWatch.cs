@@ -12,7 +12,7 @@ internal static class DiskWatch
     private const long MiB = 1 << 20;
 
     /// <summary>With less than this, the disk counts as full.</summary>
-    private const long Least = 32 * MiB;
+    private const long MinFree = 32 * MiB;
 
     /// <summary>
     /// Once full, the disk counts as full until it has this much free space, so that the leader does not change again with each purged log.
@@ -27,9 +27,9 @@ internal static class DiskWatch
     public static void RequireRoom(string data)
     {
         var free = Free(data);
-        if (free < Least)
+        if (free < MinFree)
         {
-            throw new IOException($"{Sentence(data, free)}; a start needs {Least / MiB} MiB");
+            throw new IOException($"{Sentence(data, free)}; a start needs {MinFree / MiB} MiB");
         }
     }
 
@@ -48,7 +48,7 @@ internal static class DiskWatch
     }
 
     /// <summary>Returns when there is room again.</summary>
-    public static async Task UntilRoomAsync(string data, CancellationToken cancellation)
+    public static async Task WaitForSpaceAsync(string data, CancellationToken cancellation)
     {
         do
         {
@@ -60,19 +60,19 @@ internal static class DiskWatch
     /// <summary>Reports each change, until cancelled.</summary>
     /// <param name="free">Returns the free bytes of the data's disk.</param>
     public static Task WatchAsync(
-        string data, Func<string, long> free, Action<DiskNoted> tell, ILogger logger, CancellationToken cancellation)
+        string data, Func<string, long> free, Action<DiskNoted> report, ILogger logger, CancellationToken cancellation)
     {
         var (full, least) = (false, long.MaxValue);
-        return Watching.UntilCancelledAsync($"the free space on the disk of {data}", Every, Look, logger, cancellation);
+        return Watching.UntilCancelledAsync($"the free space on the disk of {data}", Every, Check, logger, cancellation);
 
-        void Look()
+        void Check()
         {
             var now = free(data);
             least = Math.Min(least, now);
-            if (full ? now >= Enough : now < Least)
+            if (full ? now >= Enough : now < MinFree)
             {
                 full = !full;
-                tell(new DiskNoted(full ? Sentence(data, now) : "", RanOut: least < MiB));
+                report(new DiskNoted(full ? Sentence(data, now) : "", RanOut: least < MiB));
                 least = full ? least : long.MaxValue;
             }
         }

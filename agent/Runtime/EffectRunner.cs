@@ -30,7 +30,7 @@ internal sealed class EffectRunner : IAsyncDisposable
     {
         (_options, _loop, _logger) = (options, loop, logger);
         _setup = new MysqldSetup(options, self, local, certificate, why => EffectLog.CertificateNotKept(logger, why));
-        var look = new ServerLook(options, _setup.Options.Socket, loop);
+        var look = new ServerProbe(options, _setup.Options.Socket, loop);
         _host = new MysqldHost(options, _setup, look, loop, logger);
         _ownership = new DataOwnership(options, self);
         _data = new DataEffects(options, self, _setup, _host, _ownership, local, loop, logger);
@@ -121,7 +121,7 @@ internal sealed class EffectRunner : IAsyncDisposable
                 result = EffectResults.Failed("effect-broke", e.Message);
             }
 
-            _loop.PostSurely(new EffectDone(effect.Id, result));
+            _loop.PostOrWait(new EffectDone(effect.Id, result));
         });
     }
 
@@ -199,7 +199,7 @@ internal sealed class EffectRunner : IAsyncDisposable
     private async Task<EffectResult> MeasureAsync(MeasureReach measure)
     {
         var answers = await Task.WhenAll(measure.Others.Select(async other =>
-            (other.Id, Reached: await Greeting.ComesAsync(
+            (other.Id, Reached: await Greeting.WaitAsync(
                 _options.Listen, other.Address.Host, other.Address.MysqlPort, measure.Deadline, _host.AgentEnded))));
         return new EffectResult { Reached = [.. answers.Where(a => a.Reached).Select(a => a.Id)] };
     }

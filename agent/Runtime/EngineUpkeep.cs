@@ -15,7 +15,7 @@ internal sealed class EngineUpkeep(string dataDirectory, DeferredLoop loop)
     private readonly EngineLog _log = new(dataDirectory);
     private (LocalServer? Server, long Warnings) _seen;
 
-    public async Task<string> LookAsync(LocalServer server, CancellationToken life)
+    public async Task<string> CheckAsync(LocalServer server, CancellationToken life)
     {
         if (await server.CountDefinitionWarningsAsync(life) is not Outcome<long>.Done { Value: var warnings })
         {
@@ -30,9 +30,9 @@ internal sealed class EngineUpkeep(string dataDirectory, DeferredLoop loop)
         }
 
         _seen = (server, warnings);
-        foreach (var some in _log.ReadOn(life).Distinct().Chunk(ListedAtOnce))
+        foreach (var some in _log.ReadNew(life).Distinct().Chunk(ListedAtOnce))
         {
-            loop.PostSurely(new AccountsNoted(new Reason(
+            loop.PostOrWait(new AccountsNoted(new Reason(
                 "engine-replaced",
                 "these tables were created with InnoDB instead of the requested engine: "
                 + string.Join(", ", some.Select(t => $"{t.Table} ({t.Engine})")))));

@@ -7,11 +7,11 @@ namespace MySqlHa.Runtime;
 /// agent starts, so a reader can continue after a restart.
 /// </summary>
 /// <param name="firstId">The first id; positive.</param>
-/// <param name="most">How many events are kept.</param>
-internal sealed class EventHistory(long firstId, int most = 1000) : IEventSource
+/// <param name="capacity">How many events are kept.</param>
+internal sealed class EventHistory(long firstId, int capacity = 1000) : IEventSource
 {
     private readonly Lock _gate = new();
-    private readonly Queue<ClusterEvent> _kept = new(most);
+    private readonly Queue<ClusterEvent> _kept = new(capacity);
     private long _nextId = firstId;
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -22,7 +22,7 @@ internal sealed class EventHistory(long firstId, int most = 1000) : IEventSource
         {
             foreach (var one in events)
             {
-                if (_kept.Count == most)
+                if (_kept.Count == capacity)
                 {
                     _ = _kept.Dequeue();
                 }

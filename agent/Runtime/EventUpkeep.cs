@@ -11,7 +11,7 @@ internal sealed class EventUpkeep(string mysqld)
     private bool _leftGarbage;
 
     /// <summary>Errors are reported when the next leader enables events, and tried again here.</summary>
-    public async Task<string> LookAsync(LocalServer server, CancellationToken life)
+    public async Task<string> CheckAsync(LocalServer server, CancellationToken life)
     {
         if (_leftGarbage)
         {

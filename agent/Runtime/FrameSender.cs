@@ -17,10 +17,10 @@ internal sealed class FrameSender(ILogger logger)
     private const int QuietMinutes = 10;
 
     private readonly ConcurrentDictionary<NodeId, bool> _unpacks = [];
-    private readonly Dictionary<NodeId, Instant> _told = [];
+    private readonly Dictionary<NodeId, Instant> _loggedAt = [];
 
     /// <summary>Learns from a node's report which encodings it can read. Thread-safe.</summary>
-    public void Heard(NodeId from, PeerMessage message)
+    public void OnReceived(NodeId from, PeerMessage message)
     {
         if (message is ReportFrame { Report: var report } && report.Node == from)
         {
@@ -37,7 +37,7 @@ internal sealed class FrameSender(ILogger logger)
             try
             {
                 (plain, packed, last) = ReferenceEquals(message, last) ? (plain, packed, last) : (PeerCodec.Encode(message), null, message);
-                var bytes = plain.Length > PeerCodec.MostBytes || (plain.Length > PeerCodec.WorthPacking && _unpacks.GetValueOrDefault(to))
+                var bytes = plain.Length > PeerCodec.MaxBytes || (plain.Length > PeerCodec.WorthPacking && _unpacks.GetValueOrDefault(to))
                     ? packed ??= PeerCodec.Pack(plain)
                     : plain;
                 if (urgent && plain.Length <= RingTransport.MaxDatagram)
@@ -49,17 +49,17 @@ internal sealed class FrameSender(ILogger logger)
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                Tell(to, $"{message.GetType().Name}: {e.Message}");
+                LogFailure(to, $"{message.GetType().Name}: {e.Message}");
             }
         }
     }
 
-    private void Tell(NodeId to, string why)
+    private void LogFailure(NodeId to, string why)
     {
         var now = BootClock.Now;
-        if (!_told.TryGetValue(to, out var at) || now - at > TimeSpan.FromMinutes(QuietMinutes))
+        if (!_loggedAt.TryGetValue(to, out var at) || now - at > TimeSpan.FromMinutes(QuietMinutes))
         {
-            _told[to] = now;
+            _loggedAt[to] = now;
             NodeLog.FrameNotSent(logger, to.Short, why, QuietMinutes);
         }
     }

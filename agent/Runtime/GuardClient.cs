@@ -37,12 +37,12 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
     /// <summary>
     /// True when the guard can kill the mysqld of the last order and knows its deadline; false if it does not answer in time.
     /// </summary>
-    public async Task<bool> KnowsAsync(CancellationToken timeout)
+    public async Task<bool> ConfirmAsync(CancellationToken timeout)
     {
         var order = _last;
         while (order is not null && !timeout.IsCancellationRequested)
         {
-            if (Sign()?.Covers(order) == true)
+            if (ReadStatus()?.Covers(order) == true)
             {
                 return true;
             }
@@ -58,22 +58,22 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
     public Task WatchAsync(NodeLoop loop, CancellationToken cancellation)
     {
         var missing = false;
-        return Watching.UntilCancelledAsync("the guard of this node", timing.Heartbeat, Look, logger, cancellation);
+        return Watching.UntilCancelledAsync("the guard of this node", timing.Heartbeat, Check, logger, cancellation);
 
-        void Look()
+        void Check()
         {
             var now = BootClock.Now;
-            var sign = Sign();
+            var sign = ReadStatus();
             var silence = Silence(now, sign);
             if (!HasAnswered(sign))
             {
-                See(sign, silence, now);
+                Supervise(sign, silence, now);
             }
 
             if (missing != GuardWatch.IsMissing(silence, timing))
             {
                 missing = !missing;
-                loop.PostSurely(new GuardNoted(missing ? $"the guard of this node is missing: {Whose}" : ""));
+                loop.PostOrWait(new GuardNoted(missing ? $"the guard of this node is missing: {MissingReason}" : ""));
             }
         }
     }
@@ -84,9 +84,9 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         _signs.Dispose();
     }
 
-    private string Whose => own ? $"the agent cannot keep one running; see {log}" : "its service does not run (mysqlha guard)";
+    private string MissingReason => own ? $"the agent cannot keep one running; see {log}" : "its service does not run (mysqlha guard)";
 
-    private GuardStatus? Sign() => GuardStatus.Parse(_signs.Read(), BootClock.BootId);
+    private GuardStatus? ReadStatus() => GuardStatus.Parse(_signs.Read(), BootClock.BootId);
 
     /// <summary>
     /// Counted from the first order without an answer, not from the last answer, because a frozen agent has written no orders meanwhile.
@@ -107,21 +107,21 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
     /// <summary>A guard that has answered the last order was running then, and there is no other child that could have ended.</summary>
     private bool HasAnswered(GuardStatus? sign) => sign is not null && sign.At >= _last?.At && (_child == 0 || _child == sign.Guard.Pid);
 
-    private void See(GuardStatus? sign, TimeSpan silence, Instant now)
+    private void Supervise(GuardStatus? sign, TimeSpan silence, Instant now)
     {
-        if (_child > 0 && !ProcessName.Of(_child).Lives)
+        if (_child > 0 && !ProcessName.Of(_child).IsAlive)
         {
             _ = LinuxProcess.Reap(_child);
             _child = 0;
         }
 
-        switch (GuardWatch.Care(silence, sign?.Guard.Lives == true, own, now - _startedAt, timing))
+        switch (GuardWatch.Decide(silence, sign?.Guard.IsAlive == true, own, now - _startedAt, timing))
         {
-            case GuardCare.Kill:
+            case GuardAction.Kill:
                 GuardLog.Silent(logger, sign!.Guard.Pid);
                 Kill(sign.Guard);
                 break;
-            case GuardCare.Start:
+            case GuardAction.Start:
                 _startedAt = now;
                 Start();
                 break;
@@ -147,7 +147,7 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
         var handle = LinuxProcess.Open(process.Pid);
         if (handle >= 0)
         {
-            if (process.Lives)
+            if (process.IsAlive)
             {
                 LinuxProcess.Kill(handle);
             }

@@ -22,10 +22,10 @@ internal sealed class LogArchiving(
     private static readonly TimeSpan Late = TimeSpan.FromSeconds(10);
 
     /// <summary>How often to check whether a base copy contains what the archived log lacks.</summary>
-    private static readonly TimeSpan GapLook = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan GapInterval = TimeSpan.FromSeconds(20);
 
     /// <summary>How often to check whether another cluster archives to the same place.</summary>
-    private static readonly TimeSpan OthersLook = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan OthersInterval = TimeSpan.FromSeconds(20);
 
     private ExecutedTransactions? _executed;
     private LogArchiver? _archiver;
@@ -34,8 +34,8 @@ internal sealed class LogArchiving(
     private DateTimeOffset _since;
     private string _problem = "";
     private string _gap = "";
-    private DateTimeOffset _gapLook;
-    private DateTimeOffset _othersLook;
+    private DateTimeOffset _gapCheckedAt;
+    private DateTimeOffset _othersCheckedAt;
     private DateTimeOffset _seen;
 
     /// <summary>Runs until cancelled.</summary>
@@ -44,14 +44,14 @@ internal sealed class LogArchiving(
         var pause = Every;
         while (!cancellation.IsCancellationRequested)
         {
-            var round = Task.Run(() => ProblemAsync(cancellation), CancellationToken.None);
+            var round = Task.Run(() => TryArchiveAsync(cancellation), CancellationToken.None);
             while (await Task.WhenAny(round, Task.Delay(Every, CancellationToken.None)) != round)
             {
-                TellIfLate(); // a call to a bucket takes half a minute to fail, and one to a folder may hang for ever
+                ReportIfLate(); // a call to a bucket takes half a minute to fail, and one to a folder may hang for ever
             }
 
             var why = await round;
-            Tell(why);
+            Report(why);
             pause = why.Length == 0 ? Every : pause * 2 < LongestPause ? pause * 2 : LongestPause;
             await Task.Delay(pause, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -59,7 +59,7 @@ internal sealed class LogArchiving(
 
     public ValueTask DisposeAsync() => _executed?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private async Task<string> ProblemAsync(CancellationToken cancellation)
+    private async Task<string> TryArchiveAsync(CancellationToken cancellation)
     {
         try
         {
@@ -86,9 +86,9 @@ internal sealed class LogArchiving(
         if (epoch == 0 || backups.Vault is not { } vault)
         {
             (_archiver, _since) = (null, DateTimeOffset.UtcNow);
-            TellGap("");
-            conditions.Problem("others", "");
-            TellWanted(0, Model.GtidSet.Empty);
+            ReportGap("");
+            conditions.SetProblem("others", "");
+            ReportWanted(0, Model.GtidSet.Empty);
             return "";
         }
 
@@ -118,7 +118,7 @@ internal sealed class LogArchiving(
         }
 
         await _archiver.ArchiveAsync(transactions, read, cancellation);
-        TellWanted(epoch, _archiver.Wanted);
+        ReportWanted(epoch, _archiver.Wanted);
         if (!_archiver.Wanted.IsEmpty)
         {
             return "this node was cloned recently, and waits for other nodes to supply the transactions that its log lacks";
@@ -128,11 +128,11 @@ internal sealed class LogArchiving(
         if (read - _seen >= Late)
         {
             _seen = read;
-            conditions.Seen(known => known with { ArchivedUntil = read });
+            conditions.Update(known => known with { ArchivedUntil = read });
         }
 
-        await LookAfterGapAsync(vault, _archiver, cancellation);
-        await LookForOthersAsync(vault, cancellation);
+        await CheckGapAsync(vault, _archiver, cancellation);
+        await CheckOtherClustersAsync(vault, cancellation);
         return "";
     }
 
@@ -140,13 +140,13 @@ internal sealed class LogArchiving(
     /// Machines that are copied with their data form a cluster with the same id. Its first leader opens a later epoch, and nothing that
     /// this node archives after that can be restored.
     /// </summary>
-    private async Task LookForOthersAsync(BackupVault vault, CancellationToken cancellation)
+    private async Task CheckOtherClustersAsync(BackupVault vault, CancellationToken cancellation)
     {
-        if (DateTimeOffset.UtcNow - _othersLook >= OthersLook)
+        if (DateTimeOffset.UtcNow - _othersCheckedAt >= OthersInterval)
         {
-            _othersLook = DateTimeOffset.UtcNow;
-            var others = await ArchiveEnd.IsPassedAsync(vault, _epoch, cancellation) && EpochNow() == _epoch;
-            conditions.Problem("others", others
+            _othersCheckedAt = DateTimeOffset.UtcNow;
+            var others = await ArchiveEnd.HasLaterEpochAsync(vault, _epoch, cancellation) && EpochNow() == _epoch;
+            conditions.SetProblem("others", others
                 ? $"another cluster with this one's id archives to {vault.Place} too, and they corrupt each other's backups:"
                     + " give each of them a new 'backup.to'"
                 : "");
@@ -154,32 +154,32 @@ internal sealed class LogArchiving(
     }
 
     /// <summary>Other members see this in the node's reports.</summary>
-    private void TellWanted(long epoch, Model.GtidSet wanted) =>
-        conditions.Seen(known => known with { Wanted = wanted.IsEmpty ? null : new Model.WantedLog(epoch, wanted) });
+    private void ReportWanted(long epoch, Model.GtidSet wanted) =>
+        conditions.Update(known => known with { Wanted = wanted.IsEmpty ? null : new Model.WantedLog(epoch, wanted) });
 
     /// <summary>
     /// Transactions that could not be archived are reported until a base copy contains them. The follower that makes copies makes one for
     /// that.
     /// </summary>
-    private async Task LookAfterGapAsync(BackupVault vault, LogArchiver archiver, CancellationToken cancellation)
+    private async Task CheckGapAsync(BackupVault vault, LogArchiver archiver, CancellationToken cancellation)
     {
-        if (!archiver.Missing.IsEmpty && DateTimeOffset.UtcNow - _gapLook >= GapLook)
+        if (!archiver.Missing.IsEmpty && DateTimeOffset.UtcNow - _gapCheckedAt >= GapInterval)
         {
-            _gapLook = DateTimeOffset.UtcNow;
+            _gapCheckedAt = DateTimeOffset.UtcNow;
             var ids = await BaseCopies.IdsAsync(vault, cancellation);
             if (BaseCopies.NewestOf(ids, DateTimeOffset.UtcNow) is { } newest
                 && await BaseCopies.ReadAsync(vault, ids.Last(id => BaseCopies.TimeOf(id) == newest), cancellation) is { } copy)
             {
-                archiver.Copied(copy.Transactions);
+                archiver.MarkCopied(copy.Transactions);
             }
         }
 
-        TellGap(archiver.Missing.IsEmpty ? ""
+        ReportGap(archiver.Missing.IsEmpty ? ""
             : $"the archived log lacks transactions that no node has in a log any more: {RestorePlanner.Shortened(archiver.Missing)}. "
             + "Moments from then to the next base copy cannot be restored; a follower makes that copy now");
     }
 
-    private void TellGap(string gap)
+    private void ReportGap(string gap)
     {
         if (gap.Length > 0 && gap != _gap)
         {
@@ -187,7 +187,7 @@ internal sealed class LogArchiving(
         }
 
         _gap = gap;
-        conditions.Gap(gap);
+        conditions.SetGap(gap);
     }
 
     /// <summary>The epoch that this node archives; 0: none.</summary>
@@ -195,7 +195,7 @@ internal sealed class LogArchiving(
         ? ArchiveGate.EpochOf(view.Self, view.EpochOpen ? view.Leader : null, view.Epoch, view.Established, loop.LeaseRuns())
         : 0;
 
-    private void Tell(string why)
+    private void Report(string why)
     {
         if (why.Length > 0 && why != _problem)
         {
@@ -203,14 +203,14 @@ internal sealed class LogArchiving(
         }
 
         _problem = why;
-        TellIfLate();
+        ReportIfLate();
     }
 
-    private void TellIfLate()
+    private void ReportIfLate()
     {
         var late = (_problem.Length > 0 || _archiver is not null) && DateTimeOffset.UtcNow - _since > Late;
         var why = _problem.Length > 0 ? _problem : "the storage is slow, does not answer, or cannot keep up with the commits";
-        conditions.Problem("log", !late ? "" : string.Create(
+        conditions.SetProblem("log", !late ? "" : string.Create(
             CultureInfo.InvariantCulture,
             $"nothing that was committed since {_since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC is archived: {why}"));
     }

@@ -7,7 +7,7 @@ namespace MySqlHa.Runtime;
 /// <summary>While this node follows: archives transactions for the leader that the leader's own log lacks.</summary>
 internal sealed class LogFilling(OpenBackups backups, string dataDirectory, DeferredLoop loop, ILogger logger)
 {
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a lagging member may catch up before it supplies the transactions that it has. The leader waits longer.</summary>
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(30);
@@ -23,7 +23,7 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, Defe
         {
             try
             {
-                await LookAsync(cancellation);
+                await SupplyAsync(cancellation);
             }
             catch (Exception e) when (e is BackupStorageException or BackupConflictException or BackupKeyException
                 or Supervision.SupervisionException or IOException or UnauthorizedAccessException)
@@ -35,11 +35,11 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, Defe
                 return;
             }
 
-            await Task.Delay(Look, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(CheckInterval, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task LookAsync(CancellationToken cancellation)
+    private async Task SupplyAsync(CancellationToken cancellation)
     {
         if (loop.View is not { Backups.Wanted: { } wanted } view || wanted.Epoch != view.Epoch || view.Leader == view.Self
             || wanted.Equals(_given)

@@ -7,7 +7,7 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Owns this node's mysqld process, from its start or adoption until it ends, and the connection to it.</summary>
-internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, ServerLook look, DeferredLoop loop, ILogger logger)
+internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, ServerProbe probe, DeferredLoop loop, ILogger logger)
     : IAsyncDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
@@ -56,7 +56,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     /// </summary>
     public void Adopt(RunningMysqld running)
     {
-        var server = Hold(running);
+        var server = Track(running);
         _justAdopted = server;
         Adopted = Task.Run(async () =>
         {
@@ -71,12 +71,12 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     /// </summary>
     public async Task<EffectResult> ProbeAsync(LocalServer server, CancellationToken life)
     {
-        var seen = await look.LookAsync(server, Running?.Pid ?? 0, life);
+        var seen = await probe.ReadAsync(server, Running?.Pid ?? 0, life);
         if (seen.Status is { } status && Interlocked.Exchange(ref _justAdopted, null) == server
             && status is { Writable: false, OfflineMode: true, ApplierRunning: false })
         {
             var removal = RemoveUnownedFoldersAsync(server, EffectResults.Within(StartTimeout, life));
-            await look.WaitAsync(removal, seen.MysqldPid, life);
+            await probe.WaitAsync(removal, seen.MysqldPid, life);
             await removal;
         }
 
@@ -106,7 +106,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         try
         {
             var running = await StartedOrFoundAsync(timeout.Token);
-            var server = Hold(running);
+            var server = Track(running);
             var lockTaken = await server.TakeLockAsync(timeout.Token);
             if (lockTaken is not Outcome<Nothing>.Done)
             {
@@ -118,7 +118,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             await RemoveUnownedFoldersAsync(server, timeout.Token);
             ClientFile.Write(options.ClientFile, setup.Accounts.Application);
             ClientFile.Write(options.ElectionFile, setup.Accounts.Election);
-            return await look.LookAsync(server, running.Pid, timeout.Token) with { MysqldPid = running.Pid };
+            return await probe.ReadAsync(server, running.Pid, timeout.Token) with { MysqldPid = running.Pid };
         }
         catch (SupervisionException e) when (e.Error == SupervisionError.ExitedDuringStart && !_startUnwanted)
         {
@@ -165,7 +165,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
         if (running is null)
         {
-            loop.PostSurely(new MysqldExited("it did not run"));
+            loop.PostOrWait(new MysqldExited("it did not run"));
         }
         else
         {
@@ -204,7 +204,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     }
 
     /// <summary>Watches a running mysqld, and notifies the loop when it ends.</summary>
-    private LocalServer Hold(RunningMysqld running)
+    private LocalServer Track(RunningMysqld running)
     {
         var agent = setup.Accounts.Agent;
         lock (_gate)
@@ -238,7 +238,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
         if (!expected)
         {
-            loop.PostSurely(new MysqldExited(report.Sentence));
+            loop.PostOrWait(new MysqldExited(report.Sentence));
         }
 
         _ = server?.DisposeAsync().AsTask();

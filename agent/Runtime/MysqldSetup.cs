@@ -50,7 +50,7 @@ internal sealed class MysqldSetup(
         && int.TryParse(text, out var set) ? set : null;
 
     /// <summary>The accounts that a leader's server has to have.</summary>
-    public AccountOrder AccountsToBe(DeferredLoop loop) => new(
+    public AccountOrder WantedAccounts(DeferredLoop loop) => new(
         Accounts.All(self),
         OwnsRoot: !loop.BeganWithData(),
         TrustsCreators: WithCluster().Settings.Keys.All(k => Configuration.MysqldSettings.Bare(k) != TrustsCreators),
@@ -84,7 +84,7 @@ internal sealed class MysqldSetup(
     {
         try
         {
-            _ = certificate.Look(wanted);
+            _ = certificate.Refresh(wanted);
             return wanted with { Certificate = certificate.Files };
         }
         catch (Exception e) when (e is StorageException or IOException or UnauthorizedAccessException)

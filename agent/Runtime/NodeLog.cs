@@ -18,7 +18,7 @@ internal static partial class NodeLog
     public static partial void FrameDropped(ILogger logger, string peer, string why);
 
     [LoggerMessage(4003, LogLevel.Critical, "{Why}: the agent stops, because it must not continue without storing its state")]
-    public static partial void CannotKeep(ILogger logger, string why);
+    public static partial void CannotPersist(ILogger logger, string why);
 
     [LoggerMessage(4004, LogLevel.Critical,
         "An internal error stops the agent; mysqld keeps running, and if it leads, the guard kills it when its lease expires.")]
@@ -49,7 +49,7 @@ internal static partial class NodeLog
     public static partial void NotPurged(ILogger logger, string why);
 
     [LoggerMessage(4011, LogLevel.Error, "The agent could not check {What}, and tries again: {Why}")]
-    public static partial void LookFailed(ILogger logger, string what, string why);
+    public static partial void CheckFailed(ILogger logger, string what, string why);
 
     [LoggerMessage(4012, LogLevel.Error,
         "A message to {Peer} was not sent, and this node continues: {Why}; not logged again for {Minutes} minutes")]

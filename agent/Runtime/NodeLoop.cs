@@ -116,7 +116,7 @@ internal sealed class NodeLoop : IRingReceiver
     /// <summary>
     /// Adds an input that must not be lost, such as the result of an effect: it waits for room, where a message would be dropped.
     /// </summary>
-    public void PostSurely(CoreInput input) => _inbox.Add(input);
+    public void PostOrWait(CoreInput input) => _inbox.Add(input);
 
     /// <param name="refused">Why the request is already refused; null: it is not.</param>
     public async Task<OperatorAnswer> AskAsync(OperatorRequest request, Caller caller, Reason? refused, CancellationToken cancellation)
@@ -126,7 +126,7 @@ internal sealed class NodeLoop : IRingReceiver
         _calls[call] = answer;
         try
         {
-            PostSurely(new OperatorCalled(call, request, caller, refused));
+            PostOrWait(new OperatorCalled(call, request, caller, refused));
             return await answer.Task.WaitAsync(cancellation);
         }
         finally
@@ -145,7 +145,7 @@ internal sealed class NodeLoop : IRingReceiver
             }
             else if (!_copies.IsExpected(BootClock.Now, from, asDatagram: true, payload.Span)
                 && PeerCodec.DecodeUrgent(payload.Span) is var message
-                && !_copies.IsOne(BootClock.Now, from, asDatagram: true, payload.Span))
+                && !_copies.IsDuplicate(BootClock.Now, from, asDatagram: true, payload.Span))
             {
                 Post(new FrameReceived(from, message));
             }
@@ -166,8 +166,8 @@ internal sealed class NodeLoop : IRingReceiver
         try
         {
             var message = PeerCodec.Decode(payload.Span);
-            _frames.Heard(from, message);
-            if (!Urgency.Of(message) || !_copies.IsOne(BootClock.Now, from, asDatagram: false, payload.Span))
+            _frames.OnReceived(from, message);
+            if (!Urgency.Of(message) || !_copies.IsDuplicate(BootClock.Now, from, asDatagram: false, payload.Span))
             {
                 Post(new FrameReceived(from, message));
             }
@@ -200,7 +200,7 @@ internal sealed class NodeLoop : IRingReceiver
             }
             catch (Exception e) when (e is StorageException or IOException or UnauthorizedAccessException)
             {
-                NodeLog.CannotKeep(_logger, e.Message);
+                NodeLog.CannotPersist(_logger, e.Message);
                 EndedByFullDisk = DiskWatch.IsFull(e);
                 if (_core.MysqldMayBeWritable)
                 {
@@ -230,7 +230,7 @@ internal sealed class NodeLoop : IRingReceiver
             Effects.Begin(promote, kept.Task);
         }
 
-        Keep(output);
+        Persist(output);
         _ = Interlocked.Exchange(ref _leaseUntil, output.LeaseUntil.Micros);
         _lease.Write(output.LeaseUntil);
         _guard.Order(Effects!.Running, output.FenceAt);
@@ -255,7 +255,7 @@ internal sealed class NodeLoop : IRingReceiver
 
         if (output.Events.Length > 0 || output.Effects.Length > 0 || output.Replies.Length > 0)
         {
-            Outdate();
+            InvalidateView();
         }
 
         foreach (var reply in output.Replies)
@@ -268,12 +268,12 @@ internal sealed class NodeLoop : IRingReceiver
 
         if (output.Events.Length > 0)
         {
-            Tell(output.Events);
+            PublishEvents(output.Events);
         }
 
         _announced.Write(_core.AppliedIndex);
         _ = Interlocked.Exchange(ref _steppedAt, BootClock.Now.Micros);
-        Show();
+        PublishView();
         var took = BootClock.Now - began;
         if (took > TimeSpan.FromMilliseconds(200))
         {
@@ -281,7 +281,7 @@ internal sealed class NodeLoop : IRingReceiver
         }
     }
 
-    private void Tell(ImmutableArray<ClusterEvent> events)
+    private void PublishEvents(ImmutableArray<ClusterEvent> events)
     {
         _events.Add(
             DateTimeOffset.UtcNow, events.Select(e => e.Scope == EventScope.Node && e.Node is null ? e with { Node = _view.Self } : e));
@@ -291,7 +291,7 @@ internal sealed class NodeLoop : IRingReceiver
         }
     }
 
-    private void Keep(CoreOutput output)
+    private void Persist(CoreOutput output)
     {
         foreach (var save in output.RaftSaves)
         {
@@ -306,7 +306,7 @@ internal sealed class NodeLoop : IRingReceiver
     }
 
     /// <summary>Discards the cached view, so that a reader that was notified of a change sees it.</summary>
-    private void Outdate()
+    private void InvalidateView()
     {
         lock (_viewGate)
         {
@@ -314,7 +314,7 @@ internal sealed class NodeLoop : IRingReceiver
         }
     }
 
-    private void Show()
+    private void PublishView()
     {
         if (!_viewWanted)
         {
@@ -368,7 +368,7 @@ internal sealed class NodeLoop : IRingReceiver
         }
         catch (Exception e) when (e is StorageException or IOException)
         {
-            NodeLog.CannotKeep(_logger, e.Message);
+            NodeLog.CannotPersist(_logger, e.Message);
         }
 
         _inbox.Close();

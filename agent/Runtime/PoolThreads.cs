@@ -7,12 +7,12 @@ namespace MySqlHa.Runtime;
 internal static class PoolThreads
 {
     /// <summary>More than can be blocked at once: a restore and a backup folder that hangs take four each, other jobs one.</summary>
-    private const int AtOnce = 32;
+    private const int MinThreads = 32;
 
     /// <summary>Lets the pool add threads without delay. It creates them only when they are needed.</summary>
     public static void AllowBlocking()
     {
         ThreadPool.GetMinThreads(out var workers, out var others);
-        _ = ThreadPool.SetMinThreads(Math.Max(workers, AtOnce), others);
+        _ = ThreadPool.SetMinThreads(Math.Max(workers, MinThreads), others);
     }
 }

@@ -14,15 +14,15 @@ internal sealed class RingKeyWatch(string path, RingKeys keys, Action<RingKeys> 
 {
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(1);
     private string _text = "";
-    private RingKeysNoted? _told;
+    private RingKeysNoted? _reported;
 
     /// <summary>The keys in force.</summary>
     public RingKeys Keys { get; private set; } = keys;
 
     public Task WatchAsync(ILogger logger, CancellationToken stopping) =>
-        Watching.UntilCancelledAsync("the file of the ring's keys", ProbeInterval, Look, logger, stopping);
+        Watching.UntilCancelledAsync("the file of the ring's keys", ProbeInterval, Check, logger, stopping);
 
-    public void Look()
+    public void Check()
     {
         var problem = "";
         try
@@ -46,9 +46,9 @@ internal sealed class RingKeyWatch(string path, RingKeys keys, Action<RingKeys> 
         }
 
         var now = new RingKeysNoted(Keys.Fingerprints, problem);
-        if (_told is null || now.Problem != _told.Problem || !now.Fingerprints.SequenceEqual(_told.Fingerprints))
+        if (_reported is null || now.Problem != _reported.Problem || !now.Fingerprints.SequenceEqual(_reported.Fingerprints))
         {
-            _told = now;
+            _reported = now;
             note(now);
         }
     }

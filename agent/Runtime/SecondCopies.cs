@@ -11,7 +11,7 @@ internal sealed class SecondCopies
     /// <summary>A copy that comes later is handled like a new message. That is harmless, and only costs the work.</summary>
     public static readonly TimeSpan Within = TimeSpan.FromMilliseconds(50);
 
-    private const int MostKept = 64;
+    private const int MaxKept = 64;
     private readonly Lock _gate = new();
     private readonly List<(NodeId From, bool AsDatagram, Instant At, byte[] Bytes)> _first = [];
 
@@ -19,7 +19,7 @@ internal sealed class SecondCopies
     /// Whether the same bytes of the same node have just arrived the other way. Each first copy hides one second copy at most, so a message
     /// that is sent again is handled again.
     /// </summary>
-    public bool IsOne(Instant now, NodeId from, bool asDatagram, ReadOnlySpan<byte> bytes)
+    public bool IsDuplicate(Instant now, NodeId from, bool asDatagram, ReadOnlySpan<byte> bytes)
     {
         lock (_gate)
         {
@@ -38,7 +38,7 @@ internal sealed class SecondCopies
     {
         lock (_gate)
         {
-            while (_first.Count > 0 && (now - _first[0].At > Within || _first.Count >= MostKept))
+            while (_first.Count > 0 && (now - _first[0].At > Within || _first.Count >= MaxKept))
             {
                 _first.RemoveAt(0);
             }

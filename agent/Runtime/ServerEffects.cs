@@ -11,13 +11,13 @@ namespace MySqlHa.Runtime;
 
 /// <summary>Effects on the running server. Before a statement that makes it writable, the lease is read once more.</summary>
 internal sealed class ServerEffects(
-    AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, ServerLook look, DeferredLoop loop, GuardClient guard,
+    AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, ServerProbe prober, DeferredLoop loop, GuardClient guard,
     BackupKeeper backups)
 {
     /// <summary>
     /// How many errant transactions are committed at a time. Each waits for its acknowledgement, and the next status query names the rest.
     /// </summary>
-    private const int TakenAtOnce = 200;
+    private const int ErrantBatchSize = 200;
 
     private const long WorthRotating = 16 << 20;
     private const long SlowToSearch = 1 << 20;
@@ -35,12 +35,12 @@ internal sealed class ServerEffects(
         FollowSource follow => await FollowAsync(server, follow, life),
         PromoteServer promote => await PromoteAsync(server, promote, kept, life),
         DemoteServer demote => await DemoteAsync(server, demote, life),
-        DropRelayLog => await ThenLookAsync(server, await server.DropRelayLogAsync(Within(Lease * 5, life)), life),
-        StartApplier => await ThenLookAsync(server, await server.StartApplierAsync(Within(Lease * 5, life)), life),
-        LookAtClients clients => await ClientsAsync(server, clients, life),
+        DropRelayLog => await WithStatusAsync(server, await server.DropRelayLogAsync(Within(Lease * 5, life)), life),
+        StartApplier => await WithStatusAsync(server, await server.StartApplierAsync(Within(Lease * 5, life)), life),
+        ProbeClients clients => await ClientsAsync(server, clients, life),
         FreeApplier free => await FreeAsync(server, free.Ends, life),
-        ForgetSource => await ThenLookAsync(server, await server.ForgetSourceAsync(Within(Lease * 2, life)), life),
-        RequireAcks require => await ThenLookAsync(server, await server.RearmAsync(require.Count, Within(Lease * 2, life)), life),
+        ForgetSource => await WithStatusAsync(server, await server.ForgetSourceAsync(Within(Lease * 2, life)), life),
+        RequireAcks require => await WithStatusAsync(server, await server.RearmAsync(require.Count, Within(Lease * 2, life)), life),
         DelayCommits delay => Of(await server.DelayCommitsAsync(
             Math.Max(delay.Microseconds, setup.OwnCommitDelay ?? delay.Usual), Within(Lease * 5, life))),
         HoldAccountStatements hold => Hold(server, hold.Mode),
@@ -48,10 +48,10 @@ internal sealed class ServerEffects(
         SetAccess set => await SetAccessAsync(server, set.Access, life),
         WriteMarker marker => Of(await server.MarkerAsync(marker.Epoch, life)),
         OpenServerToClients =>
-            await ThenLookAsync(server, await server.OpenToClientsAsync(loop.LeaseRuns, Within(Lease * 2, life)), life),
+            await WithStatusAsync(server, await server.OpenToClientsAsync(loop.LeaseRuns, Within(Lease * 2, life)), life),
         EnableEvents => Of(await server.EnableEventsAsync(life)),
-        SeeToRequest asked => await RequestedAsync(server, asked.Request, life),
-        TakeInErrants order => await TakeInAsync(server, order, life),
+        RunRequest asked => await RequestedAsync(server, asked.Request, life),
+        CommitErrants order => await ImportAsync(server, order, life),
         PassKnownEnd pass => await PassKnownEndAsync(server, pass, life),
         ApplySettings apply => await _settings.ApplyAsync(server, apply, life),
         CheckSettings check => await _settings.CheckAsync(server, check, life),
@@ -63,17 +63,17 @@ internal sealed class ServerEffects(
         var seen = await host.ProbeAsync(server, life);
         if (seen.Status is { } status)
         {
-            _ = _appliers.See(seen.MysqldPid, status.ApplierRunning, probe.LeaderChanges);
+            _ = _appliers.Update(seen.MysqldPid, status.ApplierRunning, probe.LeaderChanges);
         }
 
         return seen;
     }
 
-    private Task<EffectResult> LookAsync(LocalServer server, CancellationToken life) =>
-        look.LookAsync(server, host.Running?.Pid ?? 0, life);
+    private Task<EffectResult> StatusAsync(LocalServer server, CancellationToken life) =>
+        prober.ReadAsync(server, host.Running?.Pid ?? 0, life);
 
-    private async Task<EffectResult> ThenLookAsync<T>(LocalServer server, Outcome<T> outcome, CancellationToken life) =>
-        await LookAsync(server, life) with { Failure = outcome is Outcome<T>.Done ? null : Of(outcome).Failure };
+    private async Task<EffectResult> WithStatusAsync<T>(LocalServer server, Outcome<T> outcome, CancellationToken life) =>
+        await StatusAsync(server, life) with { Failure = outcome is Outcome<T>.Done ? null : Of(outcome).Failure };
 
     private async Task<EffectResult> PromiseAsync(LocalServer server, CancellationToken life)
     {
@@ -81,7 +81,7 @@ internal sealed class ServerEffects(
         // A receiver that is connecting stops only after that attempt. The status queries notice a mysqld that hangs sooner.
         var outcome = await server.PromiseAsync(Within(options.Timing.HungTimeout, life));
         return outcome is Outcome<GtidSet>.Done done
-            ? await LookAsync(server, life) with { Set = done.Value, Failure = null }
+            ? await StatusAsync(server, life) with { Set = done.Value, Failure = null }
             : Of(outcome);
     }
 
@@ -91,7 +91,7 @@ internal sealed class ServerEffects(
     /// </summary>
     private async Task ShortenLogAsync(LocalServer server, CancellationToken life)
     {
-        if (BinlogRoom.LastBytesIn(options.MysqldDirectory) >= SlowToSearch)
+        if (BinlogSizes.LastBytesIn(options.MysqldDirectory) >= SlowToSearch)
         {
             _ = await server.RotateLogsAsync(Within(PurgeTimeout, life));
         }
@@ -108,7 +108,7 @@ internal sealed class ServerEffects(
             RowsOnly = !loop.BeganWithData(),
         };
         var outcome = await server.FollowAsync(order, Within(Lease * 5, life));
-        var result = await ThenLookAsync(server, outcome, life);
+        var result = await WithStatusAsync(server, outcome, life);
         return outcome is Outcome<Following>.Done { Value.Lost: { IsEmpty: false } lost } ? result with { Set = lost } : result;
     }
 
@@ -117,7 +117,7 @@ internal sealed class ServerEffects(
         var timeout = Within(Lease, life);
         var recorded = kept.WaitAsync(timeout);
         // The guard has its order already and answers in a millisecond or two, while the server is being prepared.
-        var guarded = guard.KnowsAsync(timeout);
+        var guarded = guard.ConfirmAsync(timeout);
         var order = new PromoteOrder(promote.AcksNeeded, async () => await guarded && loop.LeaseRuns())
         {
             Recorded = recorded,
@@ -134,7 +134,7 @@ internal sealed class ServerEffects(
         // No status query follows, because clients wait, and the promotion has read the result back.
         return outcome is Outcome<Promoted>.Done done
             ? new EffectResult { Set = done.Value.First }
-            : await ThenLookAsync(server, outcome, life);
+            : await WithStatusAsync(server, outcome, life);
     }
 
     private async Task<EffectResult> DemoteAsync(LocalServer server, DemoteServer demote, CancellationToken life)
@@ -150,7 +150,7 @@ internal sealed class ServerEffects(
     {
         var letIn = access.LetIn.Select(setup.Accounts.Replication).ToList();
         var lockedOut = access.LockedOut.Select(m => setup.Accounts.Replication(m).User).ToList();
-        return await ThenLookAsync(server, await server.SetAccessAsync(letIn, lockedOut, Within(Lease * 2, life)), life);
+        return await WithStatusAsync(server, await server.SetAccessAsync(letIn, lockedOut, Within(Lease * 2, life)), life);
     }
 
     private EffectResult Hold(LocalServer server, AccountStatementMode mode)
@@ -161,7 +161,7 @@ internal sealed class ServerEffects(
         }
         else
         {
-            server.AccountGate.Hold(mode == AccountStatementMode.Fail, what => loop.PostSurely(new AccountsNoted(what)));
+            server.AccountGate.Hold(mode == AccountStatementMode.Fail, what => loop.PostOrWait(new AccountsNoted(what)));
         }
 
         return new EffectResult();
@@ -169,11 +169,11 @@ internal sealed class ServerEffects(
 
     private async Task<EffectResult> PurgeAsync(LocalServer server, PurgeLogs purge, CancellationToken life)
     {
-        var logs = BinlogRoom.Read(options.MysqldDirectory);
+        var logs = BinlogSizes.Read(options.MysqldDirectory);
         if (logs.FirstToKeep(purge.Had) is { } first)
         {
             var outcome = await server.PurgeLogsAsync(Path.GetFileName(first), Within(PurgeTimeout, life));
-            return Of(outcome) with { Freed = logs.Bytes - BinlogRoom.Read(options.MysqldDirectory).Bytes };
+            return Of(outcome) with { Freed = logs.Bytes - BinlogSizes.Read(options.MysqldDirectory).Bytes };
         }
 
         return purge.Rotate && logs.LastBytes >= WorthRotating
@@ -188,7 +188,7 @@ internal sealed class ServerEffects(
             return new EffectResult { Answer = await backups.AnswerAsync(request, Within(RequestTimeout, life)) };
         }
 
-        var outcome = await server.SeeToAsync(request, setup.AccountsToBe(loop), Within(RequestTimeout, life));
+        var outcome = await server.HandleAsync(request, setup.WantedAccounts(loop), Within(RequestTimeout, life));
         return outcome switch
         {
             Outcome<OperatorAnswer>.Done done => new EffectResult { Answer = done.Value },
@@ -213,7 +213,7 @@ internal sealed class ServerEffects(
             : Of(outcome);
     }
 
-    private async Task<EffectResult> ClientsAsync(LocalServer server, LookAtClients clients, CancellationToken life)
+    private async Task<EffectResult> ClientsAsync(LocalServer server, ProbeClients clients, CancellationToken life)
     {
         bool IsEnded(ServerSession session) => clients.Ends && clients.Grace.WaitsFor(SessionOf(session));
         var outcome = await server.ClientsAtWorkAsync(options.Timing.LongStatement, IsEnded, Within(Lease * 2, life));
@@ -231,12 +231,12 @@ internal sealed class ServerEffects(
             : Of(outcome);
     }
 
-    private static async Task<EffectResult> TakeInAsync(LocalServer server, TakeInErrants order, CancellationToken life)
+    private static async Task<EffectResult> ImportAsync(LocalServer server, CommitErrants order, CancellationToken life)
     {
         var ends = order.Errant.Ends.ToDictionary(e => (e.Source, e.Number), e => e.ToStatement());
-        var errant = order.Errant.All.Each().Take(TakenAtOnce).Select(t =>
+        var errant = order.Errant.All.Each().Take(ErrantBatchSize).Select(t =>
             new ErrantTransaction(string.Create(CultureInfo.InvariantCulture, $"{t.Source}:{t.Number}"), ends.GetValueOrDefault(t)));
-        return Of(await server.TakeInAsync([.. errant], order.AsLeader, life));
+        return Of(await server.ImportAsync([.. errant], order.AsLeader, life));
     }
 
     private async Task<EffectResult> PassKnownEndAsync(LocalServer server, PassKnownEnd pass, CancellationToken life)
@@ -248,7 +248,7 @@ internal sealed class ServerEffects(
             return ErrantLog.EndOf(options.MysqldDirectory, branch, life);
         }
 
-        return await server.PassKnownEndAsync(EndOf, pass.Whatever, Within(Lease * 10, life)) switch
+        return await server.PassKnownEndAsync(EndOf, pass.Force, Within(Lease * 10, life)) switch
         {
             Outcome<bool>.Done { Value: false } =>
                 Failed("ended-otherwise", $"the XA transaction {ended} ended differently here than on the leader"),

@@ -8,20 +8,20 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Reads the status of this node's server.</summary>
-internal sealed class ServerLook(AgentOptions options, string socket, DeferredLoop loop)
+internal sealed class ServerProbe(AgentOptions options, string socket, DeferredLoop loop)
 {
     private readonly SignsOfLife _signs = new(socket, options.Timing, TimeProvider.System, () => loop.Post(SignOfLifeNoted.Instance));
 
-    public async Task<EffectResult> LookAsync(LocalServer server, int pid, CancellationToken life)
+    public async Task<EffectResult> ReadAsync(LocalServer server, int pid, CancellationToken life)
     {
-        var look = server.ProbeAsync(life);
-        await WaitAsync(look, pid, life);
-        if (await look is ProbeOutcome.Answered or ProbeOutcome.TurnedAway)
+        var probe = server.ProbeAsync(life);
+        await WaitAsync(probe, pid, life);
+        if (await probe is ProbeOutcome.Answered or ProbeOutcome.TurnedAway)
         {
             _signs.Answered();
         }
 
-        return await look switch
+        return await probe switch
         {
             ProbeOutcome.Answered { Status: var status } =>
                 new EffectResult

@@ -26,11 +26,11 @@ internal sealed class ServerUpkeep(
         var engines = new EngineUpkeep(options.MysqldDirectory, loop);
         var shown = new CertificateUpkeep(setup, host, certificate, loop);
         return Task.WhenAll(
-            RepeatAsync(AccountsEvery, WhileLeading(accounts.LookAsync), EffectLog.AccountsNotKept, cancellation),
+            RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
-            RepeatAsync(Every, WhileLeading(events.LookAsync), EffectLog.EventsNotKept, cancellation),
-            RepeatAsync(Every, WhileLeading(engines.LookAsync), EffectLog.EnginesNotKnown, cancellation),
-            RepeatAsync(Every, ClientsAsync, (to, why) => NodeLog.LookFailed(to, "the client sessions", why), cancellation),
+            RepeatAsync(Every, WhileLeading(events.CheckAsync), EffectLog.EventsNotKept, cancellation),
+            RepeatAsync(Every, WhileLeading(engines.CheckAsync), EffectLog.EnginesNotKnown, cancellation),
+            RepeatAsync(Every, ClientsAsync, (to, why) => NodeLog.CheckFailed(to, "the client sessions", why), cancellation),
             CertificateAsync(shown, cancellation));
     }
 
@@ -50,7 +50,7 @@ internal sealed class ServerUpkeep(
             && (_anyBusy || !busy.IsEmpty))
         {
             _anyBusy = !busy.IsEmpty;
-            loop.PostSurely(new ClientsNoted([.. busy.Select(ServerEffects.SessionOf)]));
+            loop.PostOrWait(new ClientsNoted([.. busy.Select(ServerEffects.SessionOf)]));
         }
 
         return "";
@@ -60,45 +60,45 @@ internal sealed class ServerUpkeep(
     {
         // An agent that adopts a leader has less than a lease for that, and none of this is urgent.
         await Task.Delay(options.Timing.Lease, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await RepeatAsync(Every, shown.LookAsync, EffectLog.CertificateNotKept, cancellation);
+        await RepeatAsync(Every, shown.CheckAsync, EffectLog.CertificateNotKept, cancellation);
     }
 
     /// <summary>
     /// Runs the work on the server with which this node leads; does nothing if it does not lead. A new leader skips the first turn, because
     /// clients and followers are logging in then.
     /// </summary>
-    private Func<Task<string>> WhileLeading(Func<LocalServer, CancellationToken, Task<string>> look)
+    private Func<Task<string>> WhileLeading(Func<LocalServer, CancellationToken, Task<string>> work)
     {
         var leads = false;
         return () =>
         {
             (var led, leads) = (leads, loop.LeaseRuns());
-            return led && leads && host.Server is { } server ? look(server, host.Life) : Task.FromResult("");
+            return led && leads && host.Server is { } server ? work(server, host.Life) : Task.FromResult("");
         };
     }
 
-    /// <param name="look">Does the work and returns what is wrong; empty: nothing. The same problem is logged once.</param>
-    private async Task RepeatAsync(TimeSpan every, Func<Task<string>> look, Action<ILogger, string> log, CancellationToken cancellation)
+    /// <param name="work">Does the work and returns what is wrong; empty: nothing. The same problem is logged once.</param>
+    private async Task RepeatAsync(TimeSpan every, Func<Task<string>> work, Action<ILogger, string> log, CancellationToken cancellation)
     {
-        var told = "";
+        var logged = "";
         while (!cancellation.IsCancellationRequested)
         {
-            var problem = await ProblemAsync(look);
-            if (problem.Length > 0 && problem != told)
+            var problem = await ProblemAsync(work);
+            if (problem.Length > 0 && problem != logged)
             {
                 log(logger, problem);
             }
 
-            told = problem;
+            logged = problem;
             await Task.Delay(every, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private static async Task<string> ProblemAsync(Func<Task<string>> look)
+    private static async Task<string> ProblemAsync(Func<Task<string>> work)
     {
         try
         {
-            return await Task.Run(look);
+            return await Task.Run(work);
         }
         catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException)
         {

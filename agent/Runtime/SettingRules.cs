@@ -10,7 +10,7 @@ internal static class SettingRules
     public static bool IsForAll(string name) => Configuration.MysqldSettings.IsForAll(name) && MysqldSettings.MayBeSet(name);
 
     /// <summary>Why the setting is refused; null: it is not.</summary>
-    public static Reason? Against(string name, string value) => IsForAll(name) ? TooFar(name, value) : NotTaken(
+    public static Reason? Refusal(string name, string value) => IsForAll(name) ? CheckLimits(name, value) : NotTaken(
         name,
         Configuration.MysqldSettings.IsOwned(name)
             ? "only the agents set this, because the cluster's safety depends on their value"
@@ -20,8 +20,8 @@ internal static class SettingRules
     /// <summary>
     /// Refuses values that a server would accept, but that would lock the agents out or overload the machine; null: allowed.
     /// </summary>
-    public static Reason? TooFar(string name, string value) =>
-        Configuration.MysqldSettings.Beyond(name, value, MachineMemory.Read() is > 0 and var has ? has : long.MaxValue) is { } why
+    public static Reason? CheckLimits(string name, string value) =>
+        Configuration.MysqldSettings.ValueProblem(name, value, MachineMemory.Read() is > 0 and var has ? has : long.MaxValue) is { } why
             ? NotTaken(name, why)
             : null;
 

@@ -18,7 +18,7 @@ internal sealed class SettingsEffects(MysqldSetup setup)
             .Concat(apply.Unset.Select(u => KeyValuePair.Create(u, setup.Defaults.GetValueOrDefault(u) ?? MysqldSettings.DefaultOf(u))))
             .Select(v => (v.Key, v.Value, Against: !SettingRules.IsForAll(v.Key)
                 ? SettingRules.NotTaken(v.Key, "only the agents set this")
-                : v.Value is null ? null : SettingRules.TooFar(v.Key, v.Value))).ToLookup(v => v.Against is null);
+                : v.Value is null ? null : SettingRules.CheckLimits(v.Key, v.Value))).ToLookup(v => v.Against is null);
         var outcome = await server.ApplySettingsAsync(
             values[true].ToDictionary(v => v.Key, v => v.Value), EffectResults.Within(SetTimeout, life));
         return ResultOf(outcome, values[false].Select(v => v.Against!));
@@ -30,7 +30,7 @@ internal sealed class SettingsEffects(MysqldSetup setup)
         var (good, against) = (new Dictionary<string, string>(StringComparer.Ordinal), ImmutableArray.CreateBuilder<Reason>());
         foreach (var (name, value) in check.Set)
         {
-            if (SettingRules.Against(name, value) is { } why)
+            if (SettingRules.Refusal(name, value) is { } why)
             {
                 against.Add(why);
             }

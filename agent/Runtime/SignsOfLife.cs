@@ -21,12 +21,12 @@ internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clo
             // The server is slow, or waits for a lock of a client or a commit. That does not mean that it is dead.
             var since = _silent is { } silent && silent.Pid == pid ? silent.Since : clock.GetTimestamp();
             _silent = new Silence(pid, since);
-            var greeting = Greeting.ComesAsync(socket, timing.Hung, life);
+            var greeting = Greeting.WaitAsync(socket, timing.Hung, life);
             var first = Task.WhenAny(work, greeting);
             while (await IsOverdueAsync(first, life))
             {
                 // A new thread sends the greeting, so the greeting is late if thousands of other threads are runnable too.
-                await LookAtThreadsAsync(first, pid, since, life);
+                await CheckThreadsAsync(first, pid, since, life);
             }
 
             if (greeting.IsCompleted && await greeting)
@@ -37,12 +37,12 @@ internal sealed class SignsOfLife(string socket, Timing timing, TimeProvider clo
             else if (!work.IsCompleted)
             {
                 // The connection fails at once while too many others wait to be accepted.
-                await LookAtThreadsAsync(work, pid, since, life);
+                await CheckThreadsAsync(work, pid, since, life);
             }
         }
     }
 
-    private async Task LookAtThreadsAsync(Task answer, int pid, long since, CancellationToken life)
+    private async Task CheckThreadsAsync(Task answer, int pid, long since, CancellationToken life)
     {
         if (clock.GetElapsedTime(since) < timing.Starved && LinuxScheduler.IsStarvedAsync(pid, timing.Probe, life) is var starved
             && await Task.WhenAny(answer, starved) == starved && starved.IsCompletedSuccessfully && await starved)

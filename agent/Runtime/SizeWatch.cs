@@ -12,10 +12,10 @@ internal static class SizeWatch
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(5);
 
     /// <summary>Reports both, until cancelled.</summary>
-    public static Task WatchAsync(string directory, Action<DataMeasured> tell, ILogger logger, CancellationToken cancellation) =>
+    public static Task WatchAsync(string directory, Action<DataMeasured> report, ILogger logger, CancellationToken cancellation) =>
         Task.Run(
             () => Watching.UntilCancelledAsync(
-                $"the size of the data in {directory}", Every, () => tell(Measure(directory)), logger, cancellation),
+                $"the size of the data in {directory}", Every, () => report(Measure(directory)), logger, cancellation),
             CancellationToken.None);
 
     /// <summary>A clone copies no logs and no temporary files, but it can use the space of all of them.</summary>

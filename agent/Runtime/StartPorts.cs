@@ -11,7 +11,7 @@ internal static class StartPorts
 {
     // A killed process keeps its ports until the kernel has removed it, and is not visible any more meanwhile.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
     /// Throws <see cref="IOException"/> with each port that another process uses, and that process if it can be found. If no process is
@@ -46,7 +46,7 @@ internal static class StartPorts
                 throw new IOException(string.Join("; ", taken.Select(t => t.What)));
             }
 
-            await Task.Delay(Again, cancellation);
+            await Task.Delay(RetryInterval, cancellation);
         }
     }
 

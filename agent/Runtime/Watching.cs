@@ -11,22 +11,22 @@ internal static class Watching
     /// </summary>
     /// <param name="what">What is checked, for messages: "the free space on the disk".</param>
     public static async Task UntilCancelledAsync(
-        string what, TimeSpan every, Action look, ILogger logger, CancellationToken cancellation)
+        string what, TimeSpan every, Action check, ILogger logger, CancellationToken cancellation)
     {
-        var told = "";
+        var logged = "";
         while (!cancellation.IsCancellationRequested)
         {
             try
             {
-                look();
-                told = "";
+                check();
+                logged = "";
             }
             catch (Exception e)
             {
-                if (e.Message != told)
+                if (e.Message != logged)
                 {
-                    NodeLog.LookFailed(logger, what, e.Message);
-                    told = e.Message;
+                    NodeLog.CheckFailed(logger, what, e.Message);
+                    logged = e.Message;
                 }
             }
 

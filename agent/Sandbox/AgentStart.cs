@@ -14,7 +14,7 @@ internal static class AgentStart
     /// Starts the nodes that do not run, and resumes frozen ones. Returns the started nodes. If another process uses a port, this throws
     /// and starts none.
     /// </summary>
-    public static async Task<IReadOnlyList<SandboxNode>> MissingAsync(
+    public static async Task<IReadOnlyList<SandboxNode>> StartMissingAsync(
         IReadOnlyCollection<SandboxNode> nodes, CancellationToken cancellation)
     {
         foreach (var node in nodes)

@@ -108,8 +108,8 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
         RequestAsync(_ => new VotersRequest(0, count), cancellation);
 
     // The codes of temporary refusals, while the cluster's members, leader or controller change.
-    private static readonly string[] Passing = ["change-under-way", "not-established", "not-controller", "no-controller"];
-    private static readonly TimeSpan PassingTimeout = TimeSpan.FromSeconds(60);
+    private static readonly string[] Transient = ["change-under-way", "not-established", "not-controller", "no-controller"];
+    private static readonly TimeSpan TransientTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Removes a node from the cluster if it is a member, and waits until this is done. It also waits for other changes that are under way.
@@ -120,7 +120,7 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
         foreach (var member in (view?.Members ?? []).Where(m => m.Address.Host == node.Ip
             && m.Standing is MemberStanding.Voter or MemberStanding.Learner or MemberStanding.Leaving))
         {
-            _ = await RequestAsync(_ => new RemoveRequest(0, member.Id), cancellation, not: node, timeout: PassingTimeout);
+            _ = await RequestAsync(_ => new RemoveRequest(0, member.Id), cancellation, not: node, timeout: TransientTimeout);
         }
     }
 
@@ -129,7 +129,7 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
     {
         var began = Stopwatch.GetTimestamp();
         var answer = await AskAsync(request, not, cancellation);
-        while (answer is { Outcome: OperatorOutcome.Refused } && Passing.Contains(answer.Reason.Code)
+        while (answer is { Outcome: OperatorOutcome.Refused } && Transient.Contains(answer.Reason.Code)
             && Stopwatch.GetElapsedTime(began) < timeout)
         {
             await Task.Delay(200, cancellation);

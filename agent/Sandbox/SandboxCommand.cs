@@ -93,7 +93,7 @@ public static class SandboxCommand
                 result.AddError("--to: requires --restore-from");
             }
         });
-        return Does(
+        return WithAction(
             command,
             async (place, census, parsed, cancellation) => (int)await new SandboxUp(place, census, Console.Out).RunAsync(
                 new UpOptions(
@@ -114,7 +114,7 @@ public static class SandboxCommand
     private static Command Status(string name, string purpose)
     {
         var json = new Option<bool>("--json") { Description = "Print JSON for scripts: leader, nodes, client account" };
-        return Does(
+        return WithAction(
             new Command(name, purpose) { json },
             async (place, census, parsed, cancellation) =>
                 (int)await Actions(place, census).StatusAsync(parsed.GetValue(json), cancellation));
@@ -127,7 +127,7 @@ public static class SandboxCommand
             Description = "leader (default), follower or a node; then, after --, arguments of the mysql client",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        return Does(
+        return WithAction(
             new Command("mysql", "Runs the mysql client on a node, with the application's account") { words },
             async (place, census, parsed, cancellation) =>
             {
@@ -144,7 +144,7 @@ public static class SandboxCommand
         var node = Number();
         var follow = new Option<bool>("--follow", "-f") { Description = "Keep printing new lines" };
         var mysqld = new Option<bool>("--mysqld") { Description = "mysqld's error log instead of the agent's" };
-        return Does(
+        return WithAction(
             new Command("logs", "Shows the log of a node's agent") { node, follow, mysqld },
             async (place, census, parsed, cancellation) => (int)await Actions(place, census).LogsAsync(
                 place.Required().Node(parsed.GetRequiredValue(node)), parsed.GetValue(mysqld), parsed.GetValue(follow), cancellation));
@@ -157,7 +157,7 @@ public static class SandboxCommand
             Description = "The new leader: its number, name or address; else the best follower",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        return Does(
+        return WithAction(
             new Command("switchover", "Makes another node leader") { to },
             async (place, census, parsed, cancellation) => (int)await Actions(place, census).SwitchoverAsync(
                 parsed.GetValue(to) is { } number ? place.Required().Node(number) : null, cancellation));
@@ -183,7 +183,7 @@ public static class SandboxCommand
                 result.AddError("only one of --machine, --agent, --mysqld and --guard is allowed");
             }
         });
-        return Does(
+        return WithAction(
             command,
             async (place, census, parsed, cancellation) =>
             {
@@ -198,7 +198,7 @@ public static class SandboxCommand
     private static Command Start()
     {
         var node = Number();
-        return Does(
+        return WithAction(
             new Command("start", "Starts a dead node, or resumes a frozen one") { node },
             async (place, census, parsed, cancellation) =>
             {
@@ -215,7 +215,7 @@ public static class SandboxCommand
     private static Command Restart()
     {
         var node = Number();
-        return Does(
+        return WithAction(
             new Command("restart", "Restarts a node's agent; its mysqld keeps running") { node },
             async (place, census, parsed, cancellation) =>
                 (int)await Faults(place, census).RestartAsync(place.Required().Node(parsed.GetRequiredValue(node)), cancellation));
@@ -225,7 +225,7 @@ public static class SandboxCommand
     {
         var node = Number();
         const string Purpose = "Replaces a node as if its machine were new: its data is deleted and cloned from the others";
-        return Does(
+        return WithAction(
             new Command("replace", Purpose) { node, question.Yes },
             async (place, census, parsed, cancellation) =>
                 place.Required().Node(parsed.GetRequiredValue(node)) is var chosen && question.MayDelete(parsed, chosen)
@@ -237,21 +237,21 @@ public static class SandboxCommand
     {
         var node = Number();
         var clients = new Option<bool>("--from-clients") { Description = "Cut it off from everything, including clients and this command" };
-        return Does(
+        return WithAction(
             new Command("partition", "Cuts a node off from the other nodes (needs root)") { node, clients },
             async (place, census, parsed, cancellation) => (int)await Faults(place, census).PartitionAsync(
                 place.Required().Node(parsed.GetRequiredValue(node)), parsed.GetValue(clients), cancellation));
     }
 
     private static Command Heal() =>
-        Does(
+        WithAction(
             new Command("heal", "Reconnects all nodes (needs root)"),
             async (place, census, _, cancellation) => (int)await Faults(place.Required(), census).HealAsync(cancellation));
 
     private static Command Reinit(SandboxQuestion question)
     {
         var node = Number();
-        return Does(
+        return WithAction(
             new Command("reinit", "Deletes a follower's data and clones it again from another member") { node, question.Yes },
             async (place, census, parsed, cancellation) =>
                 place.Required().Node(parsed.GetRequiredValue(node)) is var chosen && question.MayDelete(parsed, chosen)
@@ -272,7 +272,7 @@ public static class SandboxCommand
             Description = "latest, a time (2026-12-31T23:59:00Z) or a GTID (UUID:NUMBER). Default: latest", HelpName = "WHEN",
         };
         const string Purpose = "Restores one schema, or some of its tables, from the sandbox's backups, as a new schema";
-        return Does(
+        return WithAction(
             new Command("restore-schema", Purpose) { schema, tables, name, to },
             async (place, _, parsed, cancellation) =>
             {
@@ -292,14 +292,14 @@ public static class SandboxCommand
             });
     }
 
-    private static Command Stop() => Does(
+    private static Command Stop() => WithAction(
         new Command("stop", "Stops every process of the sandbox; 'up' starts it again with its data"),
         (place, census, _, cancellation) => DownAsync(place, census, keepData: true, cancellation));
 
     private static Command Down(SandboxQuestion question)
     {
         var keep = new Option<bool>("--keep-data") { Description = "Keep the data for the next 'up'" };
-        return Does(
+        return WithAction(
             new Command("down", "Stops every process of the sandbox and removes its data") { keep, question.Yes },
             (place, census, parsed, cancellation) => parsed.GetValue(keep) || place.Settings is null || question.MayDelete(parsed, place)
                 ? DownAsync(place, census, parsed.GetValue(keep), cancellation)
@@ -324,7 +324,7 @@ public static class SandboxCommand
 
     private static SandboxFaults Faults(SandboxPlace place, CensusClient census) => new(place, census, Console.Out);
 
-    private static Command Does(Command command, Func<SandboxPlace, CensusClient, ParseResult, CancellationToken, Task<int>> work)
+    private static Command WithAction(Command command, Func<SandboxPlace, CensusClient, ParseResult, CancellationToken, Task<int>> work)
     {
         command.SetAction(async (parsed, cancellation) =>
         {

@@ -21,13 +21,13 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
         var hit = new List<int>();
         // The agent is killed first, so that it neither notices the end of its mysqld nor starts another one. The repetitions find
         // processes that were just being started.
-        for (var look = 0; look < 3; look++)
+        for (var pass = 0; pass < 3; pass++)
         {
             var processes = NodeProcesses.Of(node);
-            var guards = what.Guard ? look == 0 : what is { Agent: true, Mysqld: true, Freeze: false };
+            var guards = what.Guard ? pass == 0 : what is { Agent: true, Mysqld: true, Freeze: false };
             var targets = (what.Agent ? processes.Agents : [])
                 .Concat(guards ? processes.Guards : [])
-                .Concat(what.Mysqld && look < (what.Agent ? 3 : 1) ? processes.Mysqlds : []);
+                .Concat(what.Mysqld && pass < (what.Agent ? 3 : 1) ? processes.Mysqlds : []);
             var signal = what.Freeze ? Signal.Stop : Signal.Kill;
             hit.AddRange(targets.Where(p => !hit.Contains(p.Pid) && Signal.Send(p, signal)).Select(p => p.Pid));
         }
@@ -51,11 +51,11 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
         var frozen = NodeProcesses.Of(node).All.Any(p => p.Stopped);
         using (await place.LockAsync(cancellation))
         {
-            started = await AgentStart.MissingAsync([node], cancellation);
+            started = await AgentStart.StartMissingAsync([node], cancellation);
         }
 
         var what = started.Count > 0 ? "started" : frozen ? "thawed" : "is already running";
-        await output.WriteLineAsync($"{node.Name} ({node.Ip}) {what}; {await FirstWordsAsync(node, cancellation)}");
+        await output.WriteLineAsync($"{node.Name} ({node.Ip}) {what}; {await FirstStatusAsync(node, cancellation)}");
         return SandboxExit.Fine;
     }
 
@@ -70,21 +70,21 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
             _ = Signal.Send(agent, Signal.Terminate);
         }
 
-        await GoneAsync(agents, Deadline, cancellation);
+        await WaitForExitAsync(agents, Deadline, cancellation);
         foreach (var agent in agents.Where(a => a.Alive))
         {
             await output.WriteLineAsync($"the agent of {node.Name} did not end within {Deadline.TotalSeconds:0} s of SIGTERM: killed");
             _ = Signal.Send(agent, Signal.Kill);
         }
 
-        await GoneAsync(agents, Deadline, cancellation);
+        await WaitForExitAsync(agents, Deadline, cancellation);
         using (await place.LockAsync(cancellation))
         {
-            _ = await AgentStart.MissingAsync([node], cancellation);
+            _ = await AgentStart.StartMissingAsync([node], cancellation);
         }
 
         var what = agents.Count > 0 ? "restarted" : "was dead: started";
-        await output.WriteLineAsync($"the agent of {node.Name} {what}; {await FirstWordsAsync(node, cancellation)}");
+        await output.WriteLineAsync($"the agent of {node.Name} {what}; {await FirstStatusAsync(node, cancellation)}");
         return SandboxExit.Fine;
     }
 
@@ -115,10 +115,10 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
             await KillAllAsync([node], cancellation);
             Directory.Delete(node.DataDirectory, recursive: true);
             _ = Directory.CreateDirectory(node.DataDirectory);
-            _ = await AgentStart.MissingAsync([node], cancellation);
+            _ = await AgentStart.StartMissingAsync([node], cancellation);
         }
 
-        var words = await FirstWordsAsync(node, cancellation);
+        var words = await FirstStatusAsync(node, cancellation);
         await output.WriteLineAsync($"{node.Name} ({node.Ip}) is a new machine with an empty disk; {words}");
         return SandboxExit.Fine;
     }
@@ -145,7 +145,7 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
                 _ = Signal.Send(agent, Signal.Terminate);
             }
 
-            await GoneAsync(agents, TimeSpan.FromSeconds(3), cancellation);
+            await WaitForExitAsync(agents, TimeSpan.FromSeconds(3), cancellation);
             await KillAllAsync(place.Nodes, cancellation);
             await new NetworkPartition(place).HealIfAbleAsync(cancellation);
             if (!keepData && Directory.Exists(place.Directory))
@@ -178,13 +178,13 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
             }
 
             left.ForEach(p => Signal.Send(p, Signal.Kill));
-            await GoneAsync(left, TimeSpan.FromSeconds(1), cancellation);
+            await WaitForExitAsync(left, TimeSpan.FromSeconds(1), cancellation);
         }
 
         await TakenPort.SettleAsync(nodes, until, cancellation);
     }
 
-    private async Task<string> FirstWordsAsync(SandboxNode node, CancellationToken cancellation)
+    private async Task<string> FirstStatusAsync(SandboxNode node, CancellationToken cancellation)
     {
         var until = DateTime.UtcNow + Deadline;
         while (DateTime.UtcNow < until)
@@ -209,7 +209,7 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
         return "it does not answer yet";
     }
 
-    private static async Task GoneAsync(IReadOnlyCollection<LiveProcess> processes, TimeSpan deadline, CancellationToken cancellation)
+    private static async Task WaitForExitAsync(IReadOnlyCollection<LiveProcess> processes, TimeSpan deadline, CancellationToken cancellation)
     {
         var until = DateTime.UtcNow + deadline;
         while (processes.Any(p => p.Alive) && DateTime.UtcNow < until)

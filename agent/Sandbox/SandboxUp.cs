@@ -33,10 +33,10 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
     private static readonly int[] OtherMysqlPorts = [13306, 23306, 33306, 43306, 53306];
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private readonly Dictionary<SandboxNode, string> _said = [];
+    private readonly Dictionary<SandboxNode, string> _lastStatus = [];
     private readonly HashSet<(SandboxNode Node, string Words)> _heard = [];
     private TimeSpan _deadline = DeadlineToStart;
-    private TimeSpan _lastNews;
+    private TimeSpan _lastProgress;
     private bool _askedForVoters;
 
     public async Task<SandboxExit> RunAsync(UpOptions options, CancellationToken cancellation)
@@ -72,7 +72,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
                 await RestoreAsync(restore, isNew, cancellation);
             }
 
-            started = await AgentStart.MissingAsync(place.Nodes, cancellation);
+            started = await AgentStart.StartMissingAsync(place.Nodes, cancellation);
         }
 
         if (wasAlone)
@@ -172,7 +172,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
             var answers = await census.AskAsync(place.Nodes, cancellation);
             foreach (var answer in answers)
             {
-                await TellAsync(answer);
+                await PrintStatusAsync(answer);
             }
 
             var view = CensusClient.Best(answers);
@@ -189,7 +189,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
             }
 
             var deadline = _deadline * MachineLoad.Slowness();
-            if (_clock.Elapsed - _lastNews > deadline || _clock.Elapsed > deadline * MostDeadlines)
+            if (_clock.Elapsed - _lastProgress > deadline || _clock.Elapsed > deadline * MostDeadlines)
             {
                 throw TooLate(view);
             }
@@ -201,7 +201,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
     private SandboxException TooLate(ClusterView? view)
     {
         var leader = StatusDocument.LeaderOf(view);
-        var words = string.Join("\n  ", _said.OrderBy(s => s.Key.Number).Select(s => $"{s.Key.Name}: {s.Value}"));
+        var words = string.Join("\n  ", _lastStatus.OrderBy(s => s.Key.Number).Select(s => $"{s.Key.Name}: {s.Value}"));
         return new SandboxException(
             leader is null || view is not { LeaderWritable: true } ? SandboxExit.NoLeader : SandboxExit.Error,
             $"not ready after {_clock.Elapsed.TotalSeconds:0} s ({(view is null ? "no node answers" : Missing(view))}); "
@@ -255,16 +255,16 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
         }
     }
 
-    private async Task TellAsync(NodeAnswer answer)
+    private async Task PrintStatusAsync(NodeAnswer answer)
     {
         var words = answer.View is { } view ? Sentence(view) : answer.Silence;
-        if (_said.TryGetValue(answer.Node, out var before) && before == words)
+        if (_lastStatus.TryGetValue(answer.Node, out var before) && before == words)
         {
             return;
         }
 
-        _said[answer.Node] = words;
-        _lastNews = _heard.Add((answer.Node, words)) ? _clock.Elapsed : _lastNews;
+        _lastStatus[answer.Node] = words;
+        _lastProgress = _heard.Add((answer.Node, words)) ? _clock.Elapsed : _lastProgress;
         var seconds = _clock.Elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         await output.WriteLineAsync($"  {seconds,4} s  {answer.Node.Name}  {words}");
     }

@@ -11,15 +11,15 @@ internal static class SettledView
 {
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
 
-    /// <param name="look">Reads the view, and the processes of the nodes at that moment.</param>
+    /// <param name="read">Reads the view, and the processes of the nodes at that moment.</param>
     /// <param name="timeout">After it the last view is returned as it is.</param>
     /// <param name="cancellation">Ends the wait.</param>
     public static async Task<(ClusterView? View, IReadOnlyDictionary<SandboxNode, NodeProcesses> Processes)> ReadAsync(
-        Func<Task<(ClusterView? View, IReadOnlyDictionary<SandboxNode, NodeProcesses> Processes)>> look, TimeSpan timeout,
+        Func<Task<(ClusterView? View, IReadOnlyDictionary<SandboxNode, NodeProcesses> Processes)>> read, TimeSpan timeout,
         CancellationToken cancellation)
     {
         var began = Stopwatch.GetTimestamp();
-        var seen = await look();
+        var seen = await read();
         if (!NamesDeadWriter(seen.View, seen.Processes))
         {
             return seen;
@@ -29,7 +29,7 @@ internal static class SettledView
             && (!view.LeaderWritable || NamesDeadWriter(view, seen.Processes)) && Stopwatch.GetElapsedTime(began) < timeout)
         {
             await Task.Delay(Again, cancellation);
-            seen = await look();
+            seen = await read();
         }
 
         return seen;

@@ -13,7 +13,7 @@ internal sealed class ApplierThreads
 
     /// <summary>Called with each status. Returns at once; the task ends when the threads have their policy.</summary>
     /// <param name="awaited">A change of leader waits for the applier, so its threads are scheduled like all others.</param>
-    public Task See(int pid, bool applierRuns, bool awaited)
+    public Task Update(int pid, bool applierRuns, bool awaited)
     {
         var batch = !awaited;
         if (!applierRuns)

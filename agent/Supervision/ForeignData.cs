@@ -10,7 +10,7 @@ namespace MySqlHa.Supervision;
 /// </summary>
 public static partial class ForeignData
 {
-    private const int MostNames = 10;
+    private const int MaxNames = 10;
 
     // The tables in these schemas are mysqld's own (the general and slow logs are CSV).
     private static readonly string[] SystemSchemas = ["mysql", "performance_schema", "sys", "information_schema"];
@@ -112,7 +112,7 @@ public static partial class ForeignData
     }
 
     internal static string Some(List<string> names) =>
-        string.Join(", ", names.Take(MostNames)) + (names.Count > MostNames ? $" and {names.Count - MostNames} more" : "");
+        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
 
     [GeneratedRegex(@"""version""\s*:\s*""([0-9]{1,9})\.([0-9]{1,9})\.([0-9]{1,9})(?![0-9])")]
     private static partial Regex VersionPattern();

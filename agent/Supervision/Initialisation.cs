@@ -14,7 +14,7 @@ internal sealed class Initialisation(MysqldOptions options)
 
     public async Task RunAsync(string initSql, CancellationToken cancellation)
     {
-        RequireRoom();
+        RequireNoData();
         try
         {
             Prepare();
@@ -27,7 +27,7 @@ internal sealed class Initialisation(MysqldOptions options)
         }
     }
 
-    private void RequireRoom()
+    private void RequireNoData()
     {
         var state = DataDirectory.Inspect(options.DataDirectory);
         switch (state)

@@ -15,7 +15,7 @@ internal static partial class LinuxPriority
     /// Gives a child in its own session the lowest CPU priority, and makes it the first to be killed if memory runs out. Failures are
     /// ignored.
     /// </summary>
-    public static void GiveWay(int pid)
+    public static void SetLowest(int pid)
     {
         _ = setpriority(ProcessGroup, pid, Lowest); // the group covers all threads; the process id would cover only one
         Write("oom_score_adj", 1000);

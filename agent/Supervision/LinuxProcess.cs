@@ -83,7 +83,7 @@ internal static partial class LinuxProcess
     public static void Kill(int pidfd) => _ = syscall(PidfdSendSignal, pidfd, SigKill, 0, 0);
 
     /// <summary>SIGTERM: mysqld shuts down cleanly. Never use it on a cluster's mysqld, which would confirm waiting commits.</summary>
-    public static void EndInOrder(int pidfd) => _ = syscall(PidfdSendSignal, pidfd, SigTerm, 0, 0);
+    public static void Terminate(int pidfd) => _ = syscall(PidfdSendSignal, pidfd, SigTerm, 0, 0);
 
     public static void Close(int descriptor) => _ = close(descriptor);
 

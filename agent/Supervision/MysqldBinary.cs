@@ -25,13 +25,13 @@ public sealed partial record MysqldBinary(string Path, Version Version, string V
 
         var (exitCode, output) = await RunAsync(path, cancellation);
         return exitCode == 0
-            ? Judge(path, output.Trim())
+            ? Parse(path, output.Trim())
             : throw new SupervisionException(
                 SupervisionError.WrongBinary, $"'{path} --version' failed with {exitCode}: {FirstLine(output)}");
     }
 
     /// <summary>Parses and validates the output of --version. Separate from running the program, so that tests can pass any text.</summary>
-    internal static MysqldBinary Judge(string path, string text)
+    internal static MysqldBinary Parse(string path, string text)
     {
         if (text.Contains("MariaDB", StringComparison.OrdinalIgnoreCase))
         {

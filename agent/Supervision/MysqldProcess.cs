@@ -63,7 +63,7 @@ public static class MysqldProcess
             && record.BootId == LinuxProcess.BootId()
             && LinuxProcess.StartTime(record.Pid) == record.StartTime
             && IsOurs(options, record.Pid)
-            && RunningMysqld.Hold(record.Pid, child: false, log) is { } known
+            && RunningMysqld.Open(record.Pid, child: false, log) is { } known
             && known.StartTime == record.StartTime)
         {
             return known;
@@ -71,7 +71,7 @@ public static class MysqldProcess
 
         // The agent may have died between starting mysqld and writing the record.
         var found = LinuxProcess.All().FirstOrDefault(pid => IsOurs(options, pid) && LinuxProcess.StartTime(pid) is not null);
-        var held = found == 0 ? null : RunningMysqld.Hold(found, child: false, log);
+        var held = found == 0 ? null : RunningMysqld.Open(found, child: false, log);
         if (held is not null)
         {
             WriteRecord(options, held);
@@ -87,7 +87,7 @@ public static class MysqldProcess
     internal static RunningMysqld Launch(MysqldOptions options, IReadOnlyList<string> arguments, MysqldErrorLog log)
     {
         var pid = LinuxProcess.Spawn(options.Command, arguments, options.ErrorLog);
-        return RunningMysqld.Hold(pid, child: true, log)
+        return RunningMysqld.Open(pid, child: true, log)
             ?? throw new SupervisionException(
                 SupervisionError.SystemCall, $"The system gave no handle on process {pid}: this agent needs Linux 5.3 or later.");
     }

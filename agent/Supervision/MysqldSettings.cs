@@ -71,7 +71,7 @@ public static partial class MysqldSettings
     ];
 
     // Small defaults, so that three nodes run on a laptop. A server with more memory gets others (<see cref="ServerDefaults"/>).
-    private static readonly ImmutableSortedDictionary<string, string> Modest = new Dictionary<string, string>
+    private static readonly ImmutableSortedDictionary<string, string> SmallDefaults = new Dictionary<string, string>
     {
         ["innodb_buffer_pool_size"] = "64M",
         ["innodb_redo_log_capacity"] = "128M",
@@ -161,18 +161,18 @@ public static partial class MysqldSettings
     {
         var plain = Plain(key);
         // mysqld accepts any unambiguous prefix of a name.
-        return Modest.ContainsKey(plain) ? null
+        return SmallDefaults.ContainsKey(plain) ? null
             : Kept.FirstOrDefault(p => Plain(p).StartsWith(plain, StringComparison.Ordinal));
     }
 
     /// <summary>The setting's default in the agent's my.cnf; null: mysqld's own default.</summary>
-    public static string? DefaultOf(string name) => Modest.GetValueOrDefault(name);
+    public static string? DefaultOf(string name) => SmallDefaults.GetValueOrDefault(name);
 
     internal static string Render(MysqldOptions options)
     {
         var lines = Common(options);
         lines.AddRange(Protected.Select(s => $"{s.Key} = {s.Value}"));
-        lines.AddRange(Modest.SetItems(options.Defaults).Where(s => options.Settings.Keys.All(k => Plain(k) != Plain(s.Key)))
+        lines.AddRange(SmallDefaults.SetItems(options.Defaults).Where(s => options.Settings.Keys.All(k => Plain(k) != Plain(s.Key)))
             .Select(s => $"{s.Key} = {s.Value}"));
         lines.AddRange(
         [

@@ -15,7 +15,7 @@ public static partial class OpenFiles
 
     // Files that mysqld reserves before it counts clients (adjust_max_connections in sql/mysqld.cc): ten, plus two for each of at least 400
     // open tables.
-    private const int OfMysqldItself = 810;
+    private const int Reserved = 810;
 
     /// <summary>Raises this process' limit as far as it may. Children inherit it. Returns the limit.</summary>
     public static int Raise()
@@ -39,8 +39,8 @@ public static partial class OpenFiles
     {
         var asked = settings.FirstOrDefault(s => s.Key.Replace('-', '_') == "max_connections").Value
             ?? MysqldSettings.DefaultOf("max_connections");
-        return int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out var wanted) && wanted > files - OfMysqldItself
-            ? new FewFiles(Math.Max(1, files - OfMysqldItself), wanted, files, wanted + OfMysqldItself)
+        return int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out var wanted) && wanted > files - Reserved
+            ? new FewFiles(Math.Max(1, files - Reserved), wanted, files, wanted + Reserved)
             : null;
     }
 

@@ -17,7 +17,7 @@ public static class PrivateMysqld
 
     /// <summary>The same to restore a backup: it replays an archived log and writes none, and has settings of the data alone.</summary>
     public static Task<RunningMysqld> StartAsync(MysqldOptions options, ReplaySettings replay, CancellationToken cancellation) =>
-        StartAsync(options, own => MysqldSettings.RenderForReplay(own, replay) + OwnAccounts.Write(own), replay.GivesWay, cancellation);
+        StartAsync(options, own => MysqldSettings.RenderForReplay(own, replay) + OwnAccounts.Write(own), replay.LowPriority, cancellation);
 
     private static async Task<RunningMysqld> StartAsync(
         MysqldOptions options, Func<MysqldOptions, string> configuration, bool givesWay, CancellationToken cancellation)
@@ -42,7 +42,7 @@ public static class PrivateMysqld
             options, [$"--defaults-file={options.ConfigFile}", MysqldProcess.DataDirectoryArgument(options)], log);
         if (givesWay)
         {
-            LinuxPriority.GiveWay(mysqld.Pid);
+            LinuxPriority.SetLowest(mysqld.Pid);
         }
 
         try
@@ -52,7 +52,7 @@ public static class PrivateMysqld
         }
         catch (OperationCanceledException)
         {
-            mysqld.EndInOrder();
+            mysqld.ShutDown();
             _ = await mysqld.Exited;
             throw;
         }
@@ -80,7 +80,7 @@ public static class PrivateMysqld
             var handle = LinuxProcess.Open(pid);
             if (handle >= 0)
             {
-                LinuxProcess.EndInOrder(handle);
+                LinuxProcess.Terminate(handle);
                 LinuxProcess.WaitForEnd(handle);
                 LinuxProcess.Close(handle);
             }

@@ -7,5 +7,5 @@ namespace MySqlHa.Supervision;
 public sealed record ReplaySettings(string RelayLog, long BufferPool, int Workers)
 {
     /// <summary>The server runs at the lowest priority, and is killed first if memory runs out.</summary>
-    public bool GivesWay { get; init; }
+    public bool LowPriority { get; init; }
 }

@@ -69,19 +69,19 @@ public sealed class RunningMysqld
     }
 
     /// <summary>Shuts a private server down (<see cref="PrivateMysqld"/>): one with clients is only ever killed.</summary>
-    public void EndInOrder()
+    public void ShutDown()
     {
         lock (_handleGate)
         {
             if (_pidfd >= 0)
             {
-                LinuxProcess.EndInOrder(_pidfd);
+                LinuxProcess.Terminate(_pidfd);
             }
         }
     }
 
     /// <summary>Opens a running process; null: it has ended already.</summary>
-    internal static RunningMysqld? Hold(int pid, bool child, MysqldErrorLog log)
+    internal static RunningMysqld? Open(int pid, bool child, MysqldErrorLog log)
     {
         var startTime = LinuxProcess.StartTime(pid);
         var pidfd = LinuxProcess.Open(pid);

@@ -59,7 +59,7 @@ public static class ScratchMysqld
         var log = MysqldErrorLog.FromNow(options.ErrorLog);
         var mysqld = MysqldProcess.Launch(
             options, [$"--defaults-file={options.ConfigFile}", MysqldProcess.DataDirectoryArgument(options)], log);
-        LinuxPriority.GiveWay(mysqld.Pid);
+        LinuxPriority.SetLowest(mysqld.Pid);
         try
         {
             await MysqldProcess.WaitUntilReadyAsync(options, mysqld, log, cancellation);

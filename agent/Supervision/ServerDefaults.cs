@@ -13,7 +13,7 @@ public static class ServerDefaults
     private const long GiB = 1 << 30;
 
     /// <summary>With less memory, the small defaults apply.</summary>
-    public const long Least = 640 * MiB;
+    public const long MinMemory = 640 * MiB;
 
     /// <summary>
     /// mysqld's share of a dedicated machine's memory. The rest is for the agent, the page cache, and a second server that copies or proves
@@ -25,7 +25,7 @@ public static class ServerDefaults
     /// <param name="disk">Size of the disk that its data is on: the redo log allocates its full size there at once.</param>
     public static ImmutableSortedDictionary<string, string> For(long memory, long disk)
     {
-        if (memory < Least)
+        if (memory < MinMemory)
         {
             return ImmutableSortedDictionary<string, string>.Empty;
         }

@@ -42,7 +42,7 @@ public static partial class SettingsCheck
             var output = process.StandardOutput.ReadToEndAsync(cancellation);
             var error = process.StandardError.ReadToEndAsync(cancellation);
             await process.WaitForExitAsync(cancellation);
-            return Judge(process.ExitCode, await output + await error, settings.Keys);
+            return Parse(process.ExitCode, await output + await error, settings.Keys);
         }
         catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException)
         {
@@ -68,7 +68,7 @@ public static partial class SettingsCheck
     }
 
     /// <summary>Parses mysqld's output. Separate from running it, so that tests can pass any text.</summary>
-    internal static ImmutableArray<string> Judge(int exitCode, string output, IEnumerable<string> names)
+    internal static ImmutableArray<string> Parse(int exitCode, string output, IEnumerable<string> names)
     {
         var found = (from line in Line().Matches(output)
                      let code = line.Groups["code"].Value

@@ -18,7 +18,7 @@ internal static class StartFailure
             + " Name an empty directory, or adopt the data explicitly."),
         _ => new SupervisionException(
             SupervisionError.NotInitialised,
-            $"The data directory '{options.DataDirectory}' cannot be used: it is {Said(state)}."),
+            $"The data directory '{options.DataDirectory}' cannot be used: it is {Describe(state)}."),
     };
 
     public static SupervisionException FromPort(SocketException e, MysqldOptions options) => e.SocketErrorCode switch
@@ -66,7 +66,7 @@ internal static class StartFailure
         };
     }
 
-    private static string Said(DataDirectoryState state) => state switch
+    private static string Describe(DataDirectoryState state) => state switch
     {
         DataDirectoryState.Missing => "missing",
         DataDirectoryState.Empty => "empty",

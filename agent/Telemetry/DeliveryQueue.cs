@@ -12,16 +12,16 @@ namespace MySqlHa.Telemetry;
 internal sealed class DeliveryQueue : IAsyncDisposable
 {
     /// <summary>Length of the queue. An event takes some hundred bytes, a trace some thousand.</summary>
-    public const int MostWaiting = 1000;
+    public const int MaxWaiting = 1000;
 
     /// <summary>A post is dropped after this many refusals: if the receiver refuses it now, it would do the same an hour later.</summary>
-    public const int MostRefusals = 5;
+    public const int MaxRefusals = 5;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(1);
     private readonly string _shown;
     private readonly ILogger _logger;
     private readonly Channel<Post> _posts;
-    private readonly ResiliencePipeline<Try> _pipeline;
+    private readonly ResiliencePipeline<SendResult> _pipeline;
     private readonly CancellationTokenSource _ends = new();
     private readonly Task _sending;
     private long _sent;
@@ -38,8 +38,8 @@ internal sealed class DeliveryQueue : IAsyncDisposable
         _logger = logger;
         _shown = $"{what} at {url.GetLeftPart(UriPartial.Authority)}";
         _posts = Channel.CreateBounded<Post>(
-            new BoundedChannelOptions(MostWaiting) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true }, Dropped);
-        _pipeline = new ResiliencePipelineBuilder<Try>().AddRetry(new RetryStrategyOptions<Try>
+            new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true }, Dropped);
+        _pipeline = new ResiliencePipelineBuilder<SendResult>().AddRetry(new RetryStrategyOptions<SendResult>
         {
             ShouldHandle = static args => ValueTask.FromResult(args.Outcome.Result is { Taken: false, IsLast: false }),
             MaxRetryAttempts = int.MaxValue,
@@ -99,7 +99,7 @@ internal sealed class DeliveryQueue : IAsyncDisposable
                 {
                     var tried = await post.TryAsync(cancellation);
                     refusals += tried.IsRefusal ? 1 : 0;
-                    return tried with { IsLast = refusals == MostRefusals };
+                    return tried with { IsLast = refusals == MaxRefusals };
                 },
                 timeout.Token);
             if (!last.Taken)
@@ -107,7 +107,7 @@ internal sealed class DeliveryQueue : IAsyncDisposable
                 NoteFailure(last);
                 _ = Interlocked.Increment(ref _givenUp);
                 _ = Interlocked.Increment(ref _refused);
-                TelemetryLog.ReceiverRefuses(_logger, _shown, post.Code, post.Id, last.Why, MostRefusals);
+                TelemetryLog.ReceiverRefuses(_logger, _shown, post.Code, post.Id, last.Why, MaxRefusals);
                 return;
             }
 
@@ -125,19 +125,19 @@ internal sealed class DeliveryQueue : IAsyncDisposable
         }
     }
 
-    private void NoteFailure(Try failed)
+    private void NoteFailure(SendResult failed)
     {
         _ = Interlocked.Increment(ref _failed);
         if (!_failing)
         {
             _failing = true;
-            TelemetryLog.ReceiverFails(_logger, _shown, failed.Why, failed.IsRefusal ? $"{MostRefusals} times in all" : "for an hour");
+            TelemetryLog.ReceiverFails(_logger, _shown, failed.Why, failed.IsRefusal ? $"{MaxRefusals} times in all" : "for an hour");
         }
     }
 
     private void Dropped(Post post)
     {
         _ = Interlocked.Increment(ref _givenUp);
-        TelemetryLog.ReceiverFull(_logger, _shown, MostWaiting, post.Code, post.Id);
+        TelemetryLog.ReceiverFull(_logger, _shown, MaxWaiting, post.Code, post.Id);
     }
 }

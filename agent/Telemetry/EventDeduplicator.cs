@@ -13,39 +13,39 @@ internal sealed class EventDeduplicator(Func<bool> controls)
     /// How long an event of the cluster is kept in case this node becomes controller: longer than an election. It is unknown whether a lost
     /// controller had sent the last events that it learned of.
     /// </summary>
-    private static readonly TimeSpan Doubt = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Retention = TimeSpan.FromSeconds(10);
 
-    private readonly Queue<ClusterEvent> _untold = [];
+    private readonly Queue<ClusterEvent> _unsent = [];
 
     /// <summary>Returns the events to send now, oldest first.</summary>
     /// <param name="learned">The new events in order, each only once.</param>
-    public IReadOnlyList<ClusterEvent> Tell(IEnumerable<ClusterEvent> learned)
+    public IReadOnlyList<ClusterEvent> SelectToSend(IEnumerable<ClusterEvent> learned)
     {
-        var told = new List<ClusterEvent>();
+        var toSend = new List<ClusterEvent>();
         var leads = controls();
         foreach (var one in learned)
         {
-            while (_untold.TryPeek(out var oldest) && one.At - oldest.At > Doubt)
+            while (_unsent.TryPeek(out var oldest) && one.At - oldest.At > Retention)
             {
-                _ = _untold.Dequeue();
+                _ = _unsent.Dequeue();
             }
 
             if (one.Scope == EventScope.Node)
             {
-                told.Add(one);
+                toSend.Add(one);
             }
             else
             {
-                _untold.Enqueue(one);
+                _unsent.Enqueue(one);
             }
         }
 
         if (leads)
         {
-            told.AddRange(_untold);
-            _untold.Clear();
+            toSend.AddRange(_unsent);
+            _unsent.Clear();
         }
 
-        return [.. told.OrderBy(e => e.Id)];
+        return [.. toSend.OrderBy(e => e.Id)];
     }
 }

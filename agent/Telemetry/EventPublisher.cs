@@ -13,7 +13,7 @@ public sealed class EventPublisher : IAsyncDisposable
     private readonly TraceTarget? _traces;
     private readonly DeliveryQueue? _collector;
     private readonly CancellationTokenSource _ends = new();
-    private readonly Task _telling;
+    private readonly Task _publishing;
     private TraceExporter? _exporter;
 
     private EventPublisher(
@@ -27,7 +27,7 @@ public sealed class EventPublisher : IAsyncDisposable
         (_events, _view, _traces) = (events, view, traces);
         _hooks = [.. hooks.Select(h => (new WebhookPoster(h), new DeliveryQueue("webhook", h.Url, logger, pause)))];
         _collector = traces is null ? null : new DeliveryQueue("collector", traces.Url, logger, pause);
-        _telling = Task.Run(() => TellAsync(_ends.Token));
+        _publishing = Task.Run(() => PublishAsync(_ends.Token));
     }
 
     /// <summary>Null: there are no receivers.</summary>
@@ -67,7 +67,7 @@ public sealed class EventPublisher : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _ends.CancelAsync();
-        await _telling;
+        await _publishing;
         foreach (var queue in _hooks.Select(h => h.Queue).Append(_collector).OfType<DeliveryQueue>())
         {
             await queue.DisposeAsync();
@@ -82,20 +82,20 @@ public sealed class EventPublisher : IAsyncDisposable
         _ends.Dispose();
     }
 
-    private async Task TellAsync(CancellationToken ends)
+    private async Task PublishAsync(CancellationToken ends)
     {
         try
         {
             ClusterView? view = null;
-            var desk = new EventDeduplicator(() => view!.Controller == view.Self);
+            var deduplicator = new EventDeduplicator(() => view!.Controller == view.Self);
             for (var last = 0L; ;)
             {
                 var learned = await _events.WaitAsync(last, ends);
                 last = learned[^1].Id;
                 view = _view();
-                foreach (var one in desk.Tell(learned))
+                foreach (var one in deduplicator.SelectToSend(learned))
                 {
-                    Tell(one, view);
+                    Publish(one, view);
                 }
             }
         }
@@ -105,7 +105,7 @@ public sealed class EventPublisher : IAsyncDisposable
         }
     }
 
-    private void Tell(ClusterEvent one, ClusterView view)
+    private void Publish(ClusterEvent one, ClusterView view)
     {
         WebhookMessage? message = null;
         foreach (var (poster, queue) in _hooks)
@@ -118,12 +118,12 @@ public sealed class EventPublisher : IAsyncDisposable
 
         if (one.Code == "phases" && _traces is not null && view.History.FirstOrDefault(e => e.Number == one.Epoch) is { } epoch)
         {
-            TellTrace(epoch, view, one.Code);
+            PublishTrace(epoch, view, one.Code);
         }
     }
 
     /// <summary>A method of its own, because OpenTelemetry's library is loaded when it runs.</summary>
-    private void TellTrace(EpochView epoch, ClusterView view, string code)
+    private void PublishTrace(EpochView epoch, ClusterView view, string code)
     {
         _exporter ??= new TraceExporter(_traces!, view);
         if (_exporter.PostOf(epoch, view, code) is { } post)

@@ -5,13 +5,13 @@ namespace MySqlHa.Telemetry;
 /// <param name="Id">Stays the same when the post is sent again.</param>
 /// <param name="Code">The code of the event.</param>
 /// <param name="TryAsync">Sends it to the receiver once. Throws only if it is cancelled.</param>
-internal sealed record Post(string Id, string Code, Func<CancellationToken, ValueTask<Try>> TryAsync);
+internal sealed record Post(string Id, string Code, Func<CancellationToken, ValueTask<SendResult>> TryAsync);
 
 /// <summary>The result of one attempt.</summary>
 /// <param name="Why">Why it failed; empty: the receiver accepted it.</param>
 /// <param name="IsRefusal">The receiver understood the request, and rejects it.</param>
 /// <param name="IsLast">There are no further attempts.</param>
-internal sealed record Try(string Why, bool IsRefusal = false, bool IsLast = false)
+internal sealed record SendResult(string Why, bool IsRefusal = false, bool IsLast = false)
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
@@ -29,19 +29,19 @@ internal sealed record Try(string Why, bool IsRefusal = false, bool IsLast = fal
     /// <summary>
     /// Makes the result from a response. Client errors count as refusals, except those that ask for a retry later (408, 425, 429).
     /// </summary>
-    public static Try Of(HttpResponseMessage answer) => answer.IsSuccessStatusCode
-        ? new Try("")
-        : new Try($"it answers {(int)answer.StatusCode}", (int)answer.StatusCode is >= 400 and < 500 and not (408 or 425 or 429));
+    public static SendResult Of(HttpResponseMessage answer) => answer.IsSuccessStatusCode
+        ? new SendResult("")
+        : new SendResult($"it answers {(int)answer.StatusCode}", (int)answer.StatusCode is >= 400 and < 500 and not (408 or 425 or 429));
 
     /// <summary>
     /// Makes the result from the exception of a request without a response; null: it was cancelled, or this is not an error of a request.
     /// </summary>
-    public static Try? Of(Exception failure, CancellationToken calledOff) => failure switch
+    public static SendResult? Of(Exception failure, CancellationToken cancellation) => failure switch
     {
-        HttpRequestException { HttpRequestError: HttpRequestError.Unknown } => new Try("it does not answer"),
-        HttpRequestException e => new Try($"it does not answer ({e.HttpRequestError})"),
-        OperationCanceledException when !calledOff.IsCancellationRequested =>
-            new Try($"it does not answer within {Timeout.TotalSeconds:0} s"),
+        HttpRequestException { HttpRequestError: HttpRequestError.Unknown } => new SendResult("it does not answer"),
+        HttpRequestException e => new SendResult($"it does not answer ({e.HttpRequestError})"),
+        OperationCanceledException when !cancellation.IsCancellationRequested =>
+            new SendResult($"it does not answer within {Timeout.TotalSeconds:0} s"),
         _ => null,
     };
 }

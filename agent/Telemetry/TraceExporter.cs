@@ -16,7 +16,7 @@ namespace MySqlHa.Telemetry;
 internal sealed class TraceExporter : IDisposable
 {
     private const string Name = "mysqlha";
-    private readonly Witness _witness;
+    private readonly ResponseRecorder _witness;
     private readonly HttpClient _http;
     private readonly OtlpTraceExporter _exporter;
     private readonly ActivitySource _source;
@@ -25,8 +25,8 @@ internal sealed class TraceExporter : IDisposable
     /// <param name="view">The cluster, service group and node that every trace names.</param>
     public TraceExporter(TraceTarget target, ClusterView view)
     {
-        _witness = new Witness(target);
-        _http = Try.Client(_witness);
+        _witness = new ResponseRecorder(target);
+        _http = SendResult.Client(_witness);
         // All options are set here, because only the agent's configuration reads the environment variables for exporters.
         _exporter = new OtlpTraceExporter(new OtlpExporterOptions
         {
@@ -34,7 +34,7 @@ internal sealed class TraceExporter : IDisposable
             Protocol = target.Grpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
             Headers = null,
             Compression = OtlpExportCompression.None,
-            TimeoutMilliseconds = (int)Try.Timeout.TotalMilliseconds,
+            TimeoutMilliseconds = (int)SendResult.Timeout.TotalMilliseconds,
             HttpClientFactory = () => _http,
         });
         _source = new ActivitySource(Name, target.Version);
@@ -48,7 +48,7 @@ internal sealed class TraceExporter : IDisposable
                     new("mysqlha.cluster_id", view.ClusterId),
                     new("mysqlha.service_group", view.ServiceGroup.ToString()),
                 ]))
-            .AddProcessor(new ByHand(_exporter))
+            .AddProcessor(new ManualProcessor(_exporter))
             .Build();
     }
 
@@ -65,7 +65,7 @@ internal sealed class TraceExporter : IDisposable
         _http.Dispose();
     }
 
-    private async ValueTask<Try> TryAsync(Activity[] spans, CancellationToken cancellation)
+    private async ValueTask<SendResult> TryAsync(Activity[] spans, CancellationToken cancellation)
     {
         _witness.Begin(cancellation);
         // The export blocks until the collector answers, so it gets its own thread instead of one of the thread pool.
@@ -74,18 +74,18 @@ internal sealed class TraceExporter : IDisposable
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         if (result == ExportResult.Success)
         {
-            return new Try("");
+            return new SendResult("");
         }
 
         cancellation.ThrowIfCancellationRequested();
-        return _witness.Seen is { Taken: false } seen ? seen : new Try("OpenTelemetry's exporter could not send it");
+        return _witness.Seen is { Taken: false } seen ? seen : new SendResult("OpenTelemetry's exporter could not send it");
     }
 
     /// <summary>
     /// Gives the exporter the provider's resource, but exports nothing itself: a whole trace is exported as one request, which may be
     /// repeated.
     /// </summary>
-    private sealed class ByHand(BaseExporter<Activity> exporter) : BaseExportProcessor<Activity>(exporter)
+    private sealed class ManualProcessor(BaseExporter<Activity> exporter) : BaseExportProcessor<Activity>(exporter)
     {
         protected override void OnExport(Activity data)
         {
@@ -95,17 +95,17 @@ internal sealed class TraceExporter : IDisposable
     /// <summary>
     /// Passes on the exporter's requests and reads the collector's responses, because the exporter only reports that it failed.
     /// </summary>
-    private sealed class Witness(TraceTarget target) : DelegatingHandler
+    private sealed class ResponseRecorder(TraceTarget target) : DelegatingHandler
     {
         /// <summary>Largest gRPC response in bytes; normally it is almost empty.</summary>
-        private const int MostAnswered = 1 << 20;
+        private const int MaxResponseBytes = 1 << 20;
 
-        private CancellationToken _calledOff;
+        private CancellationToken _cancellation;
 
         /// <summary>The result since <see cref="Begin"/>; null: no request was made, or it was cancelled.</summary>
-        public Try? Seen { get; private set; }
+        public SendResult? Seen { get; private set; }
 
-        public void Begin(CancellationToken calledOff) => (_calledOff, Seen) = (calledOff, null);
+        public void Begin(CancellationToken calledOff) => (_cancellation, Seen) = (calledOff, null);
 
         // May block, because the export has its own thread.
         protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
@@ -120,7 +120,7 @@ internal sealed class TraceExporter : IDisposable
                 _ = request.Headers.TryAddWithoutValidation(name, value);
             }
 
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _calledOff);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _cancellation);
             HttpResponseMessage? answer = null;
             try
             {
@@ -128,34 +128,34 @@ internal sealed class TraceExporter : IDisposable
                 if (target.Grpc)
                 {
                     // The gRPC status is in the trailers, after the content.
-                    await answer.Content.LoadIntoBufferAsync(MostAnswered, either.Token);
+                    await answer.Content.LoadIntoBufferAsync(MaxResponseBytes, either.Token);
                 }
 
-                Seen = target.Grpc ? OfGrpc(answer) : Try.Of(answer);
+                Seen = target.Grpc ? OfGrpc(answer) : SendResult.Of(answer);
                 return answer;
             }
             catch (Exception e)
             {
                 answer?.Dispose();
-                Seen = Try.Of(e, _calledOff);
+                Seen = SendResult.Of(e, _cancellation);
                 throw;
             }
         }
 
-        private static Try OfGrpc(HttpResponseMessage answer)
+        private static SendResult OfGrpc(HttpResponseMessage answer)
         {
             if (!answer.IsSuccessStatusCode)
             {
-                return Try.Of(answer);
+                return SendResult.Of(answer);
             }
 
             if (!int.TryParse(StatusIn(answer.Headers) ?? StatusIn(answer.TrailingHeaders), CultureInfo.InvariantCulture, out var number))
             {
-                return new Try("it answers without a gRPC status");
+                return new SendResult("it answers without a gRPC status");
             }
 
             var status = (GrpcStatus)number;
-            return status == GrpcStatus.Ok ? new Try("") : new Try($"it answers {status}", IsRefusal(status));
+            return status == GrpcStatus.Ok ? new SendResult("") : new SendResult($"it answers {status}", IsRefusal(status));
         }
 
         private static string? StatusIn(HttpResponseHeaders headers) =>

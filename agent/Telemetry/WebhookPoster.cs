@@ -5,7 +5,7 @@ namespace MySqlHa.Telemetry;
 /// <summary>Posts events to one receiver, as JSON.</summary>
 internal sealed class WebhookPoster(WebhookTarget target) : IDisposable
 {
-    private readonly HttpClient _http = Try.Client();
+    private readonly HttpClient _http = SendResult.Client();
 
     public WebhookTarget Target => target;
 
@@ -13,9 +13,9 @@ internal sealed class WebhookPoster(WebhookTarget target) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private async ValueTask<Try> TryAsync(WebhookMessage message, CancellationToken cancellation)
+    private async ValueTask<SendResult> TryAsync(WebhookMessage message, CancellationToken cancellation)
     {
-        Try? failed = null;
+        SendResult? failed = null;
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, target.Url) { Content = new ByteArrayContent(message.Json) };
@@ -26,9 +26,9 @@ internal sealed class WebhookPoster(WebhookTarget target) : IDisposable
             }
 
             using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
-            return Try.Of(answer);
+            return SendResult.Of(answer);
         }
-        catch (Exception e) when ((failed = Try.Of(e, cancellation)) is not null)
+        catch (Exception e) when ((failed = SendResult.Of(e, cancellation)) is not null)
         {
             return failed;
         }

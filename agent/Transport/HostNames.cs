@@ -14,7 +14,7 @@ internal sealed class HostNames(AddressFamily family, ILogger logger)
     /// <summary>The maximum number of names. They only come from this node's own configuration, so more of them are a mistake.</summary>
     private const int Most = 1024;
 
-    private static readonly TimeSpan Good = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CacheTime = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, Entry> _entries = [];
 
@@ -26,26 +26,26 @@ internal sealed class HostNames(AddressFamily family, ILogger logger)
             : null;
         if (entry is not null && Environment.TickCount64 >= Interlocked.Read(ref entry.AskAt))
         {
-            Interlocked.Exchange(ref entry.AskAt, Environment.TickCount64 + (long)Good.TotalMilliseconds);
-            _ = Task.Run(() => AskAsync(host, entry));
+            Interlocked.Exchange(ref entry.AskAt, Environment.TickCount64 + (long)CacheTime.TotalMilliseconds);
+            _ = Task.Run(() => ResolveAsync(host, entry));
         }
 
         return entry?.Address;
     }
 
-    private async Task AskAsync(string host, Entry entry)
+    private async Task ResolveAsync(string host, Entry entry)
     {
         try
         {
             var found = await Dns.GetHostAddressesAsync(host, family);
             entry.Address = found.FirstOrDefault() ?? entry.Address;
-            entry.Told &= found.Length == 0;
+            entry.FailureLogged &= found.Length == 0;
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
-            if (!entry.Told)
+            if (!entry.FailureLogged)
             {
-                entry.Told = true;
+                entry.FailureLogged = true;
                 RingLog.NameUnknown(logger, host, e.Message);
             }
 
@@ -60,6 +60,6 @@ internal sealed class HostNames(AddressFamily family, ILogger logger)
 
         public volatile IPAddress? Address;
 
-        public volatile bool Told;
+        public volatile bool FailureLogged;
     }
 }

@@ -55,7 +55,7 @@ internal sealed class PeerLink : IAsyncDisposable
     /// </summary>
     internal async Task RenewAsync()
     {
-        if (Volatile.Read(ref _made) is { } made && !IsPresent(made.Keys))
+        if (Volatile.Read(ref _made) is { } made && !IsCurrent(made.Keys))
         {
             var renewal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             Volatile.Write(ref _renewal, renewal);
@@ -128,7 +128,7 @@ internal sealed class PeerLink : IAsyncDisposable
             var since = Stopwatch.GetTimestamp();
             var made = new Made(proven.Keys);
             Volatile.Write(ref _made, made);
-            if (!IsPresent(made.Keys))
+            if (!IsCurrent(made.Keys))
             {
                 await made.Replaced.CancelAsync(); // the keys changed during the handshake
             }
@@ -146,7 +146,7 @@ internal sealed class PeerLink : IAsyncDisposable
     }
 
     /// <summary>Whether this node still uses its key of that connection, and still accepts the peer's key.</summary>
-    private bool IsPresent(LinkKeys keys) =>
+    private bool IsCurrent(LinkKeys keys) =>
         _context.Handshake.Identity.Keys is var now && keys.Own == now.First.Fingerprint && now.Accepts(keys.Peers);
 
     private async Task<(HandshakeOutcome.Proven? Link, string Failure)> ConnectAsync(IPEndPoint address, CancellationToken cancellation)

@@ -46,7 +46,7 @@ internal sealed class RingHandshake(RingIdentity identity)
             return refusal;
         }
 
-        var seen = new Seen(Identity);
+        var seen = new HandshakeState(Identity);
         return await ShakeAsync(connection, seen, async stream =>
         {
             await stream.AuthenticateAsServerAsync((_, hello, _, _) =>
@@ -73,7 +73,7 @@ internal sealed class RingHandshake(RingIdentity identity)
     internal Task<HandshakeOutcome> AsClientAsync(Socket socket, NodeId wanted, CancellationToken deadline)
     {
         var identity = Identity;
-        var seen = new Seen(identity) { ServerName = $"{wanted.Hex}.{identity.Fingerprint}{NameSuffix}" };
+        var seen = new HandshakeState(identity) { ServerName = $"{wanted.Hex}.{identity.Fingerprint}{NameSuffix}" };
         return ShakeAsync(new NetworkStream(socket, ownsSocket: true), seen, async stream =>
         {
             await stream.AuthenticateAsClientAsync(ClientOptions(seen, wanted), deadline);
@@ -93,7 +93,7 @@ internal sealed class RingHandshake(RingIdentity identity)
     /// <summary>
     /// Performs a handshake on the socket. If the peer is authenticated, the caller owns the stream; otherwise the stream is closed.
     /// </summary>
-    private async Task<HandshakeOutcome> ShakeAsync(Stream connection, Seen seen, Func<SslStream, Task<HandshakeOutcome>> shake)
+    private async Task<HandshakeOutcome> ShakeAsync(Stream connection, HandshakeState seen, Func<SslStream, Task<HandshakeOutcome>> shake)
     {
         var stream = new SslStream(connection);
         HandshakeOutcome outcome;
@@ -148,7 +148,7 @@ internal sealed class RingHandshake(RingIdentity identity)
         return first[0] == TlsHandshakeRecord ? null : Refusal(RingRefusal.NotTls, "it sent something that is not TLS");
     }
 
-    private static SslServerAuthenticationOptions ServerOptions(Seen seen) => new()
+    private static SslServerAuthenticationOptions ServerOptions(HandshakeState seen) => new()
     {
         ServerCertificateContext = seen.Identity.Certificate,
         ClientCertificateRequired = true,
@@ -157,10 +157,10 @@ internal sealed class RingHandshake(RingIdentity identity)
         AllowRenegotiation = false,
         // A resumed session would skip the verification of certificates.
         AllowTlsResume = false,
-        RemoteCertificateValidationCallback = (_, certificate, _, _) => seen.Judges(certificate, wanted: null),
+        RemoteCertificateValidationCallback = (_, certificate, _, _) => seen.Accepts(certificate, wanted: null),
     };
 
-    private static SslClientAuthenticationOptions ClientOptions(Seen seen, NodeId wanted) => new()
+    private static SslClientAuthenticationOptions ClientOptions(HandshakeState seen, NodeId wanted) => new()
     {
         TargetHost = seen.ServerName,
         ClientCertificateContext = seen.Identity.Certificate,
@@ -168,10 +168,10 @@ internal sealed class RingHandshake(RingIdentity identity)
         ApplicationProtocols = [Protocol],
         AllowRenegotiation = false,
         AllowTlsResume = false,
-        RemoteCertificateValidationCallback = (_, certificate, _, _) => seen.Judges(certificate, wanted),
+        RemoteCertificateValidationCallback = (_, certificate, _, _) => seen.Accepts(certificate, wanted),
     };
 
-    private static HandshakeOutcome Explain(Seen seen, Exception error)
+    private static HandshakeOutcome Explain(HandshakeState seen, Exception error)
     {
         // The server name shows that this is another ring, even if its node closed the connection before its certificate was verified here.
         if (seen.Refusal is RingRefusal.OtherKey || IsNameOfOtherRing(seen))
@@ -197,7 +197,7 @@ internal sealed class RingHandshake(RingIdentity identity)
         };
     }
 
-    private static bool IsNameOfOtherRing(Seen seen) =>
+    private static bool IsNameOfOtherRing(HandshakeState seen) =>
         seen.ServerName.EndsWith(NameSuffix, StringComparison.Ordinal)
         && !seen.Identity.Keys.Fingerprints.Any(f => seen.ServerName.EndsWith($".{f}{NameSuffix}", StringComparison.Ordinal));
 
@@ -206,7 +206,7 @@ internal sealed class RingHandshake(RingIdentity identity)
     private static string Innermost(Exception e) => e.GetBaseException().Message;
 
     /// <summary>What the callbacks of one handshake found out.</summary>
-    private sealed class Seen(RingIdentity identity)
+    private sealed class HandshakeState(RingIdentity identity)
     {
         private string _key = "";
 
@@ -220,9 +220,9 @@ internal sealed class RingHandshake(RingIdentity identity)
 
         internal LinkKeys Keys => new(identity.Fingerprint, _key);
 
-        internal bool Judges(X509Certificate? certificate, NodeId? wanted)
+        internal bool Accepts(X509Certificate? certificate, NodeId? wanted)
         {
-            (Peer, Refusal) = identity.Judge(certificate, out _key);
+            (Peer, Refusal) = identity.Verify(certificate, out _key);
             Refusal ??= wanted is { } node && Peer != node ? RingRefusal.OtherNode : null;
             return Refusal is null;
         }

@@ -40,10 +40,10 @@ internal sealed class RingIdentity : IDisposable
     internal SslStreamCertificateContext Certificate { get; }
 
     /// <summary>Returns the node that the certificate proves, or why the certificate is refused.</summary>
-    internal (NodeId Peer, RingRefusal? Refusal) Judge(X509Certificate? presented) => Judge(presented, out _);
+    internal (NodeId Peer, RingRefusal? Refusal) Verify(X509Certificate? presented) => Verify(presented, out _);
 
     /// <param name="fingerprint">The fingerprint of the key whose authority issued the certificate; empty: none of them.</param>
-    internal (NodeId Peer, RingRefusal? Refusal) Judge(X509Certificate? presented, out string fingerprint)
+    internal (NodeId Peer, RingRefusal? Refusal) Verify(X509Certificate? presented, out string fingerprint)
     {
         fingerprint = "";
         if (presented is null)

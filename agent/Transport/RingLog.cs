@@ -15,7 +15,7 @@ internal static partial class RingLog
         + " compare 'mysqlha ring show' on both";
 
     [LoggerMessage(2000, LogLevel.Information, "Ring listens on {Address} (udp and tcp) with key {Key}")]
-    public static partial void Listened(ILogger logger, IPEndPoint address, string key);
+    public static partial void Listening(ILogger logger, IPEndPoint address, string key);
 
     [LoggerMessage(2001, LogLevel.Information, "Link to {Peer} at {Address} was established")]
     public static partial void LinkMade(ILogger logger, NodeId peer, IPEndPoint address);

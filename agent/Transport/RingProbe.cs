@@ -10,7 +10,7 @@ internal static class RingProbe
     /// <summary>
     /// Returns null if an agent of this ring answers, otherwise a refusal that says what is there. Takes at most four seconds.
     /// </summary>
-    internal static async Task<Reason?> LookAsync(LinkContext context, IPEndPoint address, CancellationToken cancellation)
+    internal static async Task<Reason?> ProbeAsync(LinkContext context, IPEndPoint address, CancellationToken cancellation)
     {
         var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try

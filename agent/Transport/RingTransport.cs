@@ -45,7 +45,7 @@ public sealed class RingTransport : IAsyncDisposable
         _work = Task.WhenAll(
             OwnThread.RunAsync("ring-datagrams", () => _datagrams.Receive(_stop.Token)),
             Task.Run(() => _incoming.RunAsync(_stop.Token)));
-        RingLog.Listened(logger, bound, options.Keys.ToString());
+        RingLog.Listening(logger, bound, options.Keys.ToString());
     }
 
     /// <summary>The longest payload of a frame: 8 MiB.</summary>
@@ -134,7 +134,7 @@ public sealed class RingTransport : IAsyncDisposable
     /// </summary>
     public Task<Reason?> ProbeAsync(string host, int port, CancellationToken cancellation) =>
         AddressOf(host, port, "the new member") is { } address
-            ? RingProbe.LookAsync(_context, address, cancellation)
+            ? RingProbe.ProbeAsync(_context, address, cancellation)
             : Task.FromResult<Reason?>(
                 new Reason("no-answer", $"{host}:{port} is not reachable from {_context.Source}"));
 

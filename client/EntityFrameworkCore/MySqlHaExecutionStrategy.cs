@@ -30,7 +30,7 @@ internal sealed class MySqlHaExecutionStrategy(ExecutionStrategyDependencies dep
         {
             using var transaction = context.Database.BeginTransaction(IsolationLevel.Serializable);
             var result = verifySucceeded(context, its);
-            Known();
+            MarkVerified();
             return result;
         }
     }
@@ -57,7 +57,7 @@ internal sealed class MySqlHaExecutionStrategy(ExecutionStrategyDependencies dep
             var transaction = await context.Database.BeginTransactionAsync(IsolationLevel.Serializable, cancellation).ConfigureAwait(false);
             await using var ending = transaction.ConfigureAwait(false);
             var result = await verifySucceeded(context, its, cancellation).ConfigureAwait(false);
-            Known();
+            MarkVerified();
             return result;
         }
     }
@@ -95,5 +95,5 @@ internal sealed class MySqlHaExecutionStrategy(ExecutionStrategyDependencies dep
         }
     }
 
-    private void Known() => (_unknown, _verified) = (null, true);
+    private void MarkVerified() => (_unknown, _verified) = (null, true);
 }

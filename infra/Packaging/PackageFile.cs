@@ -9,7 +9,7 @@ internal sealed record PackageFile(string Path, byte[] Content, UnixFileMode Mod
 {
     private const UnixFileMode Ordinary = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    private const UnixFileMode Runs = Ordinary | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+    private const UnixFileMode Executable = Ordinary | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     public TarEntryType Type => Target is not null ? TarEntryType.SymbolicLink
         : Path.EndsWith('/') ? TarEntryType.Directory
@@ -17,10 +17,10 @@ internal sealed record PackageFile(string Path, byte[] Content, UnixFileMode Mod
 
     public static PackageFile Text(string path, byte[] content) => new(path, content, Ordinary);
 
-    public static PackageFile Program(string path, byte[] content) => new(path, content, Runs);
+    public static PackageFile Program(string path, byte[] content) => new(path, content, Executable);
 
-    public static PackageFile Folder(string path) => new(path, [], Runs);
+    public static PackageFile Folder(string path) => new(path, [], Executable);
 
     public static PackageFile Link(string path, string target) =>
-        new(path, [], Runs | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite, target);
+        new(path, [], Executable | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite, target);
 }

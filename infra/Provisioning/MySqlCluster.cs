@@ -30,7 +30,7 @@ public sealed class MySqlCluster : ComponentResource
                 $"{string.Join(", ", given.Unknown)}: not known before `pulumi up` creates their sources, so this preview does not "
                 + "show the cluster's resources",
                 this);
-            Fill(null);
+            SetOutputs(null);
             return;
         }
 
@@ -40,12 +40,12 @@ public sealed class MySqlCluster : ComponentResource
             name, region, given.Values, given.Secret, Secret(args.SshPrivateKey), Secret(args.JumpHostPrivateKey));
         census ??= configuration.Census();
         var survey = Blocking.Await(() => AwsSurvey.OfAsync(configuration.Settings, census, this));
-        Fill(new Cluster(configuration, survey, census, this));
+        SetOutputs(new Cluster(configuration, survey, census, this));
     }
 
     // The resources are direct children of the stack, so that existing stacks keep their URNs.
     private MySqlCluster(ClusterConfiguration configuration, AwsSurvey survey, ICensus census)
-        : base(Token, "cluster") => Fill(new Cluster(configuration, survey, census, parent: null));
+        : base(Token, "cluster") => SetOutputs(new Cluster(configuration, survey, census, parent: null));
 
     /// <summary>The public address of the node that leads now.</summary>
     [Output("leaderIp")]
@@ -126,7 +126,7 @@ public sealed class MySqlCluster : ComponentResource
     private static Output<string>? Secret(Input<string>? given) => given is null ? null : Output.CreateSecret(given.ToOutput());
 
     /// <param name="cluster">Null if the arguments are not known yet.</param>
-    private void Fill(Cluster? cluster)
+    private void SetOutputs(Cluster? cluster)
     {
         Output<T> Known<T>(Func<Cluster, Output<T>> output, T nothing) =>
             cluster is null ? OutputUtilities.CreateUnknown(nothing) : output(cluster);

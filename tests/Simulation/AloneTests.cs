@@ -17,7 +17,7 @@ public sealed class AloneTests(ITestOutputHelper output)
     public static TheoryData<string, string> Cases => new() { { "its own tail is cut", "NothingCommittedIsCut" } };
 
     [Fact]
-    public void One_node_alone_loses_nothing_and_comes_back_on_every_seed()
+    public void A_single_node_loses_nothing_and_recovers_on_every_seed()
     {
         var promotions = 0;
         for (var seed = 1; seed <= 150; seed++)

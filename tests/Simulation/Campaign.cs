@@ -8,8 +8,8 @@ namespace MySqlHa.Tests.Simulation;
 /// <param name="first">The first seed.</param>
 /// <param name="seeds">The number of seeds to run.</param>
 /// <param name="limit">No seed starts after this time.</param>
-/// <param name="say">Receives progress lines and, at once, each failing seed. Called from any thread.</param>
-internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<string> say)
+/// <param name="report">Receives progress lines and, at once, each failing seed. Called from any thread.</param>
+internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<string> report)
 {
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(5);
     private readonly ConcurrentDictionary<int, string> _failures = new();
@@ -66,17 +66,17 @@ internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<stri
                 Fail(seed, $"{e.GetType().Name}: {e.Message}");
             }
 
-            Note(world);
+            RecordRun(world);
         }
     }
 
     private void Fail(int seed, string why)
     {
         _failures[seed] = $"seed {seed}: {why}   (replay: SIM_SEED={seed} ./test A_seed_can_be_replayed)";
-        say(_failures[seed]);
+        report(_failures[seed]);
     }
 
-    private void Note(World? world)
+    private void RecordRun(World? world)
     {
         lock (_gate)
         {
@@ -93,7 +93,7 @@ internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<stri
             if (_watch.Elapsed >= _nextProgress)
             {
                 _nextProgress = _watch.Elapsed + ProgressEvery;
-                say(Progress());
+                report(Progress());
             }
         }
     }

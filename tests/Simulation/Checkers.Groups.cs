@@ -14,14 +14,14 @@ internal sealed partial class Checkers
         OwnGroupOnly(node, core);
         if (Violation is null)
         {
-            KeptWithin(node, core);
+            CheckOwnGroup(node, core);
         }
     }
 
     /// <summary>Returns null if every node of this group has a correct view of the other group. Called at the end of a run.</summary>
     public string? WhyNeighbourIsNotSeen(World neighbour)
     {
-        var leader = neighbour.Nodes.FirstOrDefault(Believes);
+        var leader = neighbour.Nodes.FirstOrDefault(ActsAsLeader);
         foreach (var node in world.Nodes)
         {
             var view = node.Core!.View(node.LocalNow);

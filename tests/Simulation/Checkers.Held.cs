@@ -10,7 +10,7 @@ internal sealed partial class Checkers
     /// <summary>
     /// The node may now lose transactions: its data is recreated, its relay log is dropped on purpose, or its host lost power.
     /// </summary>
-    public void GivesUp(SimNode node) => _held.Remove(node);
+    public void AllowLoss(SimNode node) => _held.Remove(node);
 
     /// <summary>
     /// A cut tail must be archived (I5). The engine has to undo it, so it must not be committed there, as far as the agent could know. (If
@@ -24,7 +24,7 @@ internal sealed partial class Checkers
             Fail("NothingSilent", $"n{node.Number} cuts {silent.Gtid} without an archive");
         }
 
-        var committed = node.Mysqld.MeddledUnseen ? null : tail.FirstOrDefault(node.Mysqld.IsCommitted);
+        var committed = node.Mysqld.UnnoticedSemiSyncOff ? null : tail.FirstOrDefault(node.Mysqld.IsCommitted);
         if (committed is not null)
         {
             Fail("NothingCommittedIsCut", $"n{node.Number} cuts {committed.Gtid}, which its engine had committed");

@@ -25,7 +25,7 @@ internal sealed partial class Checkers
         }
     }
 
-    private string? WhyRoutesLeadElsewhere(ClusterState state, SimNode leader, EpochRecord current)
+    private string? WhyRoutesAreWrong(ClusterState state, SimNode leader, EpochRecord current)
     {
         var followers = state.Members.Keys.Where(m => m != leader.Id && !world.Node(m).Tags.NoLoad).ToList();
         followers = followers.Count == 0 && current.AcksNeeded == 0 ? [leader.Id] : followers;

@@ -25,7 +25,7 @@ internal sealed partial class Checkers
                 return $"n{node.Number} has configuration version {node.Core.State.Settings.Version}, not {state.Settings.Version}";
             }
 
-            var told = node.Core.View(node.LocalNow).Configuration!.Member(node.Id)!;
+            var shown = node.Core.View(node.LocalNow).Configuration!.Member(node.Id)!;
             var (wanted, real) = (state.Settings.Values.RemoveRange(node.OwnSettings), node.Mysqld.Variables);
             var differ = wanted.Keys.Union(real.Keys).Where(k => wanted.GetValueOrDefault(k) != real.GetValueOrDefault(k))
                 .Order(StringComparer.Ordinal).ToList();
@@ -34,11 +34,11 @@ internal sealed partial class Checkers
                 return $"n{node.Number} has {live}={real.GetValueOrDefault(live)}, the cluster {wanted.GetValueOrDefault(live)}";
             }
 
-            if (!told.PendingRestart.SequenceEqual(differ) || told.Version != state.Settings.Version || !told.Problems.IsEmpty)
+            if (!shown.PendingRestart.SequenceEqual(differ) || shown.Version != state.Settings.Version || !shown.Problems.IsEmpty)
             {
                 return $"n{node.Number} needs a restart for [{string.Join(' ', differ)}]"
-                    + $" but reports [{string.Join(' ', told.PendingRestart)}]"
-                    + $" of version {told.Version}: {string.Join("; ", told.Problems)}";
+                    + $" but reports [{string.Join(' ', shown.PendingRestart)}]"
+                    + $" of version {shown.Version}: {string.Join("; ", shown.Problems)}";
             }
         }
 

@@ -27,7 +27,7 @@ internal sealed partial class Checkers
         }
     }
 
-    private string? WhyWishesAreNotKept(ClusterState state, EpochRecord open)
+    private string? WhyPreferencesAreUnmet(ClusterState state, EpochRecord open)
     {
         NodeTags TagsOf(NodeId node) => world.Node(node).Tags;
         return !state.Maintenance.IsEmpty ? "a node is still in maintenance"

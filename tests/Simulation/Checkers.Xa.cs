@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Simulation;
 internal sealed partial class Checkers
 {
     /// <summary>Without faults, the leader learns of an XA commit or rollback on a follower within this time.</summary>
-    private static readonly TimeSpan Heard = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<string, (long Row, bool? Commit, bool Asked, SimNode By, Instant At)> _branches = [];
     private readonly HashSet<NodeId> _removed = [];
@@ -37,7 +37,7 @@ internal sealed partial class Checkers
     /// The errant transactions that a node may lose when its data is recreated: those that changed nothing, and those too recent for any
     /// agent to have seen. Until then, the outcome of an XA transaction that ended on a follower exists only on that machine.
     /// </summary>
-    private GtidSet NoLoss(SimNode node)
+    private GtidSet Discardable(SimNode node)
     {
         var errant = node.Mysqld.Binlog
             .Where(t => t.Content == 0 && (t.Xa is null || !node.Mysqld.Seen.Contains(t.Source, t.Number))).ToList();
@@ -54,11 +54,11 @@ internal sealed partial class Checkers
         foreach (var node in world.Nodes.Where(n => state.Removed.ContainsKey(n.Id) && _removed.Add(n.Id)))
         {
             var away = !node.AgentUp || node.Frozen(SimProcess.Agent) || world.Network.IsAlone(node, world.Nodes);
-            var untold = _branches.Where(b => b.Value.By == node && b.Value.Commit is not null && (away || world.Now - b.Value.At < Heard));
+            var untold = _branches.Where(b => b.Value.By == node && b.Value.Commit is not null && (away || world.Now - b.Value.At < Delay));
             foreach (var branch in untold.Select(b => b.Key).ToList())
             {
                 var end = node.Mysqld.Binlog.Find(t => t.Xa is { Commit: not null } xa && xa.Branch == branch);
-                if (end is null || !world.Nodes.Any(n => n != node && Tells(n, end)))
+                if (end is null || !world.Nodes.Any(n => n != node && HasInLog(n, end)))
                 {
                     _ = _branches.Remove(branch);
                 }
@@ -67,7 +67,7 @@ internal sealed partial class Checkers
     }
 
     /// <summary>A clone of that member has the GTID too, but no binary log with the transaction's content.</summary>
-    private static bool Tells(SimNode node, Transaction end) =>
+    private static bool HasInLog(SimNode node, Transaction end) =>
         node.Mysqld.HasLogged(end.Source, end.Number) && !node.Mysqld.Purged.Contains(end.Source, end.Number);
 
     /// <summary>At the end of a run, each XA transaction is on every member in the state that was confirmed to the client.</summary>

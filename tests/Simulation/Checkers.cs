@@ -15,7 +15,7 @@ internal sealed partial class Checkers(World world)
     private readonly Dictionary<long, (SimNode Node, Instant At)> _acknowledged = [];
     private readonly Dictionary<long, SimNode> _leaders = [];
     private readonly Dictionary<long, byte[]> _states = [];
-    private readonly Dictionary<SimNode, ClusterState> _seen = [];
+    private readonly Dictionary<SimNode, ClusterState> _lastState = [];
     private readonly Dictionary<SimNode, Instant> _cutOff = [];
     private readonly HashSet<ImmutableSortedSet<NodeId>> _votersSeen = new(ReferenceEqualityComparer.Instance);
     private (ImmutableSortedSet<NodeId>? Ackers, ImmutableSortedSet<NodeId>? Voters) _counted;
@@ -96,7 +96,7 @@ internal sealed partial class Checkers(World world)
     /// <summary>Records rows that clients who respect the lease can read on this node. Such rows must never be undone.</summary>
     public void Readable(SimNode node, IEnumerable<long> rows)
     {
-        if (Believes(node))
+        if (ActsAsLeader(node))
         {
             foreach (var row in rows)
             {
@@ -140,7 +140,7 @@ internal sealed partial class Checkers(World world)
         OneServing(node);
     }
 
-    private void KeptWithin(SimNode node, NodeCore core)
+    private void CheckOwnGroup(SimNode node, NodeCore core)
     {
         KeepsWhatItHolds(node);
         SameHistory(node, core);
@@ -198,12 +198,12 @@ internal sealed partial class Checkers(World world)
     /// <summary>At most one writable server holds a lease.</summary>
     private void OneWriter(SimNode node)
     {
-        if (!Believes(node))
+        if (!ActsAsLeader(node))
         {
             return;
         }
 
-        var other = world.Nodes.FirstOrDefault(o => o != node && Believes(o));
+        var other = world.Nodes.FirstOrDefault(o => o != node && ActsAsLeader(o));
         if (other is not null)
         {
             Fail("OneWriter", $"n{node.Number} and n{other.Number} are writable and both hold a lease");
@@ -224,7 +224,7 @@ internal sealed partial class Checkers(World world)
         }
     }
 
-    private static bool Believes(SimNode node) => node.Mysqld is { Running: true, ReadOnly: false } && node.LocalNow < node.LeaseUntil;
+    private static bool ActsAsLeader(SimNode node) => node.Mysqld is { Running: true, ReadOnly: false } && node.LocalNow < node.LeaseUntil;
 
     /// <summary>
     /// I4, second half: a node isolated for longer than a lease may not write. (A node that reaches only the controller may.)
@@ -253,14 +253,14 @@ internal sealed partial class Checkers(World world)
     /// <summary>Replicated state machines: the same state at the same index, everywhere.</summary>
     private void SameHistory(SimNode node, NodeCore core)
     {
-        if (_seen.TryGetValue(node, out var last) && ReferenceEquals(last, core.State))
+        if (_lastState.TryGetValue(node, out var last) && ReferenceEquals(last, core.State))
         {
             return;
         }
 
         NothingWhilePaused(node, core);
 
-        _seen[node] = core.State;
+        _lastState[node] = core.State;
         var text = JsonSerializer.SerializeToUtf8Bytes(core.State, FailoverJson.Default.ClusterState);
         if (_states.TryAdd(core.AppliedIndex, text))
         {
@@ -300,7 +300,7 @@ internal sealed partial class Checkers(World world)
     {
         // An archive anywhere will do: two nodes may have held the same surplus.
         _archived = _archived.Union(archived);
-        var thrown = node.Mysqld.Executed.Union(node.Mysqld.Received).Minus(_archived).Minus(NoLoss(node));
+        var thrown = node.Mysqld.Executed.Union(node.Mysqld.Received).Minus(_archived).Minus(Discardable(node));
         var unsaved = world.Nodes.Where(n => n != node && !n.Retired)
             .Aggregate(thrown, (rest, n) => rest.Minus(n.Mysqld.Executed).Minus(n.Mysqld.Received).Minus(n.Mysqld.Logged));
         if (!unsaved.IsEmpty && node.Mysqld.Executed.Contains(unsaved) && donor.Mysqld.Running)
@@ -314,7 +314,7 @@ internal sealed partial class Checkers(World world)
     /// <summary>Checks what must hold after all faults have ended. Returns null if it does.</summary>
     public string? WhyNotConverged()
     {
-        var leader = world.Nodes.FirstOrDefault(n => Believes(n) && !n.Mysqld.Offline);
+        var leader = world.Nodes.FirstOrDefault(n => ActsAsLeader(n) && !n.Mysqld.Offline);
         if (leader?.Core is not { } core)
         {
             return "no node is writable and open: " + string.Join(", ", world.Nodes.Select(n =>
@@ -361,7 +361,7 @@ internal sealed partial class Checkers(World world)
             }
         }
 
-        return (WhyRoutesLeadElsewhere(core.State, leader, current) ?? WhyWishesAreNotKept(core.State, current)
+        return (WhyRoutesAreWrong(core.State, leader, current) ?? WhyPreferencesAreUnmet(core.State, current)
                 ?? WhySettingsAreNotFollowed(core.State)) is { } unkept ? unkept
             : leader.Mysqld.WaitingSessions > 0 ? "a commit still waits"
             : !leader.Mysqld.RunsEvents ? $"n{leader.Number} leads and runs no events"
@@ -375,7 +375,7 @@ internal sealed partial class Checkers(World world)
             : [];
 
     /// <summary>At the end: every acknowledged row is on every member.</summary>
-    public void AllThere()
+    public void CheckFinalData()
     {
         var members = MembersNow();
         foreach (var (content, (by, _)) in _acknowledged)

@@ -52,7 +52,7 @@ internal sealed class FaultPlan(World world)
             (w.ApplierStall, () => StallApplier(world, Victim(world))),
             (w.ApplierStall, () => HoldByReader(world, Victim(world))),
             (w.Switchover / 2, () => RunStatement(world)),
-            (w.ApplierStall / 4, () => PutInTheWay(world, Victim(world))),
+            (w.ApplierStall / 4, () => InsertConflict(world, Victim(world))),
         ];
     }
 
@@ -197,12 +197,12 @@ internal sealed class FaultPlan(World world)
         }
     }
 
-    private static void PutInTheWay(World world, SimNode node)
+    private static void InsertConflict(World world, SimNode node)
     {
         if (node.Mysqld is { Running: true, ReadOnly: true })
         {
             world.Fault(node, "rows in the way", "a row will conflict with a later one");
-            node.Mysqld.PutInTheWayOf(world.ContentToCome + world.Random.Next(3));
+            node.Mysqld.AddConflict(world.UpcomingContent + world.Random.Next(3));
         }
     }
 

@@ -10,7 +10,7 @@ public sealed class IdleTrafficTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void An_idle_controller_sends_each_member_ten_messages_of_Raft_in_a_lease(int seed)
+    public void An_idle_controller_sends_each_member_ten_Raft_messages_per_lease(int seed)
     {
         const int Leases = 30;
         var world = new World(seed, Weights.Quiet(3));

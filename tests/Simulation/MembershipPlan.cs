@@ -24,7 +24,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
             {
                 if (!world.Healed)
                 {
-                    Come(null);
+                    StartNewMachine(null);
                 }
             });
         }
@@ -71,7 +71,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
             return $"{voters.Count} nodes vote, but {state.VotersTarget} of {able} should";
         }
 
-        if (WhyNotAsWished(core, living) is { } otherwise)
+        if (WhyVotersAreWrong(core, living) is { } otherwise)
         {
             return otherwise;
         }
@@ -92,7 +92,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
     /// <summary>
     /// A node set not to vote must not vote if another could. A node set to vote must take precedence over voters without that setting.
     /// </summary>
-    private static string? WhyNotAsWished(NodeCore core, List<SimNode> living)
+    private static string? WhyVotersAreWrong(NodeCore core, List<SimNode> living)
     {
         var (state, voters) = (core.State, core.Voters);
         bool? Wish(NodeId node) => state.Members[node].Votes;
@@ -106,7 +106,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
     }
 
     /// <summary>Removes dead members that have no replacement, as an operator would.</summary>
-    public void TidyUp() => world.After(3_000_000, () =>
+    public void RemoveDeadMembers() => world.After(3_000_000, () =>
     {
         var orphan = Controller() is not { } core ? null
             : world.Nodes.FirstOrDefault(n => n.Retired && core.State.Members.ContainsKey(n.Id)
@@ -116,10 +116,10 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
             _ = Ask(new RemoveRequest(0, orphan.Id));
         }
 
-        TidyUp();
+        RemoveDeadMembers();
     });
 
-    private void Next() => world.After((int)(weights.WishEvery * 1e6 * (0.3 + (1.4 * world.Random.NextDouble()))), () =>
+    private void Next() => world.After((int)(weights.RequestEvery * 1e6 * (0.3 + (1.4 * world.Random.NextDouble()))), () =>
     {
         if (world.Healed)
         {
@@ -141,7 +141,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         }
         else if (drawn < weights.Voters + weights.Remove + weights.Replace + weights.Votes)
         {
-            WishVotes();
+            RequestVoteChange();
         }
         else if (weights.LoneAcker > 0)
         {
@@ -157,7 +157,7 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         Ask(new VotersRequest(0, _target));
     }
 
-    private void WishVotes()
+    private void RequestVoteChange()
     {
         var members = Members();
         if (members.Count > 0)
@@ -283,17 +283,17 @@ internal sealed class MembershipPlan(World world, MembershipWeights weights)
         world.Log(old, "FAULT machine destroyed, disk and all");
         old.Retire();
         Replacements++;
-        world.After(world.Random.Next(100_000, 3_000_000), () => Come(old));
+        world.After(world.Random.Next(100_000, 3_000_000), () => StartNewMachine(old));
     }
 
-    private void Come(SimNode? inPlaceOf)
+    private void StartNewMachine(SimNode? inPlaceOf)
     {
         var node = world.AddNode(inPlaceOf);
         Admissions++;
         world.Log(node, inPlaceOf is null ? "a new machine" : $"a new machine in the place of n{inPlaceOf.Number}");
         if (weights.Votes > 0 && world.Random.Next(2) == 0)
         {
-            node.KnowsNobody = true;
+            node.HasNoPeers = true;
             Add(node);
         }
 

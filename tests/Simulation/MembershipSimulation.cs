@@ -13,9 +13,9 @@ internal static class MembershipSimulation
         var (weights, membership) = mutation is null ? MembershipWeights.Draw(seed) : MembershipWeights.DrawEager(seed);
         var world = new World(seed, weights, mutation, verbose);
         var plan = new MembershipPlan(world, membership);
-        Simulation.Suffer(world, plan.Start);
+        Simulation.RunFaults(world, plan.Start);
         world.Heal();
-        plan.TidyUp();
+        plan.RemoveDeadMembers();
         Simulation.End(world, Healing, plan.WhyNotSettled);
         return (world, plan);
     }

@@ -7,7 +7,7 @@ internal sealed record MembershipWeights
     public required int Newcomers { get; init; }
 
     /// <summary>Mean seconds between operator requests.</summary>
-    public required double WishEvery { get; init; }
+    public required double RequestEvery { get; init; }
     public required double Voters { get; init; }
     public required double Remove { get; init; }
 
@@ -47,7 +47,7 @@ internal sealed record MembershipWeights
                 MysqldKill = 1,
                 Routine = RoutineWeights.None,
             },
-            membership with { Newcomers = 3, WishEvery = 1, Voters = 1, Remove = 1, Replace = 0, Ambush = 1, LoneAcker = 1.5 });
+            membership with { Newcomers = 3, RequestEvery = 1, Voters = 1, Remove = 1, Replace = 0, Ambush = 1, LoneAcker = 1.5 });
     }
 
     public static (Weights, MembershipWeights) Draw(int seed)
@@ -86,7 +86,7 @@ internal sealed record MembershipWeights
         return (weights, new MembershipWeights
         {
             Newcomers = random.Next(0, 4),
-            WishEvery = 0.7 + (3 * random.NextDouble()),
+            RequestEvery = 0.7 + (3 * random.NextDouble()),
             Voters = random.Next(4) == 0 ? 0 : 1,
             Remove = random.Next(3) == 0 ? 0 : 1,
             Replace = replaces ? 1 : 0,

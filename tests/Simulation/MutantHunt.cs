@@ -6,14 +6,14 @@ namespace MySqlHa.Tests.Simulation;
 /// <summary>Runs random seeds with one rule switched off, until that rule's checker fails.</summary>
 internal static class MutantHunt
 {
-    private const int Most = 1500;
+    private const int MaxSeeds = 1500;
 
     /// <param name="run">Runs the mutant with one seed.</param>
     /// <param name="step">Only the multiples of this number are played.</param>
     public static void Catch(string mutant, string checker, Func<int, World> run, ITestOutputHelper output, int step = 1)
     {
         var caughtBy = new SortedDictionary<string, int>();
-        for (var seed = step; seed <= Most * step; seed += step)
+        for (var seed = step; seed <= MaxSeeds * step; seed += step)
         {
             var world = run(seed);
             if (world.Checkers.Checker is { } found)
@@ -27,6 +27,6 @@ internal static class MutantHunt
             }
         }
 
-        Assert.Fail($"{mutant}: {checker} found no violation in {Most} seeds; others: {string.Join(", ", caughtBy)}");
+        Assert.Fail($"{mutant}: {checker} found no violation in {MaxSeeds} seeds; others: {string.Join(", ", caughtBy)}");
     }
 }

@@ -10,16 +10,16 @@ public sealed class PacketLossTests(ITestOutputHelper output)
 {
     /// <summary>With 10 % packet loss the leader does not change.</summary>
     [Fact]
-    public void One_packet_in_ten_changes_no_leader() => Lose(0.1, seeds: 2, TimeSpan.FromMinutes(3), changes: 0, written: 0.95);
+    public void Ten_percent_loss_changes_no_leader() => Lose(0.1, seeds: 2, TimeSpan.FromMinutes(3), changes: 0, written: 0.95);
 
     [Fact]
     [Trait("Length", "long")]
-    public void One_packet_in_ten_changes_no_leader_for_half_an_hour() =>
+    public void Ten_percent_loss_changes_no_leader_for_half_an_hour() =>
         Lose(0.1, seeds: 50, TimeSpan.FromMinutes(30), changes: 0, written: 0.95);
 
     /// <summary>With 25 % packet loss clients can still write most of the time.</summary>
     [Fact]
-    public void One_packet_in_four_leaves_most_writes() => Lose(0.25, seeds: 2, TimeSpan.FromMinutes(3), changes: 6, written: 0.7);
+    public void Most_writes_survive_25_percent_loss() => Lose(0.25, seeds: 2, TimeSpan.FromMinutes(3), changes: 6, written: 0.7);
 
     private void Lose(double share, int seeds, TimeSpan time, int changes, double written)
     {

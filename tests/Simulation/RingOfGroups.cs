@@ -105,7 +105,7 @@ internal sealed class RingOfGroups
 
         foreach (var world in Both.Where(w => Both.All(b => b.Checkers.Violation is null)))
         {
-            world.Checkers.AllThere();
+            world.Checkers.CheckFinalData();
         }
     }
 

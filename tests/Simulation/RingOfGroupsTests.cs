@@ -24,7 +24,7 @@ public sealed class RingOfGroupsTests(ITestOutputHelper output)
     };
 
     [Fact]
-    public void Two_groups_in_one_ring_keep_the_invariants_each_for_itself_on_every_seed()
+    public void Two_groups_in_one_ring_each_keep_the_invariants_on_every_seed()
     {
         var only = int.TryParse(Environment.GetEnvironmentVariable("GROUPS_SEED"), out var one) ? one : 0;
         var failures = new ConcurrentBag<string>();
@@ -55,7 +55,7 @@ public sealed class RingOfGroupsTests(ITestOutputHelper output)
     {
         var ring = new RingOfGroups(4, weights: Weights.Quiet(3));
         ring.Start(TimeSpan.Zero);
-        Led(ring);
+        WaitForLeaders(ring);
         var epoch = ring.First.Nodes[0].Core!.State.Current!.Number;
         foreach (var node in ring.Second.Nodes)
         {
@@ -77,11 +77,11 @@ public sealed class RingOfGroupsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Who_is_of_another_group_is_asked_nothing_and_answered_nothing()
+    public void A_node_of_another_group_gets_no_requests_and_no_answers()
     {
         var ring = new RingOfGroups(4, weights: Weights.Quiet(3));
         ring.Start(TimeSpan.Zero);
-        Led(ring);
+        WaitForLeaders(ring);
         var (stranger, controller) = (ring.Second.Nodes[0].Id, ring.First.Nodes.Single(n => n.Core!.IsController));
 
         // Any answer would be a frame to another group, which fails OwnGroupOnly.
@@ -95,7 +95,7 @@ public sealed class RingOfGroupsTests(ITestOutputHelper output)
         Assert.Equal(OperatorOutcome.Refused, Assert.Single(controller.Answers).Outcome);
     }
 
-    private static void Led(RingOfGroups ring) => Assert.True(
+    private static void WaitForLeaders(RingOfGroups ring) => Assert.True(
         ring.Until(() => ring.Both.All(w => w.Checkers.WhyNotConverged() is null), TimeSpan.FromSeconds(30)),
         string.Join("; ", ring.Both.Select(w => w.Checkers.Violation ?? w.Checkers.WhyNotConverged())));
 }

@@ -8,12 +8,12 @@ internal sealed class RoutinePlan(World world)
 
     public void Start()
     {
-        Often(world.Weights.Routine.Ddl, Define);
-        Often(world.Weights.Routine.Accounts, ChangeAccount);
-        Often(world.Weights.Routine.Reboots, Reboot);
+        Repeat(world.Weights.Routine.Ddl, Define);
+        Repeat(world.Weights.Routine.Accounts, ChangeAccount);
+        Repeat(world.Weights.Routine.Reboots, Reboot);
     }
 
-    private void Often(double rate, Action work)
+    private void Repeat(double rate, Action work)
     {
         if (rate == 0)
         {
@@ -25,7 +25,7 @@ internal sealed class RoutinePlan(World world)
             if (!world.Healed)
             {
                 work();
-                Often(rate, work);
+                Repeat(rate, work);
             }
         });
     }

@@ -33,7 +33,7 @@ public sealed class SettingsTests(ITestOutputHelper output)
         int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;
 
     [Fact]
-    public void A_configuration_is_followed_by_all_on_every_seed()
+    public void All_nodes_apply_the_configuration_on_every_seed()
     {
         var (seeds, first) = (Number("CONFIG_SEEDS", 150), Number("CONFIG_FIRST", 1));
         var failures = new System.Collections.Concurrent.ConcurrentBag<string>();
@@ -78,7 +78,7 @@ public sealed class SettingsTests(ITestOutputHelper output)
         var world = new World(seed, mutation: mutation, verbose: verbose);
         var plan = new SettingsPlan(world, seed);
         plan.DrawOwn();
-        Simulation.Suffer(world, plan.Start);
+        Simulation.RunFaults(world, plan.Start);
         Simulation.Settle(world);
         return world;
     }

@@ -39,16 +39,16 @@ internal sealed class SimArchive(World world)
     {
         foreach (var node in world.Nodes)
         {
-            Look(node);
+            Poll(node);
         }
 
         Start();
     });
 
     /// <summary>Null: each row that was acknowledged is archived, and none that the cluster does not have.</summary>
-    public string? WhyNotWhole(SimNode leader, IEnumerable<long> acknowledged)
+    public string? WhyIncomplete(SimNode leader, IEnumerable<long> acknowledged)
     {
-        Look(leader);
+        Poll(leader);
         Archive(leader, EpochOf(leader), leader.Mysqld.Executed);
         var undone = _rows.FirstOrDefault(r => !leader.Mysqld.Rows.Contains(r.Key));
         if (undone.Value is not null)
@@ -80,7 +80,7 @@ internal sealed class SimArchive(World world)
         }
     }
 
-    private void Look(SimNode node)
+    private void Poll(SimNode node)
     {
         if (node.Frozen(SimProcess.Agent) || EpochOf(node) is not (> 0 and var epoch) || !node.Mysqld.Running)
         {
@@ -88,15 +88,15 @@ internal sealed class SimArchive(World world)
         }
 
         var executed = node.Mysqld.Executed;
-        Behind(node, () => Archive(node, epoch, executed));
+        Defer(node, () => Archive(node, epoch, executed));
     }
 
     /// <summary>Runs the action after a short delay, once the agent is not frozen.</summary>
-    private void Behind(SimNode node, Action action) => world.After(3_000, () =>
+    private void Defer(SimNode node, Action action) => world.After(3_000, () =>
     {
         if (node.Frozen(SimProcess.Agent))
         {
-            Behind(node, action);
+            Defer(node, action);
         }
         else
         {

@@ -54,7 +54,7 @@ internal sealed class SimBranches(SimMysqld mysqld)
     }
 
     /// <summary>Replaces the prepared transactions with the donor's, if there is a donor.</summary>
-    public void Become(SimBranches? donor)
+    public void ResetFrom(SimBranches? donor)
     {
         Die();
         Prepared.Clear();
@@ -66,13 +66,13 @@ internal sealed class SimBranches(SimMysqld mysqld)
     }
 
     /// <summary>An applier cannot end what is not prepared here: XAER_NOTA.</summary>
-    public bool CanTake(Transaction transaction) => transaction.Xa is not { Commit: not null } xa || Prepared.ContainsKey(xa.Branch);
+    public bool CanApply(Transaction transaction) => transaction.Xa is not { Commit: not null } xa || Prepared.ContainsKey(xa.Branch);
 
     /// <summary>True if committed here, false if rolled back, null if the binary log shows neither.</summary>
     public bool? EndOf(string branch) => _ended.TryGetValue(branch, out var commit) ? commit : null;
 
     /// <summary>Applies the transaction in the engine. Returns the row that becomes readable, or 0.</summary>
-    public long Take(Transaction transaction)
+    public long Apply(Transaction transaction)
     {
         if (transaction.Xa is not { } xa)
         {
@@ -80,7 +80,7 @@ internal sealed class SimBranches(SimMysqld mysqld)
         }
 
         var step = xa.Commit switch { true => "committed", false => "rolled back", null => "prepared" };
-        mysqld.Tell($"XA transaction {xa.Branch}: {step}, as {transaction.Gtid}");
+        mysqld.Trace($"XA transaction {xa.Branch}: {step}, as {transaction.Gtid}");
         if (xa.Commit is not { } commit)
         {
             Prepared[xa.Branch] = transaction.Content;

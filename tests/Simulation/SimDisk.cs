@@ -32,7 +32,7 @@ internal sealed class SimDisk
         return () => (_raft, Local, LeaseUntil, Announced) = (new KeptState(raft), local, Instant.Zero, 0);
     }
 
-    public void Keep(CoreOutput output)
+    public void Persist(CoreOutput output)
     {
         foreach (var save in output.RaftSaves)
         {

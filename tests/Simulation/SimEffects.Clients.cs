@@ -23,7 +23,7 @@ internal static partial class SimEffects
                 }
 
                 return new EffectResult { Sessions = holds ? [Reader] : [] };
-            case LookAtClients look:
+            case ProbeClients look:
                 var statement = Statement(world, node);
                 if (statement is not null && look.Ends && look.Grace.WaitsFor(statement))
                 {
@@ -42,7 +42,7 @@ internal static partial class SimEffects
     /// An account statement that waits for its acknowledgement delays the agent's own account statements, and sometimes all of its
     /// statements. The server still greets new connections. A demotion has its own deadline.
     /// </summary>
-    private static void DoBehindLogins(World world, SimNode node, Effect effect, long life, Action<EffectResult> tell)
+    private static void DoAfterLogins(World world, SimNode node, Effect effect, long life, Action<EffectResult> tell)
     {
         var (mysqld, began) = (node.Mysqld.Life, world.Now);
         var timeout = node.JustAdopted ? LoginTimeout : node.Mysqld.AgentWaits ? TimeSpan.MaxValue : node.Timing.Lease * 2;

@@ -82,7 +82,7 @@ internal static partial class SimEffects
     /// <summary>CLONE had dropped the old data before it failed.</summary>
     private static void GiveUp(SimNode node, string why, Action<EffectResult> tell)
     {
-        node.Mysqld.GiveUp();
+        node.Mysqld.DropData();
         tell(Failed(why) with { DataLost = true });
     }
 }

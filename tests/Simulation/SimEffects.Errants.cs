@@ -20,7 +20,7 @@ internal static partial class SimEffects
         };
     }
 
-    private static void TakeIn(SimNode node, TakeInErrants order, Action<EffectResult> tell)
+    private static void Absorb(SimNode node, CommitErrants order, Action<EffectResult> tell)
     {
         var mysqld = node.Mysqld;
         if (order.AsLeader == mysqld.ReadOnly)
@@ -36,12 +36,12 @@ internal static partial class SimEffects
             var end = order.Errant.Ends.FirstOrDefault(e => e.Source == source && e.Number == number);
             var step = end is not null && mysqld.Branches.Prepared.ContainsKey(end.Branch) ? new XaStep(end.Branch, end.Commit) : null;
             waits++;
-            mysqld.Submit(new Transaction(source, number, 0, node.Number + 1, step), Told);
+            mysqld.Submit(new Transaction(source, number, 0, node.Number + 1, step), Completed);
         }
 
-        Told(true);
+        Completed(true);
 
-        void Told(bool ok)
+        void Completed(bool ok)
         {
             failed |= !ok;
             if (--waits == 0)

@@ -47,19 +47,19 @@ internal static partial class SimEffects
     /// <summary>The first status of an adopted mysqld shows whether it is still as its start left it.</summary>
     private static EffectResult Probe(World world, SimNode node, long life)
     {
-        node.Mysqld.MeddledUnseen = false;
-        var seen = Good(node);
+        node.Mysqld.UnnoticedSemiSyncOff = false;
+        var result = Good(node);
         if (life == node.AgentLife && node.JustAdopted)
         {
             node.JustAdopted = false;
-            if (seen.Status is { Writable: false, OfflineMode: true, ApplierRunning: false }
+            if (result.Status is { Writable: false, OfflineMode: true, ApplierRunning: false }
                 && !world.Mutation.Effects.KeepsFoldersAfterAdoption)
             {
                 node.Mysqld.LeftFolders.Clear();
             }
         }
 
-        return seen;
+        return result;
     }
 
     private static EffectResult Initialise(SimMysqld mysqld, InitialiseData initialise)
@@ -69,7 +69,7 @@ internal static partial class SimEffects
             return new EffectResult();
         }
 
-        if (initialise.Adopt != (mysqld.BroughtRow != 0))
+        if (initialise.Adopt != (mysqld.RowToAdopt != 0))
         {
             return Failed(initialise.Adopt ? "there is no data to take over" : "data that no agent made is left alone");
         }
@@ -88,7 +88,7 @@ internal static partial class SimEffects
     }
 
     /// <summary>Maintenance effects on a running server.</summary>
-    private static EffectResult KeepUp(SimNode node, Effect effect)
+    private static EffectResult Maintain(SimNode node, Effect effect)
     {
         if (effect is PurgeLogs purge)
         {

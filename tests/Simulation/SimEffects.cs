@@ -28,7 +28,7 @@ internal static partial class SimEffects
         var (life, mysqld, boot) = (node.AgentLife, node.Mysqld.Life, node.Boots);
         void After(int micros, Action action) =>
             world.After(micros, () => node.WhenAwake(SimProcess.Agent, () => node.WhenAwake(SimProcess.Mysqld, action)));
-        void Tell(EffectResult result) => world.After(world.Random.Next(50, 500), () =>
+        void Reply(EffectResult result) => world.After(world.Random.Next(50, 500), () =>
             node.WhenAwake(SimProcess.Agent, () => node.StepIf(life, new EffectDone(effect.Id, result))));
 
         if (effect is KillMysqld kill)
@@ -57,7 +57,7 @@ internal static partial class SimEffects
 
         if (effect is MeasureReach measure)
         {
-            Measure(world, node, measure, world.Random.Next(least, most), Tell);
+            Measure(world, node, measure, world.Random.Next(least, most), Reply);
             return;
         }
 
@@ -82,7 +82,7 @@ internal static partial class SimEffects
 
             if (effect is ReseedServer && mysqld != node.Mysqld.Life)
             {
-                GiveUp(node, "mysqld ended while it was cloned", Tell);
+                GiveUp(node, "mysqld ended while it was cloned", Reply);
                 return;
             }
 
@@ -90,11 +90,11 @@ internal static partial class SimEffects
             {
                 if (effect is ReseedServer)
                 {
-                    GiveUp(node, "injected", Tell);
+                    GiveUp(node, "injected", Reply);
                     return;
                 }
 
-                Tell(Failed("injected"));
+                Reply(Failed("injected"));
                 return;
             }
 
@@ -106,17 +106,17 @@ internal static partial class SimEffects
             if (effect is not (InitialiseData or StartMysqld or ReseedServer or RewindBinlog or ReadOwnLog) && mysqld != node.Mysqld.Life)
             {
                 // Its connection ended with that process: a statement does not move to the next one.
-                Tell(Failed("the connection to mysqld is lost"));
+                Reply(Failed("the connection to mysqld is lost"));
                 return;
             }
 
             if (effect is ReseedServer reseed)
             {
-                Reseed(world, node, reseed, life, donor, Tell);
+                Reseed(world, node, reseed, life, donor, Reply);
                 return;
             }
 
-            DoBehindLogins(world, node, effect, life, early is null ? Tell : result => Tell(result with { Set = early }));
+            DoAfterLogins(world, node, effect, life, early is null ? Reply : result => Reply(result with { Set = early }));
         });
     }
 
@@ -160,7 +160,7 @@ internal static partial class SimEffects
                     : mysqld.LogUnreadable ? Failed("its last log is damaged")
                     : new EffectResult { Set = read.Began.Union(mysqld.Purged).Union(mysqld.Logged), ServerUuid = mysqld.Uuid });
                 break;
-            case SeeToRequest asked:
+            case RunRequest asked:
                 tell(new EffectResult
                 {
                     Answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("user", $"node {node.Number}"))
@@ -175,8 +175,8 @@ internal static partial class SimEffects
             case ProbeMysqld:
                 tell(Probe(world, node, life));
                 break;
-            case StopReceiving when mysqld.StopsInVain > 0:
-                mysqld.StopsInVain--;
+            case StopReceiving when mysqld.StopTimeouts > 0:
+                mysqld.StopTimeouts--;
                 tell(new EffectResult { Failure = new MySqlHa.Model.Reason("unknown", "did not answer in time") });
                 break;
             case StopReceiving:
@@ -193,10 +193,10 @@ internal static partial class SimEffects
                 tell(Good(node) with { Failure = refusal is null ? null : Failed(refusal).Failure, Set = lost });
                 break;
             case RequireAcks or PurgeLogs or DelayCommits:
-                tell(KeepUp(node, effect));
+                tell(Maintain(node, effect));
                 break;
             case DropRelayLog:
-                world.Checkers.GivesUp(node);
+                world.Checkers.AllowLoss(node);
                 mysqld.DropRelayLog();
                 tell(Good(node));
                 break;
@@ -215,20 +215,20 @@ internal static partial class SimEffects
                 mysqld.AccountGate.Set(life == node.AgentLife ? hold.Mode : mysqld.AccountGate.Mode);
                 tell(new EffectResult());
                 break;
-            case StartApplier or FreeApplier or LookAtClients:
+            case StartApplier or FreeApplier or ProbeClients:
                 tell(Clients(world, node, effect));
                 break;
             case WriteMarker:
-                void Told(bool ok) => tell(ok ? new EffectResult() : Failed("not acknowledged"));
+                void Done(bool ok) => tell(ok ? new EffectResult() : Failed("not acknowledged"));
                 mysqld.Write(world.NextContent(), agent: true, ok =>
                 {
-                    if (mysqld.MarkersTold == TimeSpan.Zero)
+                    if (mysqld.MarkerDelay == TimeSpan.Zero)
                     {
-                        Told(ok);
+                        Done(ok);
                     }
                     else
                     {
-                        world.After((int)mysqld.MarkersTold.TotalMicroseconds, () => Told(ok));
+                        world.After((int)mysqld.MarkerDelay.TotalMicroseconds, () => Done(ok));
                     }
                 });
                 break;
@@ -239,11 +239,11 @@ internal static partial class SimEffects
             case ReadErrants read:
                 tell(ReadErrants(mysqld, read));
                 break;
-            case TakeInErrants taken:
-                TakeIn(node, taken, tell);
+            case CommitErrants taken:
+                Absorb(node, taken, tell);
                 break;
             case PassKnownEnd pass:
-                tell(mysqld.PassKnownEnd(pass.Whatever) ? Good(node)
+                tell(mysqld.SkipKnownEnd(pass.Force) ? Good(node)
                     : new EffectResult { Failure = new MySqlHa.Model.Reason("ended-otherwise", "it ended otherwise here") });
                 break;
             case EnableEvents:

@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Simulation;
 /// </summary>
 internal sealed class SimManager(World world)
 {
-    private const int MostTries = 60;
+    private const int MaxTries = 60;
 
     public void Start()
     {
@@ -21,7 +21,7 @@ internal sealed class SimManager(World world)
         }
     }
 
-    private void Begin() => Often(world.Weights.Xa, Begin, node =>
+    private void Begin() => Repeat(world.Weights.Xa, Begin, node =>
     {
         var row = world.NextContent();
         var branch = $"x{row}";
@@ -40,7 +40,7 @@ internal sealed class SimManager(World world)
         }
     });
 
-    private void Report() => Often(world.Weights.Errants, Report, node => node.Mysqld.Analyze(_ => { }));
+    private void Report() => Repeat(world.Weights.Errants, Report, node => node.Mysqld.Analyze(_ => { }));
 
     private void End(string branch, bool commit, int tries) => world.After(world.Random.Next(1_000, 300_000), () =>
     {
@@ -56,7 +56,7 @@ internal sealed class SimManager(World world)
                     world.Tally.Count(follows ? "XA transactions ended on followers" : "XA transactions ended on leaders");
                     world.Checkers.Ended(node, branch, commit);
                 }
-                else if (tries < MostTries)
+                else if (tries < MaxTries)
                 {
                     End(branch, commit, tries + 1);
                 }
@@ -64,7 +64,7 @@ internal sealed class SimManager(World world)
         });
     });
 
-    private void Often(double weight, Action again, Action<SimNode> what) =>
+    private void Repeat(double weight, Action again, Action<SimNode> what) =>
         world.After((int)(world.Random.Next(100_000, 600_000) / weight), () =>
         {
             if (!world.Healed)

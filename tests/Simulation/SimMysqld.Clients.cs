@@ -9,7 +9,7 @@ internal sealed partial class SimMysqld
     private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(4);
 
     private const int UnknownBranch = 1397;
-    private readonly HashSet<long> _inTheWay = [];
+    private readonly HashSet<long> _conflicts = [];
     private bool _waitsForReader;
     private bool _readerHoldsOneTable;
 
@@ -55,10 +55,10 @@ internal sealed partial class SimMysqld
     }
 
     /// <summary>Adds local data that conflicts with a future row.</summary>
-    public void PutInTheWayOf(long content) => _inTheWay.Add(content);
+    public void AddConflict(long content) => _conflicts.Add(content);
 
     /// <summary>An operator removes the conflicting data.</summary>
-    public void ClearTheWay() => _inTheWay.Clear();
+    public void ClearConflicts() => _conflicts.Clear();
 
     /// <summary>Returns true if the applier cannot apply this transaction now.</summary>
     private bool Collides(Transaction next)
@@ -75,7 +75,7 @@ internal sealed partial class SimMysqld
             return true;
         }
 
-        if (_inTheWay.Contains(next.Content))
+        if (_conflicts.Contains(next.Content))
         {
             EndApplier(error: 1062);
             return true;

@@ -20,7 +20,7 @@ internal sealed partial class SimMysqld
     }
 
     /// <summary>Discards the data of an unfinished clone, so that it is never served.</summary>
-    public void GiveUp()
+    public void DropData()
     {
         Die();
         Wipe();
@@ -31,14 +31,14 @@ internal sealed partial class SimMysqld
     public void Adopt()
     {
         Initialise();
-        _ = Rows.Add(BroughtRow);
+        _ = Rows.Add(RowToAdopt);
         Executed = Purged = GtidSet.Of($"{node.Number:x8}-ad00-0000-0000-000000000001", 1);
-        BroughtRow = 0;
+        RowToAdopt = 0;
     }
 
     private void Wipe()
     {
-        world.Checkers.GivesUp(node);
+        world.Checkers.AllowLoss(node);
         Uuid = NewUuid();
         Binlog = [];
         Rows = [];
@@ -50,8 +50,8 @@ internal sealed partial class SimMysqld
         _ownNumber = 0;
         LetIn = [];
         _stray = 0;
-        _inTheWay.Clear();
-        Branches.Become(null);
+        _conflicts.Clear();
+        Branches.ResetFrom(null);
         EverFollowed = false;
         Source = null;
     }
@@ -68,9 +68,9 @@ internal sealed partial class SimMysqld
         Purged = donor.Executed;
         Rows = [.. donor.Rows];
         Schemas = [.. donor.Schemas];
-        _inTheWay.UnionWith(donor._inTheWay);
+        _conflicts.UnionWith(donor._conflicts);
         LetIn = [.. donor.LetIn, donor.Node.Id];
-        Branches.Become(donor.Branches);
+        Branches.ResetFrom(donor.Branches);
         foreach (var transaction in donor.Binlog.Where(donor.IsCommitted))
         {
             Log(transaction);

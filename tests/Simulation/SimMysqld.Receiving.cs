@@ -10,7 +10,7 @@ internal sealed partial class SimMysqld
     private int? _torn; // the relay log is unreadable from this index on, including anything received later
 
     /// <summary>How many times STOP REPLICA IO_THREAD will time out because the receiver is trying to connect.</summary>
-    public int StopsInVain { get; set; }
+    public int StopTimeouts { get; set; }
 
     /// <summary>What the agent finds wrong with the files of the relay log.</summary>
     public string RelayLogProblem => _torn is null ? "" : "its last file is gone";
@@ -52,7 +52,7 @@ internal sealed partial class SimMysqld
     /// If the applier has stopped at the end of an XA transaction that already ended here, commits an empty transaction with that GTID and
     /// resumes. Returns false if the local outcome differs.
     /// </summary>
-    public bool PassKnownEnd(bool whatever)
+    public bool SkipKnownEnd(bool force)
     {
         if (ApplierErrorNumber != UnknownBranch || _applied >= Relay.Count)
         {
@@ -60,14 +60,14 @@ internal sealed partial class SimMysqld
         }
 
         var next = Relay[_applied];
-        if (!whatever && next.Xa is { } xa && Branches.EndOf(xa.Branch) is { } commit && commit != xa.Commit)
+        if (!force && next.Xa is { } xa && Branches.EndOf(xa.Branch) is { } commit && commit != xa.Commit)
         {
             return false;
         }
 
         var empty = next with { Xa = null };
         Log(empty);
-        Commit1(empty);
+        CommitInEngine(empty);
         StartApplier();
         return true;
     }
@@ -86,16 +86,16 @@ internal sealed partial class SimMysqld
     /// <summary>Loses the unsynced part of the relay log: its last file is empty, zeroed or missing.</summary>
     public void TearRelayLog(bool all = false)
     {
-        KeepOfRelay(all ? 0 : RelaySynced);
+        TruncateRelay(all ? 0 : RelaySynced);
         _torn = Relay.Count;
     }
 
     /// <summary>The host writes its page cache to the disk.</summary>
     public void SyncRelayLog() => RelaySynced = Relay.Count;
 
-    private void KeepOfRelay(int keep)
+    private void TruncateRelay(int keep)
     {
-        world.Checkers.GivesUp(node);
+        world.Checkers.AllowLoss(node);
         Relay.Skip(keep).ToList().ForEach(t => _relayed.Remove((t.Source, t.Number)));
         Relay.RemoveRange(keep, Relay.Count - keep);
         _applied = 0;
@@ -115,10 +115,10 @@ internal sealed partial class SimMysqld
     /// Follows a source. Refused if disabling semi-sync would confirm waiting commits. <c>Lost</c> contains received transactions that were
     /// deleted with the relay log.
     /// </summary>
-    /// <param name="afterLastWord">Any waiting commits were written after this server had become read-only for good.</param>
-    public (string? Refusal, GtidSet Lost) Follow(SimNode source, bool semiSync, bool afterLastWord = false)
+    /// <param name="afterFinalSet">Any waiting commits were written after this server had become read-only for good.</param>
+    public (string? Refusal, GtidSet Lost) Follow(SimNode source, bool semiSync, bool afterFinalSet = false)
     {
-        if (ReadOnly && afterLastWord)
+        if (ReadOnly && afterFinalSet)
         {
             CompleteAll();
         }
@@ -151,7 +151,7 @@ internal sealed partial class SimMysqld
             {
                 // The applier just failed, so changing the source deletes the relay log. The agent notices this and marks its
                 // acknowledgement history as doubtful.
-                world.Checkers.GivesUp(node);
+                world.Checkers.AllowLoss(node);
             }
         }
 
@@ -175,10 +175,10 @@ internal sealed partial class SimMysqld
         foreach (var commit in _waiting.ToList())
         {
             _ = _waiting.Remove(commit);
-            Commit1(commit.Transaction);
+            CommitInEngine(commit.Transaction);
             if (!commit.Gone)
             {
-                commit.Told(true);
+                commit.Reply(true);
             }
         }
     }
@@ -263,14 +263,14 @@ internal sealed partial class SimMysqld
             _applying = false;
             if (_relayed.TryGetValue((next.Source, next.Number), out var content) && content == next.Content && !ApplierStalled)
             {
-                if (!Branches.CanTake(next))
+                if (!Branches.CanApply(next))
                 {
                     EndApplier(UnknownBranch);
                     return;
                 }
 
                 Log(next);
-                Commit1(next);
+                CommitInEngine(next);
                 foreach (var dump in Dumps.ToList())
                 {
                     dump.Pump();

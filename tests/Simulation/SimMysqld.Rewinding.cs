@@ -22,10 +22,10 @@ internal sealed partial class SimMysqld
     public TimeSpan RewindPause { get; set; }
 
     /// <summary>Semi-sync was disabled manually since this mysqld started, and the agent has not probed since.</summary>
-    public bool MeddledUnseen { get; set; }
+    public bool UnnoticedSemiSyncOff { get; set; }
 
     /// <summary>An administrator bypasses the agent with SET GLOBAL rpl_semi_sync_source_enabled = OFF.</summary>
-    public void SwitchSemiSyncOff() => (SemiSyncSource, MeddledUnseen) = (false, true);
+    public void SwitchSemiSyncOff() => (SemiSyncSource, UnnoticedSemiSyncOff) = (false, true);
 
     /// <summary>The engine keeps a row that no transaction accounts for.</summary>
     public void KeepStray()
@@ -41,7 +41,7 @@ internal sealed partial class SimMysqld
     {
         foreach (var commit in _waiting.Where(c => !c.Gone))
         {
-            commit.Told(true);
+            commit.Reply(true);
         }
 
         _waiting.Clear();
@@ -97,5 +97,5 @@ internal sealed partial class SimMysqld
         return gone.Count;
     }
 
-    private void BeginLog() => (_lastFile, _endedInOrder, MeddledUnseen) = (Binlog.Count, false, false);
+    private void BeginLog() => (_lastFile, _endedInOrder, UnnoticedSemiSyncOff) = (Binlog.Count, false, false);
 }

@@ -29,7 +29,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     public bool HalfMade { get; private set; }
 
     /// <summary>A row of pre-existing data that awaits adoption; 0: none.</summary>
-    public long BroughtRow { get; set; }
+    public long RowToAdopt { get; set; }
     public bool Running { get; private set; }
     public bool ReadOnly { get; private set; } = true;
 
@@ -69,7 +69,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     public TimeSpan ReceiveDelay { get; set; }
 
     /// <summary>The delay between a marker's acknowledgement and its result reaching the agent.</summary>
-    public TimeSpan MarkersTold { get; set; }
+    public TimeSpan MarkerDelay { get; set; }
 
     /// <summary>The extra duration of each effect of the agent; replication continues meanwhile.</summary>
     public TimeSpan SlowStatements { get; set; }
@@ -91,7 +91,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     /// <summary>Everything in the binary log, committed in the engine or not.</summary>
     public GtidSet Logged => Binlog.Aggregate(GtidSet.Empty, (set, t) => set.Union(t.Gtid));
 
-    private sealed record Commit(Transaction Transaction, HashSet<NodeId> Acks, Action<bool> Told, int Position, bool Account)
+    private sealed record Commit(Transaction Transaction, HashSet<NodeId> Acks, Action<bool> Reply, int Position, bool Account)
     {
         public bool Gone { get; set; }
     }
@@ -109,7 +109,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         // Recovery commits what is in the binary log, acknowledged or not.
         foreach (var transaction in Binlog)
         {
-            Commit1(transaction);
+            CommitInEngine(transaction);
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         _life++;
         foreach (var commit in _waiting.Where(c => !c.Gone))
         {
-            commit.Told(false);
+            commit.Reply(false);
         }
 
         _waiting.Clear();
@@ -164,7 +164,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         }
         else if (keep < Relay.Count)
         {
-            KeepOfRelay(keep);
+            TruncateRelay(keep);
         }
     }
 
@@ -201,23 +201,23 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     /// Commits for a client or the agent. The callback runs once: true means OK; false means an error or a lost connection, so the outcome
     /// is unknown.
     /// </summary>
-    public void Write(long content, bool agent, Action<bool> told)
+    public void Write(long content, bool agent, Action<bool> reply)
     {
         if (!Running || ReadOnly || (Offline && !agent))
         {
-            told(false);
+            reply(false);
             return;
         }
 
-        Submit(Next(content), told);
+        Submit(Next(content), reply);
     }
 
     public Transaction Next(long content, XaStep? xa = null) => new(Uuid, ++_ownNumber, content, node.Number + 1, xa);
 
     /// <summary>Writes a transaction to the binary log without any checks, then waits for its acknowledgements.</summary>
-    public void Submit(Transaction transaction, Action<bool> told, bool account = false)
+    public void Submit(Transaction transaction, Action<bool> reply, bool account = false)
     {
-        if (WaitsForNextFile(() => Submit(transaction, told, account), told))
+        if (WaitsForNextFile(() => Submit(transaction, reply, account), reply))
         {
             return;
         }
@@ -225,12 +225,12 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         Log(transaction);
         if (SemiSyncSource)
         {
-            _waiting.Add(new Commit(transaction, [], told, Binlog.Count, account));
+            _waiting.Add(new Commit(transaction, [], reply, Binlog.Count, account));
         }
         else
         {
-            Commit1(transaction);
-            told(true);
+            CommitInEngine(transaction);
+            reply(true);
         }
 
         foreach (var dump in Dumps.ToList())
@@ -253,10 +253,10 @@ internal sealed partial class SimMysqld(World world, SimNode node)
             if (commit.Acks.Count >= AcksNeeded)
             {
                 _ = _waiting.Remove(commit);
-                Commit1(commit.Transaction);
+                CommitInEngine(commit.Transaction);
                 if (!commit.Gone)
                 {
-                    commit.Told(true);
+                    commit.Reply(true);
                 }
             }
         }
@@ -275,10 +275,10 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         foreach (var commit in _waiting.ToList())
         {
             _ = _waiting.Remove(commit);
-            Commit1(commit.Transaction);
+            CommitInEngine(commit.Transaction);
             if (!commit.Gone)
             {
-                commit.Told(true);
+                commit.Reply(true);
             }
         }
     }
@@ -296,15 +296,15 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     }
 
     /// <summary>ANALYZE of a temporary table, say: a transaction that changes nothing, on a read-only server too.</summary>
-    public void Analyze(Action<bool> told)
+    public void Analyze(Action<bool> reply)
     {
         if (Running && !Offline)
         {
-            Submit(Next(0), told);
+            Submit(Next(0), reply);
         }
         else
         {
-            told(false);
+            reply(false);
         }
     }
 
@@ -324,7 +324,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
             foreach (var commit in _waiting.Where(c => !c.Gone))
             {
                 commit.Gone = true;
-                commit.Told(false);
+                commit.Reply(false);
             }
         }
         else if (!ReadOnly)
@@ -333,7 +333,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         }
     }
 
-    public void Tell(string what) => world.Log(node, what);
+    public void Trace(string what) => world.Log(node, what);
 
     public bool HasLogged(string source, long number) => _known.ContainsKey((source, number));
 
@@ -345,10 +345,10 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         }
     }
 
-    private void Commit1(Transaction transaction)
+    private void CommitInEngine(Transaction transaction)
     {
         CommitDdl(transaction);
-        var row = Executed.Contains(transaction.Source, transaction.Number) ? 0 : Branches.Take(transaction);
+        var row = Executed.Contains(transaction.Source, transaction.Number) ? 0 : Branches.Apply(transaction);
         Executed = Executed.Union(transaction.Gtid);
         if (row != 0 && Rows.Add(row) && !ReadOnly && !Offline)
         {

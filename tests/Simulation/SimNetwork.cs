@@ -30,7 +30,7 @@ internal sealed class SimNetwork
     public double Loss(SimNode from, SimNode to) => _losses.Count == 0 ? 0 : _losses.GetValueOrDefault((from.Number, to.Number));
 
     /// <summary>Sets the packet loss rate between two nodes, in both directions; 0: none.</summary>
-    public void Lose(SimNode a, SimNode b, double share)
+    public void SetLoss(SimNode a, SimNode b, double share)
     {
         foreach (var pair in new[] { (a.Number, b.Number), (b.Number, a.Number) })
         {
@@ -39,10 +39,10 @@ internal sealed class SimNetwork
     }
 
     /// <summary>No packet gets lost any more.</summary>
-    public void LoseNothing() => _losses.Clear();
+    public void ClearLoss() => _losses.Clear();
 
     /// <summary>Restores the link in both directions.</summary>
-    public void Mend(SimNode a, SimNode b, bool control, bool data)
+    public void Restore(SimNode a, SimNode b, bool control, bool data)
     {
         foreach (var pair in new[] { (a.Number, b.Number), (b.Number, a.Number) })
         {

@@ -24,7 +24,7 @@ internal sealed class SimNode
 
     // When the core wants its next tick, and when the world next checks whether it is due (at or before that instant).
     private Instant _tickAt = Instant.Never;
-    private Instant _lookAt = Instant.Never;
+    private Instant _checkAt = Instant.Never;
 
     // The guard's latest order. It survives the agent, but not the host.
     private (long Mysqld, Instant FenceAt) _order = (0, Instant.Never);
@@ -66,7 +66,7 @@ internal sealed class SimNode
     public Timing Timing { get; set; } = Weights.Timing;
 
     /// <summary>The node is configured without any peer.</summary>
-    public bool KnowsNobody { get; set; }
+    public bool HasNoPeers { get; set; }
 
     /// <summary>The settings in the node's own configuration file. Takes effect at the agent's next start.</summary>
     public System.Collections.Immutable.ImmutableSortedSet<string> OwnSettings { get; set; } = [];
@@ -111,7 +111,7 @@ internal sealed class SimNode
             Name = $"n{Number}",
             Address = Address,
             Group = new ServiceGroup(_world.Place.Group),
-            Seeds = KnowsNobody ? []
+            Seeds = HasNoPeers ? []
                 : [.. _world.Place.Seeds(_world.Weights.Nodes).Where(host => host != Address.Host).Select(host => (host, 9638))],
             Voters = Standalone ? 1 : Voters,
             Standalone = Standalone,
@@ -122,7 +122,7 @@ internal sealed class SimNode
             NewClusterId = $"cluster-{Number}",
             NewClusterSecret = "c2VjcmV0",
             SnapshotEvery = SnapshotEvery,
-            Adopts = Mysqld.BroughtRow != 0,
+            Adopts = Mysqld.RowToAdopt != 0,
             Tags = Tags,
             OwnSettings = OwnSettings,
             ReaderPatience = TimeSpan.FromSeconds(8),
@@ -132,7 +132,7 @@ internal sealed class SimNode
         };
         if (Mysqld.HalfMade)
         {
-            Mysqld.GiveUp();
+            Mysqld.DropData();
         }
 
         var state = !Mysqld.HasData ? MysqldState.Absent : Mysqld.Running ? MysqldState.Running : MysqldState.Stopped;
@@ -236,15 +236,15 @@ internal sealed class SimNode
         _world.Steps++;
         var output = core.Step(LocalNow, _world.WallClock + WallAhead, input);
         _world.Course.Add(_world.Now.Micros, Number, output);
-        if (_world.DiesBeforeKeeping(this))
+        if (_world.DiesBeforePersisting(this))
         {
             StopAgent();
             return;
         }
 
-        Disk.Keep(output);
+        Disk.Persist(output);
         Disk.Announced = Math.Max(Disk.Announced, core.AppliedIndex);
-        Order(output.FenceAt);
+        ArmGuard(output.FenceAt);
         _world.Checkers.Kept(this, core);
         if (_world.Checkers.Violation is not null)
         {
@@ -283,12 +283,12 @@ internal sealed class SimNode
         ScheduleTick(core);
     }
 
-    private void Order(Instant fenceAt)
+    private void ArmGuard(Instant fenceAt)
     {
-        var told = (Mysqld.Life, fenceAt);
-        if (_order != told)
+        var order = (Mysqld.Life, fenceAt);
+        if (_order != order)
         {
-            _order = told;
+            _order = order;
             if (fenceAt != Instant.Never)
             {
                 // A busy machine wakes the guard a little late.
@@ -311,29 +311,29 @@ internal sealed class SimNode
     private void ScheduleTick(NodeCore core)
     {
         _tickAt = Instant.Later(TrueTime(core.NextDeadline), _world.Now + TimeSpan.FromMicroseconds(50));
-        LookByTheTick();
+        ScheduleCheck();
     }
 
     /// <summary>Most steps postpone the tick. An early check reschedules itself, which avoids one timer per step.</summary>
-    private void LookByTheTick()
+    private void ScheduleCheck()
     {
-        if (_tickAt >= _lookAt)
+        if (_tickAt >= _checkAt)
         {
             return;
         }
 
-        var at = _lookAt = _tickAt;
+        var at = _checkAt = _tickAt;
         _world.At(at, () =>
         {
-            if (at != _lookAt)
+            if (at != _checkAt)
             {
                 return; // superseded by an earlier check
             }
 
-            _lookAt = Instant.Never;
+            _checkAt = Instant.Never;
             if (_world.Now < _tickAt)
             {
-                LookByTheTick();
+                ScheduleCheck();
                 return;
             }
 

@@ -59,7 +59,7 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
         world.Network.Loss(source, follower) is > 0 and var loss ? (int)_transactions.Connect(loss).TotalMicroseconds : 0;
 
     /// <summary>The arrival time of data sent now, or null if the connection breaks, which both sides detect by a timeout.</summary>
-    private Instant? Through(SimStream stream)
+    private Instant? ArrivalTime(SimStream stream)
     {
         var loss = world.Network.Loss(source, follower);
         if (loss == 0 && !_lost)
@@ -103,7 +103,7 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
 
     private void Deliver(Transaction transaction, int position, long connection)
     {
-        if (Through(_transactions) is not { } through)
+        if (ArrivalTime(_transactions) is not { } through)
         {
             return;
         }
@@ -136,7 +136,7 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
         var connection = _connection;
         var delay = world.DataDelay() * (world.Random.NextDouble() < world.Weights.AckLate ? 50 : 1);
         var lost = world.Random.NextDouble() < world.Weights.AckLoss || follower.Mysqld.AcksLost;
-        if (Through(_acknowledgements) is not { } through)
+        if (ArrivalTime(_acknowledgements) is not { } through)
         {
             return;
         }

@@ -13,16 +13,16 @@ internal sealed class SimStream(Random random, TimeSpan timeout)
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan NextAttempt = TimeSpan.FromSeconds(1);
     private Packet _sent = new(Instant.Zero, Lost: false);
-    private Packet? _behind;
+    private Packet? _queued;
 
     /// <summary>The arrival time of data written now, or null if it is lost with the connection.</summary>
     /// <param name="now">The instant.</param>
     /// <param name="loss">The share of packets that is lost, each way.</param>
     public Instant? Carry(Instant now, double loss)
     {
-        while (now >= _sent.Until && _behind is { } next)
+        while (now >= _sent.Until && _queued is { } next)
         {
-            (_sent, _behind) = (next, null);
+            (_sent, _queued) = (next, null);
         }
 
         if (now >= _sent.Until)
@@ -36,8 +36,8 @@ internal sealed class SimStream(Random random, TimeSpan timeout)
             return null;
         }
 
-        _behind ??= Send(_sent.Until, loss);
-        return _behind.Arrives;
+        _queued ??= Send(_sent.Until, loss);
+        return _queued.Arrives;
     }
 
     /// <summary>

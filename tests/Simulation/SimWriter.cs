@@ -33,10 +33,10 @@ internal sealed class SimWriter(World world, int number)
     private void Send(SimNode node, long content, long attempt)
     {
         var epoch = world.Checkers.EpochOf(node);
-        node.Mysqld.Write(content, agent: false, ok => Told(node, content, epoch, attempt, ok));
+        node.Mysqld.Write(content, agent: false, ok => OnReply(node, content, epoch, attempt, ok));
     }
 
-    private void Told(SimNode node, long content, long epoch, long attempt, bool ok)
+    private void OnReply(SimNode node, long content, long epoch, long attempt, bool ok)
     {
         if (ok)
         {

@@ -10,14 +10,14 @@ internal static class Simulation
     public static World Run(int seed, Mutation? mutation = null, Weights? weights = null, bool verbose = false)
     {
         var world = new World(seed, weights, mutation, verbose);
-        Suffer(world, () => { });
+        RunFaults(world, () => { });
         Settle(world);
         return world;
     }
 
     /// <summary>Starts all nodes, runs four seconds undisturbed, then injects faults according to the world's weights.</summary>
-    /// <param name="alsoThen">Called when the faults begin.</param>
-    public static void Suffer(World world, Action alsoThen)
+    /// <param name="onFaultsBegin">Called when the faults begin.</param>
+    public static void RunFaults(World world, Action onFaultsBegin)
     {
         foreach (var node in world.Nodes.ToList())
         {
@@ -34,7 +34,7 @@ internal static class Simulation
         new FaultPlan(world).Start();
         new SimManager(world).Start();
         new RoutinePlan(world).Start();
-        alsoThen();
+        onFaultsBegin();
         _ = world.Run(Instant.Zero + TimeSpan.FromSeconds(4) + world.Weights.Duration);
     }
 
@@ -64,7 +64,7 @@ internal static class Simulation
 
         if (world.Checkers.Violation is null)
         {
-            world.Checkers.AllThere();
+            world.Checkers.CheckFinalData();
         }
 
         foreach (var node in world.Nodes)

@@ -38,8 +38,8 @@ internal sealed class World
         if (Weights.Adopts)
         {
             var bringer = Nodes[Random.Next(Nodes.Count)];
-            bringer.Mysqld.BroughtRow = NextContent();
-            Checkers.Acknowledged(bringer, bringer.Mysqld.BroughtRow, epoch: 0);
+            bringer.Mysqld.RowToAdopt = NextContent();
+            Checkers.Acknowledged(bringer, bringer.Mysqld.RowToAdopt, epoch: 0);
         }
 
         if (Weights.OperatorPreferences > 0)
@@ -102,14 +102,14 @@ internal sealed class World
     {
         foreach (var (a, b) in from a in _nodes from b in _nodes where a.Number < b.Number && links?.Invoke(a, b) != false select (a, b))
         {
-            Network.Lose(a, b, share);
+            Network.SetLoss(a, b, share);
         }
     }
 
     public long NextContent() => ++_content;
 
     /// <summary>The content number that the next commit will get.</summary>
-    public long ContentToCome => _content + 1;
+    public long UpcomingContent => _content + 1;
 
     public void After(int micros, Action action) => At(Now + TimeSpan.FromMicroseconds(micros), action);
 
@@ -117,7 +117,7 @@ internal sealed class World
 
     public int DataDelay() => Random.Next(50, Math.Max(400, Weights.DelayMicros / 4));
 
-    public bool DiesBeforeKeeping(SimNode node)
+    public bool DiesBeforePersisting(SimNode node)
     {
         if (_healed || Weights.AgentCrash == 0 || Random.NextDouble() > 0.0003)
         {
@@ -144,14 +144,14 @@ internal sealed class World
             {
                 if (Air(message) is { } carried)
                 {
-                    Carry(from, to, new DatagramReceived(from.Address.Host, 9638, carried), asDatagram: true);
+                    Deliver(from, to, new DatagramReceived(from.Address.Host, 9638, carried), asDatagram: true);
                 }
 
                 return;
             }
         }
 
-        Neighbour?.Carry(from, this, n => !n.Retired && n.Address.Host == host, new DatagramReceived(from.Address.Host, 9638, message));
+        Neighbour?.Deliver(from, this, n => !n.Retired && n.Address.Host == host, new DatagramReceived(from.Address.Host, 9638, message));
     }
 
     /// <param name="urgent">Also sends the message as a datagram.</param>
@@ -166,10 +166,10 @@ internal sealed class World
                     var input = new FrameReceived(from.Id, carried);
                     // Without loss both copies arrive together, and the agent handles one.
                     var firstAt = urgent && Network.Loss(from, node) > 0 ? new StrongBox<Instant?>() : null;
-                    Carry(from, node, input, asDatagram: false, firstAt);
+                    Deliver(from, node, input, asDatagram: false, firstAt);
                     if (firstAt is not null)
                     {
-                        Carry(from, node, input, asDatagram: true, firstAt);
+                        Deliver(from, node, input, asDatagram: true, firstAt);
                     }
                 }
 
@@ -182,7 +182,7 @@ internal sealed class World
             Checkers.Fail("OwnGroupOnly", $"n{from.Number} of {Place.Group} sends a {message.GetType().Name} to another group");
         }
 
-        Neighbour?.Carry(from, this, n => n.Id == to, new FrameReceived(from.Id, message));
+        Neighbour?.Deliver(from, this, n => n.Id == to, new FrameReceived(from.Id, message));
     }
 
     /// <summary>Runs until the instant, or until the condition holds; returns false if it never did.</summary>
@@ -212,7 +212,7 @@ internal sealed class World
     {
         _healed = true;
         Network.Heal();
-        Network.LoseNothing();
+        Network.ClearLoss();
         Checkers.Healed();
         foreach (var node in Nodes)
         {
@@ -254,7 +254,7 @@ internal sealed class World
     }
 
     /// <summary>Delivers a message from the neighbouring group.</summary>
-    private void Carry(SimNode from, World its, Func<SimNode, bool> isMeant, CoreInput input)
+    private void Deliver(SimNode from, World its, Func<SimNode, bool> isMeant, CoreInput input)
     {
         if (_nodes.Find(n => isMeant(n)) is not { } to || (!_healed && Random.NextDouble() < Weights.Loss))
         {
@@ -271,9 +271,9 @@ internal sealed class World
     }
 
     /// <param name="firstAt">For a message in two copies: when the first arrived.</param>
-    private void Carry(SimNode from, SimNode to, CoreInput input, bool asDatagram, StrongBox<Instant?>? firstAt = null)
+    private void Deliver(SimNode from, SimNode to, CoreInput input, bool asDatagram, StrongBox<Instant?>? firstAt = null)
     {
-        if ((!_healed && Random.NextDouble() < Weights.Loss) || Through(from, to, asDatagram) is not { } held)
+        if ((!_healed && Random.NextDouble() < Weights.Loss) || LossDelay(from, to, asDatagram) is not { } held)
         {
             return;
         }
@@ -296,7 +296,7 @@ internal sealed class World
     }
 
     /// <summary>How long lost packets delay the message; null: it does not arrive.</summary>
-    private TimeSpan? Through(SimNode from, SimNode to, bool asDatagram)
+    private TimeSpan? LossDelay(SimNode from, SimNode to, bool asDatagram)
     {
         var loss = Network.Loss(from, to);
         if (loss == 0)

@@ -14,7 +14,7 @@ public sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, 
     public GtidSet Lost { get; init; } = GtidSet.Empty;
 
     /// <summary>Returns the end of an archive whose last object is this one.</summary>
-    public static ArchiveEnd Behind(LogHead head, ReadOnlySpan<byte> content) =>
+    public static ArchiveEnd After(LogHead head, ReadOnlySpan<byte> content) =>
         new(head.Before.Union(head.Holds).Minus(head.Undone), Convert.ToHexStringLower(SHA256.HashData(content)), head.Number, head.Until)
         {
             Lost = head.Lost.Minus(head.Undone),
@@ -34,7 +34,7 @@ public sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, 
         var name = ObjectNames.Log(last.Epoch, last.Number);
         var content = await vault.ReadAsync(name, cancellation)
             ?? throw new BackupDamagedException(name, "disappeared after it was listed");
-        var end = Behind(LogObjectFormat.ReadHead(name, content), content);
+        var end = After(LogObjectFormat.ReadHead(name, content), content);
         return last.Epoch == epoch ? end : end with { Number = 0 };
     }
 
@@ -70,7 +70,7 @@ public sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, 
     /// Whether the log has objects of a later epoch. If this epoch's leader still holds its lease, another cluster with the same id wrote
     /// them.
     /// </summary>
-    public static async Task<bool> IsPassedAsync(BackupVault vault, long epoch, CancellationToken cancellation)
+    public static async Task<bool> HasLaterEpochAsync(BackupVault vault, long epoch, CancellationToken cancellation)
     {
         await foreach (var _ in vault.ListAsync(ObjectNames.Logs, ObjectNames.Log(epoch + 1, 0), cancellation))
         {

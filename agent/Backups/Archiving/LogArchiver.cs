@@ -20,7 +20,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     private const int Attempts = 3;
 
     private ArchiveEnd? _end;
-    private DateTimeOffset _told;
+    private DateTimeOffset _lastWrite;
     private DateTimeOffset _asked; // or when a member last supplied something
     private int _supplied;
     private (GtidSet Executed, DateTimeOffset Read) _round = (GtidSet.Empty, default);
@@ -42,12 +42,12 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
 
     /// <summary>
     /// Transactions of the cluster that are neither in the archive nor in this leader's log. No moment after them can be restored from an
-    /// earlier base copy. Later leaders report them too, until a base copy contains them (<see cref="Copied"/>).
+    /// earlier base copy. Later leaders report them too, until a base copy contains them (<see cref="MarkCopied"/>).
     /// </summary>
     public GtidSet Missing => _end?.Lost ?? GtidSet.Empty;
 
     /// <summary>Call this when a base copy contains these transactions.</summary>
-    public void Copied(GtidSet transactions) => _end = _end is { } end ? end with { Lost = end.Lost.Minus(transactions) } : null;
+    public void MarkCopied(GtidSet transactions) => _end = _end is { } end ? end with { Lost = end.Lost.Minus(transactions) } : null;
 
     /// <summary>
     /// Archives everything that was executed and is not archived yet. Throws <see cref="BackupStorageException"/>,
@@ -107,7 +107,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
                 }
                 catch
                 {
-                    cutter.TakeBack(); // later transactions may not be archived before these
+                    cutter.UndoLast(); // later transactions may not be archived before these
                     throw;
                 }
             }
@@ -121,12 +121,12 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
             cutter.SearchAgain(); // they may be before the position where the last search ended
             if (searched)
             {
-                end = await LoseAsync(end, missing, cancellation);
+                end = await RecordLostAsync(end, missing, cancellation);
                 break;
             }
         }
 
-        if (read - _told >= Idle)
+        if (read - _lastWrite >= Idle)
         {
             _ = await WriteAsync(end, Head(end), [], cancellation);
         }
@@ -175,7 +175,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
 
         if (gone.Minus(end.Transactions) is { IsEmpty: false } lost)
         {
-            end = await LoseAsync(end, lost, cancellation);
+            end = await RecordLostAsync(end, lost, cancellation);
         }
 
         Wanted = GtidSet.Empty;
@@ -184,7 +184,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     }
 
     /// <summary>Records transactions that no node has as lost, and continues after them.</summary>
-    private Task<ArchiveEnd> LoseAsync(ArchiveEnd end, GtidSet lost, CancellationToken cancellation)
+    private Task<ArchiveEnd> RecordLostAsync(ArchiveEnd end, GtidSet lost, CancellationToken cancellation)
     {
         end = end with { Transactions = end.Transactions.Union(lost), Lost = end.Lost.Union(lost) };
         return WriteAsync(end, Head(end), [], cancellation);
@@ -227,7 +227,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
         head = head with { Until = completes || reached > _round.Read ? _round.Read : reached };
         var content = LogObjectFormat.Write(new LogObject(head, events));
         await vault.WriteAsync(ObjectNames.Log(head.Epoch, head.Number), content, cancellation);
-        _told = clock.GetUtcNow();
-        return _end = ArchiveEnd.Behind(head, content);
+        _lastWrite = clock.GetUtcNow();
+        return _end = ArchiveEnd.After(head, content);
     }
 }

@@ -8,8 +8,8 @@ namespace MySqlHa.Backups;
 /// also contains others, whose clients still wait for the commit, and which a failover may undo.
 /// </summary>
 /// <param name="dataDirectory">The directory with the binary logs.</param>
-/// <param name="longest">The maximum size of a piece, in bytes.</param>
-public sealed class LogCutter(string dataDirectory, long longest = LogObjectFormat.Longest)
+/// <param name="maxBytes">The maximum size of a piece, in bytes.</param>
+public sealed class LogCutter(string dataDirectory, long maxBytes = LogObjectFormat.MaxBytes)
 {
     private string? _path;
     private long _at;
@@ -32,13 +32,13 @@ public sealed class LogCutter(string dataDirectory, long longest = LogObjectForm
         }
         catch
         {
-            TakeBack();
+            UndoLast();
             throw;
         }
     }
 
     /// <summary>Makes the next call begin where the last one began. Call this if the last piece was not archived.</summary>
-    public void TakeBack() => (_path, _at, _large) = _before;
+    public void UndoLast() => (_path, _at, _large) = _before;
 
     /// <summary>Makes the next call search all logs again.</summary>
     public void SearchAgain() => (_path, _at, _large) = (null, 0, null);
@@ -76,7 +76,7 @@ public sealed class LogCutter(string dataDirectory, long longest = LogObjectForm
             return (CutLarge(piece), false);
         }
 
-        log.GoOnAt(Math.Max(_at, log.End));
+        log.ResumeAt(Math.Max(_at, log.End));
         while (BinlogTransaction.Next(log) is { } next)
         {
             if (archived.Contains(next.Source, next.Number))
@@ -87,7 +87,7 @@ public sealed class LogCutter(string dataDirectory, long longest = LogObjectForm
 
             // A client still waits for this commit, and so do the clients of all later transactions.
             var waits = !executed.Contains(next.Source, next.Number);
-            if (waits || piece.Length + next.End - next.Start > longest)
+            if (waits || piece.Length + next.End - next.Start > maxBytes)
             {
                 if (!piece.IsEmpty || waits)
                 {
@@ -107,7 +107,7 @@ public sealed class LogCutter(string dataDirectory, long longest = LogObjectForm
 
     private LogPiece CutLarge(PieceWriter piece)
     {
-        var (part, rest) = piece.Part(_large!, longest);
+        var (part, rest) = piece.Part(_large!, maxBytes);
         (_at, _large) = (rest is null ? _large!.Transaction.End : _at, rest);
         return part;
     }

@@ -86,11 +86,11 @@ internal sealed class PieceWriter : IDisposable
     /// <param name="transaction">The transaction to copy from.</param>
     /// <param name="eventAt">The start of one of its events.</param>
     /// <param name="skip">The number of bytes to leave out at the beginning of this event.</param>
-    /// <param name="most">The maximum number of bytes to copy.</param>
-    private long Copy(BinlogTransaction transaction, long eventAt, long skip, long most)
+    /// <param name="limit">The maximum number of bytes to copy.</param>
+    private long Copy(BinlogTransaction transaction, long eventAt, long skip, long limit)
     {
-        _log.GoOnAt(eventAt);
-        while (_log.End < transaction.End && most > 0)
+        _log.ResumeAt(eventAt);
+        while (_log.End < transaction.End && limit > 0)
         {
             if (!_log.Next())
             {
@@ -103,13 +103,13 @@ internal sealed class PieceWriter : IDisposable
                 throw Damaged();
             }
 
-            _log.CopyTo(_events, skip, most);
+            _log.CopyTo(_events, skip, limit);
             var left = _log.End - _log.Start - skip;
-            eventAt = most < left ? _log.Start : _log.End;
-            (skip, most) = (0, most - Math.Min(left, most));
+            eventAt = limit < left ? _log.Start : _log.End;
+            (skip, limit) = (0, limit - Math.Min(left, limit));
         }
 
-        _log.GoOnAt(transaction.End);
+        _log.ResumeAt(transaction.End);
         return eventAt;
     }
 

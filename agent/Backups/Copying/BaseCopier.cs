@@ -58,7 +58,7 @@ public sealed class BaseCopier : IAsyncDisposable
         var scratch = new CopyScratch(order);
         if (scratch.IsInUse)
         {
-            _ = await copying.ForgetRateAsync();
+            _ = await copying.ResetRateAsync();
             await scratch.ClearAsync(vault, copying, cancellation);
         }
     }
@@ -70,10 +70,10 @@ public sealed class BaseCopier : IAsyncDisposable
         var begun = DateTimeOffset.UtcNow;
         var copyId = string.Create(
             CultureInfo.InvariantCulture, $"{begun:yyyyMMdd'T'HHmmss'Z'}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}");
-        var source = Value(await _copying.LookAsync(cancellation), cancellation);
-        RequireFit(source);
+        var source = Value(await _copying.InspectAsync(cancellation), cancellation);
+        RequireCopyable(source);
         _scratch.Begin(copyId);
-        var room = new CopyRoom(_order);
+        var room = new CopySpace(_order);
         room.Require();
         var rate = _order.RateFor(room.Data);
 
@@ -108,7 +108,7 @@ public sealed class BaseCopier : IAsyncDisposable
 
     private static int PageSizeOf(CopySource source) => int.Parse(source.Settings["innodb_page_size"], CultureInfo.InvariantCulture);
 
-    private void RequireFit(CopySource source)
+    private void RequireCopyable(CopySource source)
     {
         var engines = ForeignData.OtherEngines(_order.Mysqld.DataDirectory).ToList();
         var unfit = engines.Count > 0 ? source.Unfit.Add($"non-InnoDB tables: {ForeignData.Some(engines)}") : source.Unfit;
@@ -134,7 +134,7 @@ public sealed class BaseCopier : IAsyncDisposable
             {
                 var settled = await DataCopying.SettleAsync(ScratchMysqld.SocketOf(options), ScratchMysqld.User, cancellation);
                 var held = Value(settled, cancellation);
-                mysqld.EndInOrder();
+                mysqld.ShutDown();
                 var exit = await mysqld.Exited.WaitAsync(cancellation);
                 return exit.ExitCode == 0
                     ? held
@@ -176,7 +176,7 @@ public sealed class BaseCopier : IAsyncDisposable
         {
             Pace = Pace.Of(rate),
             Format = _order.Format,
-            Look = (piece, bytes) =>
+            Inspect = (piece, bytes) =>
             {
                 if (PageCheck.HasPages(piece.File.Path) && pages.FirstBroken(piece.File.Path, piece.Offset, bytes) is { } broken)
                 {

@@ -3,7 +3,7 @@ namespace MySqlHa.Backups;
 /// <summary>A page of a node's data that does not match its checksum.</summary>
 internal static class BrokenPage
 {
-    private const int AtOnce = 1 << 20;
+    private const int ChunkSize = 1 << 20;
 
     public static CopyException Refusal(string node, string path, long page) => new(
         CopyProblem.BrokenPage,
@@ -13,11 +13,11 @@ internal static class BrokenPage
     /// <summary>Returns the first broken page of a data directory whose server has ended or crashed; null: there is none.</summary>
     public static (string Path, long Page)? FindIn(string directory, int pageSize, CancellationToken cancellation)
     {
-        var (pages, buffer) = (new PageCheck(pageSize), new byte[AtOnce]);
+        var (pages, buffer) = (new PageCheck(pageSize), new byte[ChunkSize]);
         foreach (var file in CopiedFiles.In(directory, pageSize).Files.Where(f => PageCheck.HasPages(f.Path)))
         {
             using var handle = File.OpenHandle(Path.Combine(directory, file.Path));
-            for (var at = 0L; at < file.Length; at += AtOnce)
+            for (var at = 0L; at < file.Length; at += ChunkSize)
             {
                 cancellation.ThrowIfCancellationRequested();
                 var read = buffer.AsSpan(0, RandomAccess.Read(handle, buffer, at));

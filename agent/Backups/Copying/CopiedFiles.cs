@@ -15,7 +15,7 @@ internal sealed partial record CopiedFiles(ImmutableArray<CopiedFile> Files, Imm
     {
         var files = new DirectoryInfo(directory)
             .EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
-            .Select(f => new CopiedFile(Path.GetRelativePath(directory, f.FullName), f.Length)).Where(f => !IsServersOwn(f.Path))
+            .Select(f => new CopiedFile(Path.GetRelativePath(directory, f.FullName), f.Length)).Where(f => !IsPerServer(f.Path))
             .OrderBy(f => !PageCheck.HasPages(f.Path)).ThenBy(f => f.Length % pageSize != 0).ThenBy(f => f.Path, StringComparer.Ordinal)
             .ToImmutableArray();
         if (files.FirstOrDefault(f => !CopyLayout.IsPath(f.Path)) is { } strange)
@@ -32,7 +32,7 @@ internal sealed partial record CopiedFiles(ImmutableArray<CopiedFile> Files, Imm
     /// <summary>Returns the table that a file belongs to, or the path if it is not that of a table.</summary>
     public static string NameOf(string path) =>
         path.Split('/') is [var schema, var table] && table.EndsWith(".ibd", StringComparison.Ordinal)
-            ? $"{Plain(schema)}.{Plain(table[..^4])}"
+            ? $"{Decode(schema)}.{Decode(table[..^4])}"
             : path;
 
     /// <summary>Reads the first bytes of a file, for <see cref="PageCheck.Begin"/>.</summary>
@@ -44,7 +44,7 @@ internal sealed partial record CopiedFiles(ImmutableArray<CopiedFile> Files, Imm
     }
 
     /// <summary>Whether a file belongs to one server and not to the data, or is created again at each start.</summary>
-    private static bool IsServersOwn(string path) =>
+    private static bool IsPerServer(string path) =>
         path is "auto.cnf" or "mysqld-auto.cnf" or "ibtmp1" or "ib_buffer_pool" || path.EndsWith(".pem", StringComparison.Ordinal)
         || path.EndsWith(".dblwr", StringComparison.Ordinal) || path.StartsWith("#innodb_temp/", StringComparison.Ordinal)
         || path.StartsWith("#clone/", StringComparison.Ordinal) || Logs().IsMatch(path);
@@ -52,7 +52,7 @@ internal sealed partial record CopiedFiles(ImmutableArray<CopiedFile> Files, Imm
     [GeneratedRegex(@"\A(relay|binlog)\.([0-9]+|index)\z")]
     private static partial Regex Logs();
 
-    private static string Plain(string name) => Encoded().Replace(
+    private static string Decode(string name) => Encoded().Replace(
         name, m => ((char)int.Parse(m.Groups[1].ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture)).ToString());
 
     /// <summary>Matches how MySQL encodes a character that it does not use in file names.</summary>

@@ -9,7 +9,7 @@ internal readonly record struct CopyPiece(CopiedFile File, long Offset, int InPa
 /// <summary>Maps the bytes of each file to the parts of a copy, as <see cref="BaseCopy"/> describes it.</summary>
 internal sealed partial class CopyLayout
 {
-    public const int MostPartLength = 256 << 20;
+    public const int MaxPartLength = 256 << 20;
 
     private readonly ImmutableArray<CopiedFile> _files;
     private readonly long[] _ends; // of each file, in the concatenated files
@@ -43,7 +43,7 @@ internal sealed partial class CopyLayout
         Require(
             copy.Format is BaseCopy.WithBrotli or BaseCopy.WithZstandard,
             $"has format {copy.Format}: it was written by a newer version; use that version to read it");
-        Require(copy.PartLength is > 0 and <= MostPartLength, $"says that parts have {copy.PartLength} bytes");
+        Require(copy.PartLength is > 0 and <= MaxPartLength, $"says that parts have {copy.PartLength} bytes");
         Require(!copy.Files.IsDefaultOrEmpty && !copy.Parts.IsDefault, "names no files");
         var (paths, folders) = (new HashSet<string>(StringComparer.Ordinal), new HashSet<string>(StringComparer.Ordinal));
         foreach (var file in copy.Files)
@@ -93,7 +93,7 @@ internal sealed partial class CopyLayout
     {
         var start = (long)part * _partLength;
         var (at, end) = (start, start + LengthOf(part));
-        for (var file = FirstBehind(at); at < end; file++)
+        for (var file = FirstEndingAfter(at); at < end; file++)
         {
             var length = (int)(Math.Min(end, _ends[file]) - at);
             if (length > 0)
@@ -105,7 +105,7 @@ internal sealed partial class CopyLayout
     }
 
     /// <summary>Returns the index of the first file that ends after this position.</summary>
-    private int FirstBehind(long place)
+    private int FirstEndingAfter(long place)
     {
         var (low, high) = (0, _ends.Length);
         while (low < high)

@@ -6,7 +6,7 @@ namespace MySqlHa.Backups;
 public static class CopyManifests
 {
     /// <summary>Whether the copy has a manifest, even one that cannot be read.</summary>
-    public static async Task<bool> IsThereAsync(BackupVault vault, string copyId, CancellationToken cancellation)
+    public static async Task<bool> ExistsAsync(BackupVault vault, string copyId, CancellationToken cancellation)
     {
         var name = ObjectNames.Manifest(copyId);
         await foreach (var found in vault.ListAsync(name, "", cancellation))

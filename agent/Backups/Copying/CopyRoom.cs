@@ -1,16 +1,16 @@
 namespace MySqlHa.Backups;
 
 /// <summary>Watches the disk space and the memory that a copy takes, because mysqld must never run out of them.</summary>
-internal sealed class CopyRoom
+internal sealed class CopySpace
 {
     private readonly CopyOrder _order;
-    private readonly ScratchRoom _room;
+    private readonly ScratchSpace _room;
 
-    public CopyRoom(CopyOrder order)
+    public CopySpace(CopyOrder order)
     {
         _order = order;
-        _room = new ScratchRoom(order.Scratch, order.Free, order.Memory);
-        Data = ScratchRoom.SizeOf(order.Mysqld.DataDirectory, PageCheck.HasPages);
+        _room = new ScratchSpace(order.Scratch, order.Free, order.Memory);
+        Data = ScratchSpace.SizeOf(order.Mysqld.DataDirectory, PageCheck.HasPages);
     }
 
     /// <summary>The size of the data that will be copied, in bytes.</summary>
@@ -19,16 +19,16 @@ internal sealed class CopyRoom
     /// <summary>Throws <see cref="CopyException"/> if the copy would not fit.</summary>
     public void Require()
     {
-        if (_room.Lack(Data) is { } lack)
+        if (_room.FindShortage(Data) is { } lack)
         {
             throw new CopyException(CopyProblem.NoRoom, $"no base copy was started on {_order.Node}: {lack}");
         }
     }
 
     /// <summary>Runs the work, and reports the size of the copy meanwhile. Cancels the work if disk or memory run short.</summary>
-    public Task<T> WithinAsync<T>(Func<CancellationToken, Task<T>> work, Action<long>? tell, CancellationToken cancellation) =>
+    public Task<T> WithinAsync<T>(Func<CancellationToken, Task<T>> work, Action<long>? report, CancellationToken cancellation) =>
         _room.WithinAsync(
-            work, tell,
+            work, report,
             (lack, e) => new CopyException(CopyProblem.NoRoom, $"the base copy on {_order.Node} was aborted and removed: {lack}", e),
             cancellation);
 }

@@ -15,9 +15,9 @@ internal sealed partial class CopyScratch(CopyOrder order)
     public string Run => Path.Combine(order.Scratch, "run");
 
     /// <summary>A copy is under way, or was when its agent was killed.</summary>
-    public bool IsInUse => File.Exists(Note);
+    public bool IsInUse => File.Exists(IdFile);
 
-    private string Note => Path.Combine(order.Scratch, "copy-id");
+    private string IdFile => Path.Combine(order.Scratch, "copy-id");
 
     public void Begin(string copyId)
     {
@@ -29,7 +29,7 @@ internal sealed partial class CopyScratch(CopyOrder order)
         }
 
         SecretFile.CreateDirectory(order.Scratch);
-        SecretFile.Write(Note, copyId);
+        SecretFile.Write(IdFile, copyId);
     }
 
     /// <summary>
@@ -52,13 +52,13 @@ internal sealed partial class CopyScratch(CopyOrder order)
             }
         }
 
-        var copyId = (await File.ReadAllTextAsync(Note, cancellation)).Trim();
-        if (IdPattern().IsMatch(copyId) && !await CopyManifests.IsThereAsync(vault, copyId, cancellation))
+        var copyId = (await File.ReadAllTextAsync(IdFile, cancellation)).Trim();
+        if (IdPattern().IsMatch(copyId) && !await CopyManifests.ExistsAsync(vault, copyId, cancellation))
         {
             await CopyManifests.DeleteAsync(vault, copyId, cancellation);
         }
 
-        File.Delete(Note);
+        File.Delete(IdFile);
         Directory.Delete(order.Scratch);
     }
 

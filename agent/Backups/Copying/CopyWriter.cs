@@ -12,7 +12,7 @@ public static class CopyWriter
 
     private const int WorthSyncing = 1 << 20;
 
-    private const UnixFileMode Owners = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>
     /// Returns when all files are durably on the disk. The folder is created if necessary. If it is not empty, this throws
@@ -24,7 +24,7 @@ public static class CopyWriter
         CancellationToken cancellation)
     {
         var layout = CopyLayout.Of(copy, $"{vault.Cluster}/{ObjectNames.Manifest(copyId)}");
-        Make(copy, directory);
+        CreateEmptyFiles(copy, directory);
         var parts = new PartReader(vault, copyId, copy);
         var pace = Pace.Of(rate);
         var buffers = new ConcurrentBag<byte[]>();
@@ -52,7 +52,7 @@ public static class CopyWriter
         Sync(copy, directory, cancellation);
     }
 
-    private static void Make(BaseCopy copy, string directory)
+    private static void CreateEmptyFiles(BaseCopy copy, string directory)
     {
         if (File.Exists(directory) || (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any()))
         {
@@ -70,7 +70,7 @@ public static class CopyWriter
         {
             var path = Path.Combine(directory, file.Path);
             SecretFile.CreateDirectory(Path.GetDirectoryName(path)!);
-            var made = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Owners };
+            var made = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly };
             new FileStream(path, made).Dispose();
         }
     }

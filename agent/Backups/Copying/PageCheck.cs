@@ -10,10 +10,10 @@ namespace MySqlHa.Backups;
 /// </summary>
 internal sealed class PageCheck(int pageSize)
 {
-    private const int LsnPlace = 16;
-    private const int TypePlace = 24;
-    private const int DataPlace = 38;
-    private const int FlagsPlace = 54;
+    private const int LsnOffset = 16;
+    private const int TypeOffset = 24;
+    private const int DataOffset = 38;
+    private const int FlagsOffset = 54;
     private const int TrailerLength = 8;
     private const uint NoChecksum = 0xDEADBEEF; // innodb_checksum_algorithm = none
 
@@ -40,8 +40,8 @@ internal sealed class PageCheck(int pageSize)
     /// </summary>
     public void Begin(string path, ReadOnlySpan<byte> firstPage)
     {
-        if (firstPage.Length >= FlagsPlace + 4
-            && (BinaryPrimitives.ReadUInt32BigEndian(firstPage[FlagsPlace..]) & (CompressedRows | Encrypted)) != 0)
+        if (firstPage.Length >= FlagsOffset + 4
+            && (BinaryPrimitives.ReadUInt32BigEndian(firstPage[FlagsOffset..]) & (CompressedRows | Encrypted)) != 0)
         {
             _ = _notChecked.TryAdd(path, true);
         }
@@ -73,7 +73,7 @@ internal sealed class PageCheck(int pageSize)
                 break;
             }
 
-            if (!IsGood(page) && !IsOldCopy(path, number))
+            if (!IsGood(page) && !IsOldDoublewrite(path, number))
             {
                 return number;
             }
@@ -91,13 +91,13 @@ internal sealed class PageCheck(int pageSize)
     /// page.
     /// </summary>
     private static bool HasOtherChecksum(ReadOnlySpan<byte> page) =>
-        BinaryPrimitives.ReadUInt16BigEndian(page[TypePlace..]) is >= 14 and <= 17
+        BinaryPrimitives.ReadUInt16BigEndian(page[TypeOffset..]) is >= 14 and <= 17
         || BinaryPrimitives.ReadUInt32BigEndian(page) == NoChecksum;
 
     /// <summary>
     /// Whether the page is in the doublewrite buffer of servers before 8.0.20. It has copies of any pages, which are no longer read.
     /// </summary>
-    private bool IsOldCopy(string path, long number)
+    private bool IsOldDoublewrite(string path, long number)
     {
         var extent = Math.Max(64, (1 << 20) / pageSize);
         return path == "ibdata1" && number >= extent && number < 3 * extent;
@@ -112,8 +112,8 @@ internal sealed class PageCheck(int pageSize)
         }
 
         // The page ends with a copy of the low half of its LSN, which differs if the page is torn.
-        return page.Slice(LsnPlace + 4, 4).SequenceEqual(page[^4..])
-            && (stored == (Crc(page[4..26]) ^ Crc(page[DataPlace..^TrailerLength])) || stored == Older(page));
+        return page.Slice(LsnOffset + 4, 4).SequenceEqual(page[^4..])
+            && (stored == (Crc(page[4..26]) ^ Crc(page[DataOffset..^TrailerLength])) || stored == LegacyChecksum(page));
     }
 
     private static uint Crc(ReadOnlySpan<byte> bytes)
@@ -133,7 +133,7 @@ internal sealed class PageCheck(int pageSize)
     }
 
     /// <summary>The checksum of innodb_checksum_algorithm = innodb. Pages that were written with this setting keep it.</summary>
-    private static uint Older(ReadOnlySpan<byte> page) => Fold(page[4..26]) + Fold(page[DataPlace..^TrailerLength]);
+    private static uint LegacyChecksum(ReadOnlySpan<byte> page) => Fold(page[4..26]) + Fold(page[DataOffset..^TrailerLength]);
 
     private static uint Fold(ReadOnlySpan<byte> bytes)
     {

@@ -13,7 +13,7 @@ internal static class PartCodec
     private const int Level = 1;
     private const int BrotliWindow = 22;
 
-    public static int MostPacked(int length) => Math.Max(BrotliEncoder.GetMaxCompressedLength(length), Compressor.GetCompressBound(length));
+    public static int MaxPacked(int length) => Math.Max(BrotliEncoder.GetMaxCompressedLength(length), Compressor.GetCompressBound(length));
 
     /// <summary>Compresses the bytes to <paramref name="into"/>, and returns the compressed length.</summary>
     public static int Pack(int format, ReadOnlySpan<byte> plain, Span<byte> into)

@@ -14,7 +14,7 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
     private readonly CopyLayout _layout = new(files, partLength);
 
     /// <summary>Called with every piece before it is sent, by several threads at a time. An exception ends the copy.</summary>
-    public Action<CopyPiece, ReadOnlySpan<byte>> Look { get; init; } = static (_, _) => { };
+    public Action<CopyPiece, ReadOnlySpan<byte>> Inspect { get; init; } = static (_, _) => { };
 
     public Pace Pace { get; init; } = new(null);
 
@@ -27,7 +27,7 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
         var hashes = new string[_layout.Parts];
         var left = new ConcurrentDictionary<CopiedFile, long>(files.Select(f => KeyValuePair.Create(f, f.Length)));
         var buffers = new ConcurrentBag<(byte[] Plain, byte[] Packed)>();
-        var most = PartCodec.MostPacked(partLength);
+        var most = PartCodec.MaxPacked(partLength);
         var sum = new ProgressSum(progress, CopyStep.Send, _layout.Length);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellation };
         await Parallel.ForEachAsync(Enumerable.Range(0, _layout.Parts), options, async (number, ending) =>
@@ -68,7 +68,7 @@ internal sealed class PartSender(BackupVault vault, string copyId, string direct
                 done += read > 0 ? read : throw new EndOfStreamException($"'{piece.File.Path}' became shorter while it was copied");
             }
 
-            Look(piece, to);
+            Inspect(piece, to);
         }
     }
 }

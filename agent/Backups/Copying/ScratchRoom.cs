@@ -4,7 +4,7 @@ namespace MySqlHa.Backups;
 /// <param name="folder">A folder that only this work uses.</param>
 /// <param name="free">Returns how many bytes are free on a folder's disk.</param>
 /// <param name="memory">Returns how many bytes of memory are available; null: unknown.</param>
-internal sealed class ScratchRoom(string folder, Func<string, long> free, Func<long?> memory)
+internal sealed class ScratchSpace(string folder, Func<string, long> free, Func<long?> memory)
 {
     private const long MiB = 1L << 20;
 
@@ -12,15 +12,15 @@ internal sealed class ScratchRoom(string folder, Func<string, long> free, Func<l
     private const long NeededMemory = 384 * MiB;
 
     /// <summary>With less memory the work is cancelled: the kernel stalls the whole machine before it kills a process.</summary>
-    private const long LeastMemory = 48 * MiB;
+    private const long MinMemory = 48 * MiB;
 
     /// <summary>If less than this is free, in bytes, the work is cancelled, because mysqld needs the space.</summary>
-    private const long Least = 1L << 30;
+    private const long MinDisk = 1L << 30;
 
-    private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>Describes the resource that is too scarce for this amount of data; null: the work fits.</summary>
-    public string? Lack(long data)
+    public string? FindShortage(long data)
     {
         var (left, needed) = (free(folder), data + (data / 10) + (2048 * MiB));
         return left < needed
@@ -32,27 +32,27 @@ internal sealed class ScratchRoom(string folder, Func<string, long> free, Func<l
     }
 
     /// <param name="work">Has to end soon after it is cancelled.</param>
-    /// <param name="tell">Called with the current size of the folder, in bytes.</param>
-    /// <param name="givenUp">Creates the exception from what ran short and the exception of the work.</param>
+    /// <param name="report">Called with the current size of the folder, in bytes.</param>
+    /// <param name="abortError">Creates the exception from what ran short and the exception of the work.</param>
     /// <param name="cancellation">Ends the work.</param>
     public async Task<T> WithinAsync<T>(
-        Func<CancellationToken, Task<T>> work, Action<long>? tell, Func<string, Exception, Exception> givenUp,
+        Func<CancellationToken, Task<T>> work, Action<long>? report, Func<string, Exception, Exception> abortError,
         CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var working = work(ending.Token);
         string? lack = null;
-        while (await Task.WhenAny(working, Task.Delay(Every, CancellationToken.None)) != working && !ending.IsCancellationRequested)
+        while (await Task.WhenAny(working, Task.Delay(Interval, CancellationToken.None)) != working && !ending.IsCancellationRequested)
         {
-            lack = free(folder) is < Least and var left ? $"the disk of '{folder}' had only {left / MiB} MiB left"
-                : memory() is < LeastMemory and var available ? $"only {available / MiB} MiB of memory were left, and mysqld needs them"
+            lack = free(folder) is < MinDisk and var left ? $"the disk of '{folder}' had only {left / MiB} MiB left"
+                : memory() is < MinMemory and var available ? $"only {available / MiB} MiB of memory were left, and mysqld needs them"
                 : null;
             if (lack is not null)
             {
                 await ending.CancelAsync();
             }
 
-            tell?.Invoke(SizeOf(folder, _ => true));
+            report?.Invoke(SizeOf(folder, _ => true));
         }
 
         try
@@ -61,7 +61,7 @@ internal sealed class ScratchRoom(string folder, Func<string, long> free, Func<l
         }
         catch (Exception e) when (lack is not null && !cancellation.IsCancellationRequested)
         {
-            throw givenUp(lack, e);
+            throw abortError(lack, e);
         }
     }
 

@@ -5,7 +5,7 @@ namespace MySqlHa.Backups;
 /// <summary>The base copies of a cluster.</summary>
 public static class BaseCopies
 {
-    internal static readonly TimeSpan ClocksDiffer = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
     /// <summary>Returns the complete base copies, oldest first. Throws <see cref="BackupDamagedException"/>.</summary>
     public static async Task<IReadOnlyList<(string Id, BaseCopy Copy)>> ListAsync(BackupVault vault, CancellationToken cancellation)
@@ -57,7 +57,7 @@ public static class BaseCopies
     /// that made them was ahead.
     /// </summary>
     public static DateTimeOffset? NewestOf(IEnumerable<string> ids, DateTimeOffset now) =>
-        ids.Select(TimeOf).Where(time => time <= now + ClocksDiffer).Max();
+        ids.Select(TimeOf).Where(time => time <= now + MaxClockSkew).Max();
 
     /// <summary>Returns null if there is no such copy, or if it is incomplete. Throws <see cref="BackupDamagedException"/>.</summary>
     public static async Task<BaseCopy?> ReadAsync(BackupVault vault, string id, CancellationToken cancellation)

@@ -10,9 +10,9 @@ namespace MySqlHa.Backups;
 public static class LogObjectFormat
 {
     /// <summary>The maximum size of an object's events, in bytes. A larger transaction is divided into several objects.</summary>
-    public const int Longest = 16 << 20;
+    public const int MaxBytes = 16 << 20;
 
-    private const int MostOfHead = 8 << 20;
+    private const int MaxHeadBytes = 8 << 20;
 
     public static byte[] Write(LogObject log)
     {
@@ -43,7 +43,7 @@ public static class LogObjectFormat
             while (packed.Read(part) is > 0 and var count)
             {
                 all.Write(part.AsSpan(0, count));
-                if (all.Length > 2L * Longest)
+                if (all.Length > 2L * MaxBytes)
                 {
                     throw new BackupDamagedException(name, "exceeds the maximum size of a log object");
                 }
@@ -63,7 +63,7 @@ public static class LogObjectFormat
     private static LogHead ReadHead(string name, byte[] content, out int events)
     {
         var length = content.Length >= 4 ? BinaryPrimitives.ReadInt32LittleEndian(content) : -1;
-        if (length is <= 0 or > MostOfHead || length > content.Length - 4)
+        if (length is <= 0 or > MaxHeadBytes || length > content.Length - 4)
         {
             throw new BackupDamagedException(name, "is not a log object");
         }

@@ -20,7 +20,7 @@ public sealed class BackupProof
     private BackupProof(ProofOrder order, BackupVault vault, IProgress<ProofProgress> progress) =>
         (_order, _vault, _progress, _scratch) = (order, vault, progress, new ProofScratch(order.Scratch));
 
-    private ScratchRoom Room => new(_order.Scratch, _order.Free, _order.Memory);
+    private ScratchSpace Space => new(_order.Scratch, _order.Free, _order.Memory);
 
     /// <summary>
     /// Runs one proof. Only one may run at a time on a node. The result is also written to the backups, whether good or bad. Throws
@@ -51,16 +51,16 @@ public sealed class BackupProof
     private async Task<ProofRecord> RunAsync(CancellationToken cancellation)
     {
         var begun = DateTimeOffset.UtcNow;
-        await RequireRoomAsync(cancellation);
+        await RequireSpaceAsync(cancellation);
         var before = await LastAsync(cancellation);
         TablesMoment moment;
         ImmutableArray<SummedTable> tables;
         DateTimeOffset at;
         await using (var follower = new TableSums(_order.Agent))
         {
-            moment = SummedTables.Value(await follower.HoldMomentAsync(cancellation), cancellation);
+            moment = SummedTables.Value(await follower.SnapshotAsync(cancellation), cancellation);
             at = DateTimeOffset.UtcNow;
-            tables = await SummedTables.OfAsync(
+            tables = await SummedTables.ComputeAsync(
                 follower, moment.Tables, _order, before?.NotCompared.Select(t => t.Table).ToHashSet() ?? [],
                 done => _progress.Report(new ProofProgress(ProofStep.Read, done, moment.Tables.Length)), cancellation);
         }
@@ -74,9 +74,9 @@ public sealed class BackupProof
         {
             var plan = await PlanAsync(moment.Transactions, cancellation);
             record = record with { Copy = plan.Copy.Id };
-            record = await Room.WithinAsync(
+            record = await Space.WithinAsync(
                 ending => RestoreAsync(plan, record, tables, ending), null,
-                (lack, e) => new ProofException(lack, e) { LacksRoom = true }, cancellation);
+                (lack, e) => new ProofException(lack, e) { LacksSpace = true }, cancellation);
         }
         catch (Exception e) when (e is RestoreRefusedException or RestoreFailedException or BackupDamagedException or SupervisionException)
         {
@@ -101,7 +101,7 @@ public sealed class BackupProof
     }
 
     /// <summary>Checks disk and memory before the proof causes any load.</summary>
-    private async Task RequireRoomAsync(CancellationToken cancellation)
+    private async Task RequireSpaceAsync(CancellationToken cancellation)
     {
         var ids = await BaseCopies.IdsAsync(_vault, cancellation);
         if (ids.Count == 0)
@@ -111,7 +111,7 @@ public sealed class BackupProof
 
         try
         {
-            RequireRoom(await BaseCopies.ReadAsync(_vault, ids[^1], cancellation) is { } copy ? copy.Files.Sum(f => f.Length) : 0);
+            RequireSpace(await BaseCopies.ReadAsync(_vault, ids[^1], cancellation) is { } copy ? copy.Files.Sum(f => f.Length) : 0);
         }
         catch (BackupDamagedException)
         {
@@ -119,11 +119,11 @@ public sealed class BackupProof
         }
     }
 
-    private void RequireRoom(long data)
+    private void RequireSpace(long data)
     {
-        if (Room.Lack(data) is { } lack)
+        if (Space.FindShortage(data) is { } lack)
         {
-            throw new ProofException(lack) { LacksRoom = true };
+            throw new ProofException(lack) { LacksSpace = true };
         }
     }
 
@@ -146,10 +146,10 @@ public sealed class BackupProof
     private async Task<ProofRecord> RestoreAsync(
         RestorePlan plan, ProofRecord record, ImmutableArray<SummedTable> tables, CancellationToken cancellation)
     {
-        RequireRoom(plan.NeededBytes);
+        RequireSpace(plan.NeededBytes);
         var rate = Pace.RateFor(_order.Rate, _order.Longest, plan.Copy.Copy.Files.Sum(f => f.Length));
         _ = await new RestoreRun(_vault, _order.Mysqld, _scratch.Data) { InBackground = true, Rate = rate }.RunAsync(
-            plan, new Relayed(p => _progress.Report(new ProofProgress(ProofStep.Restore, p.Done, p.Total))), cancellation);
+            plan, new InlineProgress(p => _progress.Report(new ProofProgress(ProofStep.Restore, p.Done, p.Total))), cancellation);
         var options = new ScratchOptions
         {
             Command = _order.Mysqld, DataDirectory = _scratch.Data, RunDirectory = _scratch.Run, Settings = plan.Copy.Copy.Settings,
@@ -169,7 +169,7 @@ public sealed class BackupProof
     }
 
     /// <summary>Reports at once, on the caller's thread, so that reports stay in order.</summary>
-    private sealed class Relayed(Action<RestoreProgress> report) : IProgress<RestoreProgress>
+    private sealed class InlineProgress(Action<RestoreProgress> report) : IProgress<RestoreProgress>
     {
         public void Report(RestoreProgress value) => report(value);
     }

@@ -67,5 +67,5 @@ public sealed record ProofProgress(ProofStep Step, long Done, long Total);
 public sealed class ProofException(string sentence, Exception? inner = null) : Exception(sentence, inner)
 {
     /// <summary>Disk or memory do not suffice, which an operator has to change.</summary>
-    public bool LacksRoom { get; init; }
+    public bool LacksSpace { get; init; }
 }

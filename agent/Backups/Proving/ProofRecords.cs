@@ -15,7 +15,7 @@ public static class ProofRecords
     /// </summary>
     public static async Task<ProofRecord?> NewestAsync(BackupVault vault, CancellationToken cancellation)
     {
-        var end = NameOf(DateTimeOffset.UtcNow + BaseCopies.ClocksDiffer);
+        var end = NameOf(DateTimeOffset.UtcNow + BaseCopies.MaxClockSkew);
         return (await NamesAsync(vault, cancellation)).LastOrDefault(name => string.CompareOrdinal(name, end) <= 0) is { } newest
             && await vault.ReadAsync(newest, cancellation) is { } content ? Parse(content, newest) : null;
     }

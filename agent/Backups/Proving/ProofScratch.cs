@@ -14,7 +14,7 @@ internal sealed class ProofScratch(string folder)
     /// <summary>The run directory of the server that opens the data.</summary>
     public string Run => Path.Combine(folder, "run");
 
-    private string Note => Path.Combine(folder, "proof");
+    private string MarkerFile => Path.Combine(folder, "proof");
 
     public void Begin()
     {
@@ -24,13 +24,13 @@ internal sealed class ProofScratch(string folder)
         }
 
         SecretFile.CreateDirectory(folder);
-        SecretFile.Write(Note, "");
+        SecretFile.Write(MarkerFile, "");
     }
 
     /// <summary>Ends the proof's servers, and removes its files.</summary>
     public void Clear()
     {
-        if (!File.Exists(Note))
+        if (!File.Exists(MarkerFile))
         {
             return;
         }
@@ -45,7 +45,7 @@ internal sealed class ProofScratch(string folder)
             }
         }
 
-        File.Delete(Note);
+        File.Delete(MarkerFile);
         Directory.Delete(folder);
     }
 }

@@ -7,11 +7,11 @@ namespace MySqlHa.Backups;
 
 /// <summary>Compares the tables of a restored server with those of the follower.</summary>
 /// <param name="restored">The server with the restored data. A broken table may crash it.</param>
-/// <param name="tell">Called with the number of tables that are done.</param>
-internal sealed class RestoredTables(TableSums restored, Action<int> tell)
+/// <param name="report">Called with the number of tables that are done.</param>
+internal sealed class RestoredTables(TableSums restored, Action<int> report)
 {
     /// <summary>The maximum number of differences that a result names.</summary>
-    private const int MostNames = 20;
+    private const int MaxNames = 20;
 
     private readonly ImmutableArray<string>.Builder _differences = ImmutableArray.CreateBuilder<string>();
     private bool _hasEnded;
@@ -23,7 +23,7 @@ internal sealed class RestoredTables(TableSums restored, Action<int> tell)
         var (compared, bytes, done, left) = (0, 0L, 0, new List<UncomparedTable>());
         foreach (var table in tables)
         {
-            tell(done++);
+            report(done++);
             var name = table.Shape.ToString();
             var why = _hasEnded ? "MySQL exited while reading another table of the backup" : table.Why;
             if (why.Length > 0)
@@ -47,8 +47,8 @@ internal sealed class RestoredTables(TableSums restored, Action<int> tell)
             Compared = compared,
             BytesCompared = bytes,
             NotCompared = [.. left],
-            Differences = _differences.Count <= MostNames ? _differences.ToImmutable()
-                : [.. _differences.Take(MostNames), $"{_differences.Count - MostNames} other tables differ too"],
+            Differences = _differences.Count <= MaxNames ? _differences.ToImmutable()
+                : [.. _differences.Take(MaxNames), $"{_differences.Count - MaxNames} other tables differ too"],
         };
     }
 

@@ -28,17 +28,17 @@ internal static class SummedTables
     /// <param name="tables">The tables at that moment.</param>
     /// <param name="order">Limits how long tables are read.</param>
     /// <param name="before">The tables that the last proof did not compare. They come first.</param>
-    /// <param name="tell">Called with the number of tables that are done.</param>
+    /// <param name="report">Called with the number of tables that are done.</param>
     /// <param name="cancellation">Ends the reading.</param>
-    public static async Task<ImmutableArray<SummedTable>> OfAsync(
-        TableSums follower, ImmutableArray<TableShape> tables, ProofOrder order, IReadOnlySet<string> before, Action<int> tell,
+    public static async Task<ImmutableArray<SummedTable>> ComputeAsync(
+        TableSums follower, ImmutableArray<TableShape> tables, ProofOrder order, IReadOnlySet<string> before, Action<int> report,
         CancellationToken cancellation)
     {
         var sizes = Value(await follower.SizesAsync(cancellation), cancellation);
         var (begun, summed) = (Stopwatch.GetTimestamp(), ImmutableArray.CreateBuilder<SummedTable>());
         foreach (var table in tables.OrderBy(t => !before.Contains(t.ToString())))
         {
-            tell(summed.Count);
+            report(summed.Count);
             var (runs, why) = await SumAsync(
                 follower, table, order.FirstRows, () => Stopwatch.GetElapsedTime(begun) > order.LongestReading, cancellation);
             summed.Add(new SummedTable(table, sizes.GetValueOrDefault(table.ToString()), runs, why));

@@ -9,7 +9,7 @@ namespace MySqlHa.Backups;
 internal sealed class ArchiveFaults(Archive archive)
 {
     /// <summary>The maximum number of faults that a message names.</summary>
-    private const int Most = 3;
+    private const int Limit = 3;
 
     private IEnumerable<StoredCopy> BrokenCopies => archive.Copies.Where(c => !c.MissingParts.IsEmpty);
 
@@ -21,23 +21,23 @@ internal sealed class ArchiveFaults(Archive archive)
     {
         var last = archive.Log.Select(o => o.Name).Max(StringComparer.Ordinal);
         var lost = archive.Unusable.Where(u => ObjectNames.ReadLog(u.Name) is not null && string.CompareOrdinal(u.Name, last) > 0);
-        return string.Join("; ", lost.Take(Most).Select(u => u.Why)) is { Length: > 0 } text ? text : null;
+        return string.Join("; ", lost.Take(Limit).Select(u => u.Why)) is { Length: > 0 } text ? text : null;
     }
 
     /// <summary>Names log objects that are missing or unusable, so that an operator can look for them.</summary>
     public string Gaps(IEnumerable<string> missingNames)
     {
-        var names = missingNames.Except(archive.Unusable.Select(u => u.Name)).Take(Most + 1).ToList();
-        var more = names.Count > Most ? " and others" : "";
-        return (names.Count == 0 ? "" : $". There is no {string.Join(", ", names.Take(Most))}{more}") + Unusable(ObjectNames.Logs);
+        var names = missingNames.Except(archive.Unusable.Select(u => u.Name)).Take(Limit + 1).ToList();
+        var more = names.Count > Limit ? " and others" : "";
+        return (names.Count == 0 ? "" : $". There is no {string.Join(", ", names.Take(Limit))}{more}") + Unusable(ObjectNames.Logs);
     }
 
     public string Unusable(string prefix) =>
         string.Concat(
-            archive.Unusable.Where(u => u.Name.StartsWith(prefix, StringComparison.Ordinal)).Take(Most).Select(u => $". {u.Why}"));
+            archive.Unusable.Where(u => u.Name.StartsWith(prefix, StringComparison.Ordinal)).Take(Limit).Select(u => $". {u.Why}"));
 
     /// <summary>Names base copies that lack a part.</summary>
-    public string Broken() => string.Concat(BrokenCopies.Take(Most).Select(c => $". {PartsOf(c)}"));
+    public string Broken() => string.Concat(BrokenCopies.Take(Limit).Select(c => $". {PartsOf(c)}"));
 
     private static string PartsOf(StoredCopy copy) =>
         $"The base copy {copy.Id} cannot be used: {ObjectNames.Part(copy.Id, copy.MissingParts[0])}"

@@ -19,9 +19,9 @@ internal static partial class DumpFilter
 
     /// <param name="dump">The output of mysqldump.</param>
     /// <param name="load">Receives the filtered dump. It stays open.</param>
-    /// <param name="tell">Called with the number of bytes that were copied so far.</param>
+    /// <param name="report">Called with the number of bytes that were copied so far.</param>
     /// <param name="cancellation">Ends the copying.</param>
-    public static async Task CopyAsync(Stream dump, Stream load, Action<long> tell, CancellationToken cancellation)
+    public static async Task CopyAsync(Stream dump, Stream load, Action<long> report, CancellationToken cancellation)
     {
         var reader = PipeReader.Create(dump, new StreamPipeReaderOptions(bufferSize: 1 << 16, leaveOpen: true));
         var (passed, isInLine) = (0L, false);
@@ -38,7 +38,7 @@ internal static partial class DumpFilter
             }
 
             passed += read.Buffer.Length - rest.Length;
-            tell(passed);
+            report(passed);
             reader.AdvanceTo(rest.Start, rest.End);
             if (read.IsCompleted && rest.IsEmpty)
             {

@@ -55,7 +55,7 @@ internal sealed class LogReplay(
         var directory = $"{folder.Relay}-{number}";
         SecretFile.CreateDirectory(directory);
         using var batch = new RelayLogWriter(directory, wanted);
-        while ((batch.Length < batchLength || batch.GoesOn) && await objects.MoveNextAsync())
+        while ((batch.Length < batchLength || batch.IsMidTransaction) && await objects.MoveNextAsync())
         {
             cancellation.ThrowIfCancellationRequested();
             batch.Add(objects.Current.Name, objects.Current.Log);

@@ -25,11 +25,11 @@ internal sealed class LogSets
             there = there.Union(_whole[i]);
         }
 
-        There = there;
+        Stored = there;
     }
 
     /// <summary>All transactions that the log objects contain completely.</summary>
-    public GtidSet There { get; }
+    public GtidSet Stored { get; }
 
     /// <summary>Returns the transactions that were given up in this object or in earlier ones.</summary>
     public GtidSet Undone(int index) => index < 0 ? GtidSet.Empty : _undone[index];

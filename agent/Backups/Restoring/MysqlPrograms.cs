@@ -9,7 +9,7 @@ namespace MySqlHa.Backups;
 /// <param name="Dump">The program 'mysqldump'.</param>
 public sealed record MysqlPrograms(string Client, string Dump)
 {
-    private static readonly string[] Always = ["--default-character-set=utf8mb4", "--max-allowed-packet=1G"];
+    private static readonly string[] CommonOptions = ["--default-character-set=utf8mb4", "--max-allowed-packet=1G"];
 
     /// <summary>
     /// Finds the programs beside the server program, or in PATH. Throws <see cref="RestoreRefusedException"/> if MySQL's are missing.
@@ -46,17 +46,17 @@ public sealed record MysqlPrograms(string Client, string Dump)
     /// <param name="what">The arguments of mysqldump.</param>
     /// <param name="to">The option file for the server to write.</param>
     /// <param name="schema">The schema to load into.</param>
-    /// <param name="tell">Called with the number of bytes that were copied so far.</param>
+    /// <param name="report">Called with the number of bytes that were copied so far.</param>
     /// <param name="cancellation">Ends both programs.</param>
     public async Task CopyAsync(
-        string from, IEnumerable<string> what, string to, string schema, Action<long> tell, CancellationToken cancellation)
+        string from, IEnumerable<string> what, string to, string schema, Action<long> report, CancellationToken cancellation)
     {
         using var dump = new Run(Dump, from, what);
         using var load = new Run(Client, to, ["--binary-mode", $"--database={schema}"]);
         dump.Process.StandardInput.Close();
         try
         {
-            await DumpFilter.CopyAsync(dump.Process.StandardOutput.BaseStream, load.Process.StandardInput.BaseStream, tell, cancellation);
+            await DumpFilter.CopyAsync(dump.Process.StandardOutput.BaseStream, load.Process.StandardInput.BaseStream, report, cancellation);
             load.Process.StandardInput.Close();
         }
         catch (IOException)
@@ -79,7 +79,7 @@ public sealed record MysqlPrograms(string Client, string Dump)
             .Prepend(Path.GetDirectoryName(Path.GetFullPath(mysqld))!);
         foreach (var path in folders.Select(folder => Path.Combine(folder, name)).Where(File.Exists))
         {
-            if (await IsOfMysqlAsync(path, cancellation))
+            if (await IsFromMysqlAsync(path, cancellation))
             {
                 return path;
             }
@@ -90,7 +90,7 @@ public sealed record MysqlPrograms(string Client, string Dump)
     }
 
     /// <summary>Whether the program is MySQL's. Debian's mysqldump is that of MariaDB, and MySQL refuses some of its output.</summary>
-    private static async Task<bool> IsOfMysqlAsync(string path, CancellationToken cancellation)
+    private static async Task<bool> IsFromMysqlAsync(string path, CancellationToken cancellation)
     {
         try
         {
@@ -116,7 +116,7 @@ public sealed record MysqlPrograms(string Client, string Dump)
                 RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
                 StandardInputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), StandardOutputEncoding = Encoding.UTF8,
             };
-            foreach (var argument in (IEnumerable<string>)[$"--defaults-file={options}", .. Always, .. arguments])
+            foreach (var argument in (IEnumerable<string>)[$"--defaults-file={options}", .. CommonOptions, .. arguments])
             {
                 start.ArgumentList.Add(argument);
             }

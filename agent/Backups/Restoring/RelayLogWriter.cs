@@ -30,7 +30,7 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
     public GtidSet Left { get; private set; } = wanted;
 
     /// <summary>True: only a part of a large transaction was written, and the next object continues it.</summary>
-    public bool GoesOn => _large is not null;
+    public bool IsMidTransaction => _large is not null;
 
     /// <summary>Adds the wanted transactions of the next object. Throws <see cref="BackupDamagedException"/>.</summary>
     public void Add(string name, LogObject log)

@@ -46,7 +46,7 @@ internal sealed class RestoreFolder : IDisposable
             // Usually root runs the restore, and the agent runs as another user. So the data gets the owner of the directory, or of the one
             // above it if the directory is new or belongs to root, as a mounted volume does.
             var owner = !Environment.IsPrivilegedProcess ? null
-                : FileOwner.Of(directory) is { User: not 0 } own ? own : FileOwner.Of(Around(Path.GetDirectoryName(directory) ?? "/"));
+                : FileOwner.Of(directory) is { User: not 0 } own ? own : FileOwner.Of(Nearest(Path.GetDirectoryName(directory) ?? "/"));
             var work = Path.Combine(directory, WorkName);
             SecretFile.CreateDirectory(directory);
             SecretFile.CreateDirectory(work);
@@ -80,7 +80,7 @@ internal sealed class RestoreFolder : IDisposable
     /// <summary>Moves the complete data to its final place, after its server has ended.</summary>
     public void Finish()
     {
-        _owner?.Take(_directory);
+        _owner?.ApplyTo(_directory);
         foreach (var entry in Directory.EnumerateFileSystemEntries(Data).OrderBy(e => Path.GetFileName(e) == LastFile).ToList())
         {
             if (Path.GetFileName(entry) == LastFile)
@@ -126,7 +126,7 @@ internal sealed class RestoreFolder : IDisposable
     }
 
     /// <summary>Returns this folder, or the nearest one above it that exists.</summary>
-    private static string Around(string directory)
+    private static string Nearest(string directory)
     {
         while (!Directory.Exists(directory))
         {

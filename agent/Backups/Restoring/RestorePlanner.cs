@@ -9,8 +9,8 @@ namespace MySqlHa.Backups;
 /// only used to tell operators what is missing.
 /// </summary>
 /// <param name="archive">The existing backups.</param>
-/// <param name="look">Returns the transactions that end in an object, in its order.</param>
-public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<ImmutableArray<LoggedTransaction>>> look)
+/// <param name="read">Returns the transactions that end in an object, in its order.</param>
+public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<ImmutableArray<LoggedTransaction>>> read)
 {
     private readonly LogSets _sets = new(archive.Log);
     private readonly ArchiveFaults _faults = new(archive);
@@ -107,7 +107,7 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
                     + $" restore all of it with --to latest{_faults.Unusable(ObjectNames.Logs)}", index);
         }
 
-        var inside = await look(Log[index]);
+        var inside = await read(Log[index]);
         var count = inside.TakeWhile(t => t.Committed <= at.Time).Count();
         // The previous object may be complete up to this time. Otherwise transactions that are lost between the two objects may belong to
         // the moment.
@@ -130,7 +130,7 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
             return null;
         }
 
-        var inside = await look(Log[index]);
+        var inside = await read(Log[index]);
         var at = inside.TakeWhile(t => t.Source != one.Source || t.Number != one.Number).Count();
         var count = one.Before ? at : Math.Min(at + 1, inside.Length);
         return new Place(
@@ -159,13 +159,13 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
 
     /// <summary>Returns the base copy with the least log to replay; null: none is suitable.</summary>
     private StoredCopy? Choose(GtidSet wanted) =>
-        Usable().Where(c => wanted.Contains(c.Copy.Transactions) && _sets.There.Contains(wanted.Minus(c.Copy.Transactions)))
+        Usable().Where(c => wanted.Contains(c.Copy.Transactions) && _sets.Stored.Contains(wanted.Minus(c.Copy.Transactions)))
             .OrderByDescending(c => c.Copy.Transactions.Count).ThenByDescending(c => c.Copy.Ended).FirstOrDefault();
 
     private Task<RestoreRefusedException> RefusalAsync(RestorePoint point, Place place)
     {
         var missing = Usable().Where(c => place.Set.Contains(c.Copy.Transactions))
-            .Select(c => place.Set.Minus(c.Copy.Transactions).Minus(_sets.There)).MinBy(m => m.Count);
+            .Select(c => place.Set.Minus(c.Copy.Transactions).Minus(_sets.Stored)).MinBy(m => m.Count);
         var why = missing is null ? $"no base copy is that old{_faults.Broken()}{_faults.Unusable(ObjectNames.Copies)}"
             : $"{missing.Count} transactions are in no object of the archive: {Shortened(missing)}{Gaps()}{_faults.Broken()}";
         return RefusedAsync(
@@ -202,7 +202,7 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
         {
             // A later leader may have archived this transaction again. A restore to its GTID uses the later object, so that has to work
             // too.
-            if ((await look(Log[index])).LastOrDefault() is { } last
+            if ((await read(Log[index])).LastOrDefault() is { } last
                 && await PlaceOfAsync(new RestorePoint.AtTransaction(last.Source, last.Number, Before: false)) is { } place
                 && Choose(place.Set) is not null)
             {
@@ -216,13 +216,13 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
     private async Task<LoggedTransaction?> LastBeforeAsync(int index)
     {
         var before = Log[..index].LastOrDefault(p => !p.Head.Holds.IsEmpty);
-        return before is null ? null : (await look(before)).LastOrDefault();
+        return before is null ? null : (await read(before)).LastOrDefault();
     }
 
     private async Task<LoggedTransaction?> NextFromAsync(int index)
     {
         var next = FirstFrom(index, p => !p.Head.Holds.IsEmpty);
-        return next == Log.Length ? null : (await look(Log[next])).FirstOrDefault();
+        return next == Log.Length ? null : (await read(Log[next])).FirstOrDefault();
     }
 
     /// <summary>Returns the index of the first matching object from this one on; the log's length: there is none.</summary>

@@ -17,7 +17,7 @@ namespace MySqlHa.Backups;
 public sealed class RestoreRun(BackupVault vault, string mysqld, string directory)
 {
     private const long MiB = 1 << 20;
-    private const long MostBufferPool = 256 * MiB;
+    private const long MaxBufferPool = 256 * MiB;
 
     /// <summary>
     /// The settings that a base copy may ask for: those that its files depend on, and with which a forged copy could do no harm.
@@ -117,7 +117,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
     {
         try
         {
-            var steps = new Relayed(p => progress.Report(new RestoreProgress(RestoreStep.Fetch, p.Done, p.Total)));
+            var steps = new InlineProgress(p => progress.Report(new RestoreProgress(RestoreStep.Fetch, p.Done, p.Total)));
             await CopyWriter.RestoreAsync(vault, plan.Copy.Id, plan.Copy.Copy, folder.Data, Rate, steps, cancellation);
         }
         catch (CopyException e)
@@ -132,11 +132,11 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
         IProgress<RestoreProgress> progress, CancellationToken cancellation)
     {
         var account = MakeAccount();
-        var pool = InBackground ? 64 * MiB : Math.Clamp(MachineMemory.Read() / 8, 32 * MiB, MostBufferPool);
+        var pool = InBackground ? 64 * MiB : Math.Clamp(MachineMemory.Read() / 8, 32 * MiB, MaxBufferPool);
         var workers = Math.Clamp(Environment.ProcessorCount, 1, InBackground ? 4 : 8);
         var replay = new ReplaySettings(Path.Combine(folder.Relay, "relay"), pool, workers)
         {
-            GivesWay = InBackground,
+            LowPriority = InBackground,
         };
         SecretFile.CreateDirectory(folder.Relay);
         var (log, isVisited) = (MysqldErrorLog.FromNow(options.ErrorLog), false);
@@ -160,7 +160,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
             progress.Report(new RestoreProgress(RestoreStep.Finish, 0, 0));
             _ = RestoreFailedException.Of(await server.ForgetSourceAsync(cancellation));
             var notes = RestoreFailedException.Of(await server.SettleAsync(cancellation));
-            running.EndInOrder();
+            running.ShutDown();
             var exit = await running.Exited.WaitAsync(cancellation);
             return exit.ExitCode == 0 ? notes
                 : throw new RestoreFailedException($"the restore's own mysqld did not shut down cleanly: {exit.Sentence}");
@@ -229,7 +229,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
     }
 
     /// <summary>Reports at once, on the caller's thread, so that reports stay in order.</summary>
-    private sealed class Relayed(Action<CopyProgress> report) : IProgress<CopyProgress>
+    private sealed class InlineProgress(Action<CopyProgress> report) : IProgress<CopyProgress>
     {
         public void Report(CopyProgress value) => report(value);
     }

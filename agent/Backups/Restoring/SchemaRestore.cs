@@ -23,7 +23,7 @@ public sealed record SchemaOrder(string Schema, ImmutableArray<string> Tables, s
 public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, string cluster, IProgress<RestoreProgress> progress)
 {
     /// <summary>The maximum number of names in a message.</summary>
-    private const int Most = 20;
+    private const int Limit = 20;
 
     private static readonly string[] DumpOptions =
         ["--single-transaction", "--set-gtid-purged=OFF", "--no-tablespaces", "--hex-blob", "--skip-comments"];
@@ -177,6 +177,6 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
     private static string Listed(IEnumerable<string> names)
     {
         var all = names.Order(StringComparer.Ordinal).ToList();
-        return all.Count == 0 ? "none" : string.Join(", ", all.Take(Most).Select(Quoted.Of)) + (all.Count > Most ? " and more" : "");
+        return all.Count == 0 ? "none" : string.Join(", ", all.Take(Limit).Select(Quoted.Of)) + (all.Count > Limit ? " and more" : "");
     }
 }

@@ -8,7 +8,7 @@ namespace MySqlHa.Backups;
 /// </summary>
 public static class Retirement
 {
-    private static readonly TimeSpan RestoresTake = TimeSpan.FromDays(1);
+    private static readonly TimeSpan RestoreGrace = TimeSpan.FromDays(1);
 
     /// <summary>Returns how many base copies and log objects were deleted.</summary>
     /// <param name="vault">The cluster's backups.</param>
@@ -50,7 +50,7 @@ public static class Retirement
             return (0, 0);
         }
 
-        var retired = copies.Take(firstNeeded).Select(c => c.Id).Except(rule.Of(copies, now - RestoresTake)).ToList();
+        var retired = copies.Take(firstNeeded).Select(c => c.Id).Except(rule.Of(copies, now - RestoreGrace)).ToList();
         foreach (var id in retired)
         {
             await CopyManifests.DeleteAsync(vault, id, cancellation);
@@ -59,7 +59,7 @@ public static class Retirement
         var held = copies[firstNeeded].Copy.Transactions;
         return (retired.Count, await DeleteLogsAsync(vault, logs.ConvertAll(l => l.Name), held, cancellation));
 
-        int FirstNeeded(DateTimeOffset at) => copies.ToList().FindLastIndex(c => c.Copy.Ended <= at - keep - RestoresTake);
+        int FirstNeeded(DateTimeOffset at) => copies.ToList().FindLastIndex(c => c.Copy.Ended <= at - keep - RestoreGrace);
     }
 
     private static async Task<List<StoredObject>> LogsAsync(BackupVault vault, CancellationToken cancellation)

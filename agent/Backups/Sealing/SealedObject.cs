@@ -44,7 +44,7 @@ public static class SealedObject
         Magic.CopyTo(all);
         key.IdBytes.CopyTo(all[Magic.Length..]);
         salt.CopyTo(all[(Magic.Length + BackupKey.IdLength)..]);
-        var bound = Bound(all, name);
+        var bound = AssociatedData(all, name);
         using var cipher = new AesGcm(KeyOf(key, salt), TagLength);
         Span<byte> nonce = stackalloc byte[12];
         var to = all[HeadLength..];
@@ -78,7 +78,7 @@ public static class SealedObject
             $"is sealed with the backup key {Convert.ToHexStringLower(id)}, which is not in the key file; "
                 + $"the file has {string.Join(", ", keys.All.Select(k => k.Id))}");
         var salt = all.Slice(Magic.Length + BackupKey.IdLength, SaltLength);
-        var bound = Bound(all, name);
+        var bound = AssociatedData(all, name);
         var left = all[HeadLength..];
         var chunks = (left.Length + ChunkLength + TagLength - 1) / (ChunkLength + TagLength);
         var opened = 0;
@@ -112,7 +112,7 @@ public static class SealedObject
     }
 
     /// <summary>Returns the associated data of each chunk: the head and the object's name.</summary>
-    private static byte[] Bound(ReadOnlySpan<byte> all, string name) => [.. all[..HeadLength], .. Encoding.UTF8.GetBytes(name)];
+    private static byte[] AssociatedData(ReadOnlySpan<byte> all, string name) => [.. all[..HeadLength], .. Encoding.UTF8.GetBytes(name)];
 
     private static void WriteNonce(Span<byte> nonce, int chunk, bool last)
     {

@@ -9,7 +9,7 @@ namespace MySqlHa.Backups;
 /// </summary>
 internal sealed class FolderCalls(string folder)
 {
-    private const int MostHanging = 4;
+    private const int MaxHanging = 4;
     private const int SlowestRate = 256 * 1024;
 
     private int _hanging;
@@ -19,9 +19,9 @@ internal sealed class FolderCalls(string folder)
 
     public async Task<T> RunAsync<T>(string what, long length, Func<T> call, CancellationToken cancellation)
     {
-        if (Volatile.Read(ref _hanging) >= MostHanging)
+        if (Volatile.Read(ref _hanging) >= MaxHanging)
         {
-            throw Told(StorageProblem.Unavailable, what, "earlier calls to it still hang");
+            throw Fail(StorageProblem.Unavailable, what, "earlier calls to it still hang");
         }
 
         var timeout = Timeout + TimeSpan.FromSeconds((double)length / SlowestRate);
@@ -32,13 +32,13 @@ internal sealed class FolderCalls(string folder)
         }
         catch (TimeoutException)
         {
-            throw Told(StorageProblem.Unavailable, what, string.Create(
+            throw Fail(StorageProblem.Unavailable, what, string.Create(
                 CultureInfo.InvariantCulture, $"the file system did not answer within {timeout.TotalSeconds:0.#} s"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             var (problem, why) = Why(e);
-            throw Told(problem, what, why);
+            throw Fail(problem, what, why);
         }
         finally
         {
@@ -52,7 +52,7 @@ internal sealed class FolderCalls(string folder)
         }
     }
 
-    private BackupStorageException Told(StorageProblem problem, string what, string why) => new(problem, $"{folder}: cannot {what}: {why}");
+    private BackupStorageException Fail(StorageProblem problem, string what, string why) => new(problem, $"{folder}: cannot {what}: {why}");
 
     private (StorageProblem Problem, string Why) Why(Exception e)
     {

@@ -12,10 +12,10 @@ public sealed class FolderStorage(string folder) : IBackupStorage
     /// <summary>The folder for files that are being written. Names of objects cannot contain '~'.</summary>
     internal const string Unfinished = "~unfinished";
 
-    private const UnixFileMode Owners = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>How many times a folder may be deleted while something is written to it.</summary>
-    private const int MostRaces = 100;
+    private const int MaxRaces = 100;
 
     /// <summary>No write takes longer, so older unfinished files are deleted.</summary>
     private static readonly TimeSpan LongestWrite = TimeSpan.FromDays(1);
@@ -82,7 +82,7 @@ public sealed class FolderStorage(string folder) : IBackupStorage
         {
             using (var file = new FileStream(temporary, new FileStreamOptions
             {
-                Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Owners, BufferSize = 0,
+                Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly, BufferSize = 0,
             }))
             {
                 file.Write(content.Span);
@@ -106,18 +106,18 @@ public sealed class FolderStorage(string folder) : IBackupStorage
             try
             {
                 MakeFolder(own);
-                var isOurs = FreeName.TryGive(temporary, path);
-                SyncIfThere(own);
+                var isOurs = ExclusiveRename.TryRename(temporary, path);
+                SyncIfExists(own);
                 return isOurs;
             }
-            catch (IOException e) when (IsGone(e) && attempt < MostRaces && File.Exists(temporary))
+            catch (IOException e) when (IsGone(e) && attempt < MaxRaces && File.Exists(temporary))
             {
                 // The last object in the folder was just deleted, and the folder with it.
             }
         }
     }
 
-    private static void SyncIfThere(string folder)
+    private static void SyncIfExists(string folder)
     {
         try
         {

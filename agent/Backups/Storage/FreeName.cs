@@ -5,7 +5,7 @@ namespace MySqlHa.Backups;
 /// <summary>
 /// Renames a file, and never replaces another one. .NET checks first and then renames, so that two writers may both succeed.
 /// </summary>
-internal static partial class FreeName
+internal static partial class ExclusiveRename
 {
     private const int NotPermitted = 1;
     private const int NoEntry = 2;
@@ -13,7 +13,7 @@ internal static partial class FreeName
     private const int NotSupported = 95;
 
     /// <summary>Returns false if another file has the name. The file may keep its old name too.</summary>
-    public static bool TryGive(string path, string name)
+    public static bool TryRename(string path, string name)
     {
         if (Link(path, name) == 0)
         {

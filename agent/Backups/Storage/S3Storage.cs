@@ -27,7 +27,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    private readonly string _before = prefix.Length == 0 ? "" : prefix + "/";
+    private readonly string _prefix = prefix.Length == 0 ? "" : prefix + "/";
 
     /// <summary>
     /// Whether the service supports writes on the condition that the object does not exist. AWS does; null: not tried yet.
@@ -71,7 +71,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
     {
         try
         {
-            using var answer = await client.GetObjectAsync(new GetObjectRequest { BucketName = bucket, Key = _before + name }, limit.Token);
+            using var answer = await client.GetObjectAsync(new GetObjectRequest { BucketName = bucket, Key = _prefix + name }, limit.Token);
             if (answer.ContentLength > StoredObject.Longest)
             {
                 throw new BackupDamagedException(name, $"has {answer.ContentLength} bytes: too large for a backup object");
@@ -94,10 +94,10 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         string? next = null;
         do
         {
-            var request = new ListObjectsV2Request { BucketName = bucket, Prefix = _before + prefix, ContinuationToken = next };
+            var request = new ListObjectsV2Request { BucketName = bucket, Prefix = _prefix + prefix, ContinuationToken = next };
             if (after.Length > 0)
             {
-                request.StartAfter = _before + after;
+                request.StartAfter = _prefix + after;
                 // A new leader finds the end of the archive with dozens of lists, and needs only the first name of each.
                 request.MaxKeys = next is null ? 1 : null;
             }
@@ -106,7 +106,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
                 "list its objects", 0, (client, limit) => client.ListObjectsV2Async(request, limit.Token), cancellation);
             foreach (var found in page.S3Objects ?? [])
             {
-                var name = found.Key[_before.Length..];
+                var name = found.Key[_prefix.Length..];
                 // Not every service supports StartAfter.
                 if (string.CompareOrdinal(name, after) > 0)
                 {
@@ -120,7 +120,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
     }
 
     public Task DeleteAsync(string name, CancellationToken cancellation) => CallAsync($"delete '{name}'", 0, async (client, limit) =>
-        await client.DeleteObjectAsync(new DeleteObjectRequest { BucketName = bucket, Key = _before + name }, limit.Token), cancellation);
+        await client.DeleteObjectAsync(new DeleteObjectRequest { BucketName = bucket, Key = _prefix + name }, limit.Token), cancellation);
 
     public ValueTask DisposeAsync()
     {
@@ -133,7 +133,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         try
         {
             _ = await client.GetObjectMetadataAsync(
-                new GetObjectMetadataRequest { BucketName = bucket, Key = _before + name }, limit.Token);
+                new GetObjectMetadataRequest { BucketName = bucket, Key = _prefix + name }, limit.Token);
             return true;
         }
         catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.NotFound)
@@ -158,7 +158,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
                 _ = await client.PutObjectAsync(new PutObjectRequest
                 {
                     BucketName = bucket,
-                    Key = _before + name,
+                    Key = _prefix + name,
                     InputStream = body,
                     AutoCloseStream = false,
                     UseChunkEncoding = false,
@@ -194,14 +194,14 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
             }
             catch (Exception e) when (!cancellation.IsCancellationRequested && e is not (BackupStorageException or BackupDamagedException))
             {
-                if (!wasDenied && e is AmazonS3Exception s3 && Answered(s3).Problem == StorageProblem.Denied)
+                if (!wasDenied && e is AmazonS3Exception s3 && Classify(s3).Problem == StorageProblem.Denied)
                 {
                     // Credentials may be valid for an hour only, and a copy may take longer. The next attempt reads them again.
                     (wasDenied, _client) = (true, null);
                 }
-                else if (attempt >= Attempts || !MayPass(e))
+                else if (attempt >= Attempts || !IsTransient(e))
                 {
-                    throw Told(what, e);
+                    throw ToException(what, e);
                 }
             }
 
@@ -260,18 +260,18 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
     }
 
     /// <summary>Whether another attempt may succeed. The SDK has already retried other errors.</summary>
-    private static bool MayPass(Exception e) => e switch
+    private static bool IsTransient(Exception e) => e switch
     {
         AmazonS3Exception s3 => s3.StatusCode == HttpStatusCode.Conflict,
         OperationCanceledException or IOException => true,
         _ => false,
     };
 
-    private BackupStorageException Told(string what, Exception e)
+    private BackupStorageException ToException(string what, Exception e)
     {
         var (problem, why) = e switch
         {
-            AmazonS3Exception s3 => Answered(s3),
+            AmazonS3Exception s3 => Classify(s3),
             OperationCanceledException => (
                 StorageProblem.Unavailable,
                 string.Create(CultureInfo.InvariantCulture, $"the service did not answer within {options.Timeout.TotalSeconds:0.#} s")),
@@ -292,7 +292,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         return new BackupStorageException(problem, $"{Place}: cannot {what}: {why}");
     }
 
-    private (StorageProblem Problem, string Why) Answered(AmazonS3Exception e)
+    private (StorageProblem Problem, string Why) Classify(AmazonS3Exception e)
     {
         var code = e.ErrorCode is { Length: > 0 } given ? PlainText.OneLine(given) : $"HTTP {(int)e.StatusCode}";
         return (e.StatusCode, code) switch

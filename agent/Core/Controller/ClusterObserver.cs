@@ -53,7 +53,7 @@ internal sealed class ClusterObserver(NodeContext node)
             SwitchoverLongAgo = Since(node.Switchover.Since) > lease * 20,
             LeaderCutOffForLong = node.Reach.LeaderIsCutOffForLong,
             Learners = raft.Configuration.Learners,
-            CaughtUp = raft.Configuration.Learners.IsEmpty ? [] : [.. raft.Configuration.Learners.Where(HasTheLog)],
+            CaughtUp = raft.Configuration.Learners.IsEmpty ? [] : [.. raft.Configuration.Learners.Where(IsCaughtUp)],
             Dead = Dead(),
             Newcomers = [.. node.Join.FreshNewcomers()],
             LeavingTimedOut = controller.DepartureStuckSince is { } since && now - since > lease * 10,
@@ -86,7 +86,7 @@ internal sealed class ClusterObserver(NodeContext node)
 
     public void ForgetPlan() => _planDue = null;
 
-    private bool HasTheLog(NodeId learner) => node.Raft!.MatchIndex(learner) >= node.AppliedIndex - 16
+    private bool IsCaughtUp(NodeId learner) => node.Raft!.MatchIndex(learner) >= node.AppliedIndex - 16
         && node.Raft.LastHeard(learner) is { } heard && node.Now - heard < node.Timing.Lease;
 
     private ImmutableSortedSet<NodeId> Dead()

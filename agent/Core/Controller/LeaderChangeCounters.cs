@@ -21,13 +21,13 @@ internal sealed class LeaderChangeCounters
         {
             case CloseEpoch or HandOver when current is not null:
                 Count(news && current is { Established: false, Number: > 1 }, KindOf(current.Number), ChangeOutcome.Abandoned);
-                _change = (current.Number + 1, Meant(before, current));
+                _change = (current.Number + 1, IntendedKind(before, current));
                 break;
             case EstablishEpoch { Epoch: > 1 } established:
                 Count(news, KindOf(established.Epoch), ChangeOutcome.Established);
                 break;
             case DropSwitchover drop when current is not null:
-                Count(news, Meant(before, current), drop.Cancelled ? ChangeOutcome.Cancelled : ChangeOutcome.Dropped);
+                Count(news, IntendedKind(before, current), drop.Cancelled ? ChangeOutcome.Cancelled : ChangeOutcome.Dropped);
                 break;
             case DropPlan drop:
                 Count(news, ChangeKind.Switchover, drop.Cancelled ? ChangeOutcome.Cancelled : ChangeOutcome.Dropped);
@@ -59,7 +59,7 @@ internal sealed class LeaderChangeCounters
         }
     }
 
-    private static ChangeKind Meant(ClusterState before, EpochRecord current) =>
+    private static ChangeKind IntendedKind(ClusterState before, EpochRecord current) =>
         before.Switchover?.Epoch != current.Number ? ChangeKind.Failover
         : before.Switchover.Target == current.Leader ? ChangeKind.Members
         : ChangeKind.Switchover;

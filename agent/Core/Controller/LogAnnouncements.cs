@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 internal static class LogAnnouncements
 {
     /// <param name="before">The state before the entry was applied.</param>
-    public static void Tell(NodeContext node, ClusterState before, ClusterCommand command)
+    public static void Publish(NodeContext node, ClusterState before, ClusterCommand command)
     {
         var (state, epoch) = (node.State, node.CurrentEpoch);
         void Agreed(string code, string text, NodeId? about = null, long of = 0) => node.Out.Agreed(code, text, about, of);
@@ -90,14 +90,14 @@ internal static class LogAnnouncements
                     + SettingValues.Describe(change.Set, change.Unset));
                 break;
             case SetRolling { Text.Length: > 0 } rolling:
-                Tell(rolling.Next, rolling.Text);
+                Publish(rolling.Next, rolling.Text);
                 break;
             case NotePhases note:
                 Agreed("phases", $"epoch {note.Epoch}: {note.Phases}", state.Current?.Leader, note.Epoch);
                 break;
         }
 
-        void Tell(RollingRestart next, string text)
+        void Publish(RollingRestart next, string text)
         {
             if (next.End is { } end)
             {

@@ -35,7 +35,7 @@ internal sealed class PhaseClock
                 Opened(now, change, current, leader);
             }
 
-            Lost(now, state, current, leader, lapsed, asked);
+            ObserveLoss(now, state, current, leader, lapsed, asked);
         }
 
         _last = (current.Number, current.Closed);
@@ -55,10 +55,10 @@ internal sealed class PhaseClock
         {
             Zero = change.Known is null ? PhaseZero.Close
                 : change.SinceEnd is not null ? PhaseZero.MysqldEnd
-                : change.Wished ? PhaseZero.Asked
+                : change.Requested ? PhaseZero.Asked
                 : PhaseZero.Known,
             Detect = Since(change.Known),
-            Release = change.Wished ? Since(change.Released) : null,
+            Release = change.Requested ? Since(change.Released) : null,
             Close = Since(change.Closed),
             Promise = Since(change.Promised),
             Open = Since(change.Opened),
@@ -71,11 +71,11 @@ internal sealed class PhaseClock
 
     public bool EstablishedBefore(Instant at) => _change?.Established is { } established && established < at;
 
-    private void Lost(Instant now, ClusterState state, EpochRecord open, MemberReport? leader, bool lapsed, bool asked)
+    private void ObserveLoss(Instant now, ClusterState state, EpochRecord open, MemberReport? leader, bool lapsed, bool asked)
     {
         var released = leader?.Released >= open.Number;
-        var wished = asked || state.Switchover?.Epoch == open.Number;
-        if (!released && !lapsed && !wished)
+        var requested = asked || state.Switchover?.Epoch == open.Number;
+        if (!released && !lapsed && !requested)
         {
             // The leader was not lost after all, or the switchover was dropped.
             _change = _change?.Next == open.Number + 1 ? null : _change;
@@ -87,8 +87,8 @@ internal sealed class PhaseClock
             _change = new Change(open.Number + 1)
             {
                 Known = now,
-                Wished = wished,
-                SinceEnd = released && !wished && leader!.MysqldEndedAgo is { } ago ? TimeSpan.FromMilliseconds(ago) : null,
+                Requested = requested,
+                SinceEnd = released && !requested && leader!.MysqldEndedAgo is { } ago ? TimeSpan.FromMilliseconds(ago) : null,
             };
         }
 
@@ -162,7 +162,7 @@ internal sealed class PhaseClock
     private sealed class Change(long next)
     {
         public long Next => next;
-        public bool Wished { get; init; }
+        public bool Requested { get; init; }
 
         /// <summary>How long mysqld had been dead at <see cref="Known"/>; null: unknown.</summary>
         public TimeSpan? SinceEnd { get; init; }

@@ -177,7 +177,7 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
             : Next(before, command);
         if (!ReferenceEquals(before, node.State))
         {
-            Tell(before, command, entry.Index);
+            NotifyParts(before, command, entry.Index);
         }
     }
 
@@ -191,7 +191,7 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
         : state.Apply(command);
 
     /// <summary>Informs the parts about each applied entry, in this order.</summary>
-    private void Tell(ClusterState before, ClusterCommand command, long index)
+    private void NotifyParts(ClusterState before, ClusterCommand command, long index)
     {
         var isNews = index > announced;
         node.Reporter.ReportSoon();
@@ -212,7 +212,7 @@ internal sealed class ReplicatedLog(NodeContext node, long announced)
             }
 
             node.Out.Index = index;
-            LogAnnouncements.Tell(node, before, command);
+            LogAnnouncements.Publish(node, before, command);
             node.Out.Index = 0;
         }
     }

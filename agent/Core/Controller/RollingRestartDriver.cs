@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 internal sealed class RollingRestartDriver(NodeContext node)
 {
     private (long Term, long Revision, Instant Since) _step;
-    private Instant _toldAt = Instant.Zero;
+    private Instant _orderSentAt = Instant.Zero;
 
     /// <summary>The next command to propose; null: none now. If a node has to restart its mysqld, this also sends it the order.</summary>
     public ClusterCommand? Next()
@@ -21,22 +21,22 @@ internal sealed class RollingRestartDriver(NodeContext node)
 
         if (_step.Term != node.Controller.Term || _step.Revision != rolling.Revision)
         {
-            (_step, _toldAt) = ((node.Controller.Term, rolling.Revision, node.Now), Instant.Zero);
+            (_step, _orderSentAt) = ((node.Controller.Term, rolling.Revision, node.Now), Instant.Zero);
         }
 
         var heard = node.Reports.All.TryGetValue(rolling.Driver, out var driver) && driver.At > node.Controller.Since;
         var token = node.Delegated.NextToken;
         var patienceOver = node.Now - node.Controller.Since > node.Timing.Lease * 2;
         var act = RollingPolicy.Decide(
-            node.Observer.Observe(), rolling, new RollingSight(node.Now - _step.Since, heard, patienceOver, token));
+            node.Observer.Observe(), rolling, new RollingInput(node.Now - _step.Since, heard, patienceOver, token));
         if (act.Propose is SetRolling { Next.UnderWay.Token: var taken } && taken == token)
         {
             node.Delegated.UseToken(); // only when needed: this runs many times a second, and a term has a million tokens
         }
 
-        if (act.Tell is { } step && node.Now - _toldAt > node.Timing.Heartbeat * 4 && node.State.Current is { Closed: false } open)
+        if (act.Restart is { } step && node.Now - _orderSentAt > node.Timing.Heartbeat * 4 && node.State.Current is { Closed: false } open)
         {
-            _toldAt = node.Now;
+            _orderSentAt = node.Now;
             node.Send(step.Node, new RestartOrder(open.Number, step.Token));
         }
 

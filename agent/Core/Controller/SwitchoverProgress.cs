@@ -121,6 +121,6 @@ internal sealed class SwitchoverProgress(NodeContext node)
     private void Begin(long index)
     {
         (Since, Index) = (node.Now, index);
-        node.Clients.LookSoon();
+        node.Clients.ProbeSoon();
     }
 }

@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class EpochConfirmation(NodeContext node)
 {
-    private const int MostRounds = 64;
+    private const int MaxRounds = 64;
     private readonly Dictionary<long, (NodeId From, long AskId)> _rounds = [];
     private long _nextRound = -1; // a lease's rounds are positive
     private long _askId;
@@ -56,7 +56,7 @@ internal sealed class EpochConfirmation(NodeContext node)
 
         var round = _nextRound--;
         _rounds[round] = (from, ask.AskId);
-        if (_rounds.Count > MostRounds)
+        if (_rounds.Count > MaxRounds)
         {
             _ = _rounds.Remove(_rounds.Keys.Max());
         }

@@ -125,7 +125,7 @@ internal sealed class LeaseCoordinator
     public void Answered(LeaseResponse answer) => _holder.Answered(_node.Now, answer);
 
     /// <summary>This leader's agent may be away for this time, counted from its first request.</summary>
-    public void ExtendHeld(long epoch, Instant asked, TimeSpan length) => _holder.Rest(epoch, asked, length);
+    public void ExtendHeld(long epoch, Instant asked, TimeSpan length) => _holder.Extend(epoch, asked, length);
 
     /// <summary>
     /// An applied log entry allows the leader's agent to be away. Every node counts that time, because each may become the controller.
@@ -133,9 +133,9 @@ internal sealed class LeaseCoordinator
     /// <param name="epoch">The epoch that the leader serves.</param>
     /// <param name="length">How long the agent may be away.</param>
     /// <param name="life">The start number of the agent that requested it; null: not known.</param>
-    public void ExtendGranted(long epoch, TimeSpan length, long? life) => _grantor.Rests(_node.Now, epoch, length, life);
+    public void ExtendGranted(long epoch, TimeSpan length, long? life) => _grantor.Extend(_node.Now, epoch, length, life);
 
-    public void ExtensionIsOver(long epoch) => _grantor.RestIsOver(epoch);
+    public void ExtensionIsOver(long epoch) => _grantor.EndExtension(epoch);
 
     /// <summary>Picks up the lease extensions from a restored snapshot.</summary>
     public void Restored()

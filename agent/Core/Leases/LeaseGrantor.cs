@@ -34,7 +34,7 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
     public void BecomeController(Instant now, ClusterState state)
     {
         _rounds.Clear();
-        Count(state);
+        UpdateTiming(state);
         _epoch = state.Current?.Number ?? 0;
         _ends = !rules.NewControllerWaitsForLeases ? now : now + _counted.LeaseOfController;
         var rests = !rules.AgentRestartsEndWithEpoch || state.EpochsToCover().Any(e => e.Number == _restEpoch);
@@ -44,7 +44,7 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
     /// <summary>
     /// An applied log entry allows the leader's agent to be away. The time counts from now, which is later than the agent's own count.
     /// </summary>
-    public void Rests(Instant now, long epoch, TimeSpan length, long? life)
+    public void Extend(Instant now, long epoch, TimeSpan length, long? life)
     {
         (_restLife, IsBack) = (life, false);
         _restEpoch = Math.Max(epoch, _restEpoch);
@@ -52,7 +52,7 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
     }
 
     /// <summary>An applied log entry ends that time. A controller proposed it only after its own count had ended.</summary>
-    public void RestIsOver(long epoch) => _restEnds = epoch == _restEpoch ? Instant.Zero : _restEnds;
+    public void EndExtension(long epoch) => _restEnds = epoch == _restEpoch ? Instant.Zero : _restEnds;
 
     public Instant RestEnds => _restEnds;
 
@@ -67,14 +67,14 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
     /// </summary>
     public void EpochOpened(Instant now, ClusterState state)
     {
-        var (epoch, behindEstablished) = (state.Current!.Number, state.Epochs is [.., { Established: true }, _]);
-        Count(state);
+        var (epoch, afterEstablished) = (state.Current!.Number, state.Epochs is [.., { Established: true }, _]);
+        UpdateTiming(state);
         if (epoch > _epoch)
         {
             var ends = Ends;
             _epoch = epoch;
             _olderEnd = !rules.NewControllerWaitsForLeases ? _olderEnd
-                : behindEstablished && rules.AgentRestartsEndWithEpoch ? ends
+                : afterEstablished && rules.AgentRestartsEndWithEpoch ? ends
                 : Instant.Later(_olderEnd, ends);
             _ends = Instant.Later(now, ends) + (_counted.Lease * 2);
         }
@@ -132,7 +132,7 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
             return null;
         }
 
-        Count(state);
+        UpdateTiming(state);
         _ends = Instant.Later(_ends, now + _counted.LeaseOfController);
         var olderOver = !rules.AgentRestartsEndWithEpoch ? state.Current is { Established: true } || OlderEnded(now) : round.OlderOver;
         if (round.Ask.Epoch == _epoch && _ends > now + (_counted.Lease * 1.5) && olderOver)
@@ -146,7 +146,7 @@ internal sealed class LeaseGrantor(Timing configured, NodeRules rules)
         return (round.From, new LeaseResponse(round.Ask.Epoch, round.Ask.AskId) { Length = state.Current!.LeaseMilliseconds });
     }
 
-    private void Count(ClusterState state)
+    private void UpdateTiming(ClusterState state)
     {
         var own = (int)_configured.Lease.TotalMilliseconds;
         var longest = !rules.ControllerCountsEpochsLease

@@ -8,7 +8,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class LeaseHolder(Timing configured, NodeRules rules)
 {
-    private const long NumbersOfLife = 1_000_000_000;
+    private const long IdsPerStart = 1_000_000_000;
     private readonly Dictionary<long, Instant> _sent = [];
 
     // The timing of the epoch's lease, if that is shorter than the lease in this node's configuration.
@@ -17,7 +17,7 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
     private Instant _askedAt = Instant.Zero;
     private Instant _answeredAsk = Instant.Zero;
     private Instant _steadySince = Instant.Zero;
-    private bool _rested;
+    private bool _extended;
     private bool _tookOver;
 
     public long Epoch { get; private set; }
@@ -38,17 +38,17 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
     /// </summary>
     public void Resume(long epoch, Instant until)
     {
-        (Epoch, Until, _rested, _tookOver) = (epoch, until, true, true);
+        (Epoch, Until, _extended, _tookOver) = (epoch, until, true, true);
         _shorter = configured with { Lease = Timing.ShortestLease };
     }
 
     /// <summary>A majority knows that this leader's agent may be away for this time, counted from its request.</summary>
-    public void Rest(long epoch, Instant asked, TimeSpan length)
+    public void Extend(long epoch, Instant asked, TimeSpan length)
     {
         if (epoch == Epoch)
         {
             Until = Instant.Later(Until, asked + (length * (1 - configured.ClockDrift)));
-            _rested = false; // a later answer must not shorten this lease
+            _extended = false; // a later answer must not shorten this lease
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
         var id = _nextAsk++;
         _sent[id] = now;
         _ = _sent.Remove(id - 64);
-        return new LeaseRequest(epoch, id) { IsBack = _tookOver && !_rested && rules.AgentRestartsEndWithLease };
+        return new LeaseRequest(epoch, id) { IsBack = _tookOver && !_extended && rules.AgentRestartsEndWithLease };
     }
 
     public void Answered(Instant now, LeaseResponse answer)
@@ -87,9 +87,9 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
                 ? configured with { Lease = TimeSpan.FromMilliseconds(length) }
                 : null;
             var until = (!rules.LeaseFromRequest ? now : sent) + Counted.LeaseOfLeader;
-            var back = _rested && (NoteRenewal(now, sent) >= Counted.Lease || !rules.KeepLongLeaseUntilSteady);
+            var back = _extended && (NoteRenewal(now, sent) >= Counted.Lease || !rules.KeepLongLeaseUntilSteady);
             Until = back ? until : Instant.Later(Until, until);
-            _rested &= !back;
+            _extended &= !back;
         }
     }
 
@@ -111,8 +111,8 @@ internal sealed class LeaseHolder(Timing configured, NodeRules rules)
     /// <summary>
     /// Each start of the agent has its own range of request numbers, so that an answer to an earlier one is not taken for its own.
     /// </summary>
-    public void StartLife(long life) => _nextAsk = (life * NumbersOfLife) + 1;
+    public void StartLife(long life) => _nextAsk = (life * IdsPerStart) + 1;
 
     /// <summary>The start number of the agent that sent this request.</summary>
-    public static long LifeOf(LeaseRequest ask) => ask.AskId / NumbersOfLife;
+    public static long LifeOf(LeaseRequest ask) => ask.AskId / IdsPerStart;
 }

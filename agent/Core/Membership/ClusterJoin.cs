@@ -78,7 +78,7 @@ internal sealed class ClusterJoin(NodeContext node)
     }
 
     /// <summary>Handles the messages of a node that founds a cluster together with this one.</summary>
-    public void TakeFounding(NodeId from, PeerMessage message)
+    public void HandleFounding(NodeId from, PeerMessage message)
     {
         var (local, pledged) = (node.Local, node.Local.Pledge);
         switch (message)
@@ -179,7 +179,7 @@ internal sealed class ClusterJoin(NodeContext node)
             Group = node.Options.Group.Group,
         });
         node.Log.Start(RaftPersistent.Initial);
-        TellCluster();
+        AnnounceCluster();
         node.Out.Event("joined", $"this node joins cluster {welcome.ClusterId}");
     }
 
@@ -244,14 +244,14 @@ internal sealed class ClusterJoin(NodeContext node)
             Group = node.Options.Group.Group,
         });
         node.Log.Found(ClusterState.Founded(pledge));
-        TellCluster();
+        AnnounceCluster();
         node.Out.Event(
             "founded",
             $"cluster {pledge.ClusterId} is founded with {string.Join(", ", pledge.Members.Select(m => $"{m.Name} ({m.Address.Host})"))}");
     }
 
     /// <summary>Tells the other nodes by gossip which cluster this node belongs to.</summary>
-    private void TellCluster()
+    private void AnnounceCluster()
     {
         var options = node.Options;
         node.Gossip.SetFacts(node.Now, new MemberFacts(options.Group.Group, options.Name, node.Local.ClusterId, options.AgentVersion));

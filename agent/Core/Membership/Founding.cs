@@ -39,7 +39,7 @@ internal sealed class Founding(CoreOptions options)
             .Where(m => m.Status == MemberStatus.Alive && IsOurs(m.Facts.Group) && m.Facts.ClusterId.Length == 0).ToList();
         if (local.Pledge is { } pledge)
         {
-            return Founder(pledge) == options.Self ? Press(now, local, pledge) : AskHow(local, pledge);
+            return Founder(pledge) == options.Self ? CollectPledges(now, local, pledge) : QueryFounder(local, pledge);
         }
 
         if (unfounded.Count == 1 && options.Seeds.IsEmpty && options.Voters > 1)
@@ -84,7 +84,7 @@ internal sealed class Founding(CoreOptions options)
         };
         _began = now;
         _pledged = [options.Self];
-        return Press(now, local with { Pledge = mine }, mine);
+        return CollectPledges(now, local with { Pledge = mine }, mine);
     }
 
     /// <summary>Answers a founder. The pledge, in the returned record, has to be durable before the answer is sent.</summary>
@@ -113,7 +113,7 @@ internal sealed class Founding(CoreOptions options)
         }
     }
 
-    private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) Press(
+    private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) CollectPledges(
         Instant now, LocalRecord local, Pledge pledge)
     {
         _pledged = _pledged.Add(options.Self);
@@ -139,7 +139,7 @@ internal sealed class Founding(CoreOptions options)
         return (local, [.. missing.Select(m => (m.Id, (PeerMessage)new FoundingRequest(pledge)))], null);
     }
 
-    private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) AskHow(
+    private (LocalRecord Local, ImmutableArray<(NodeId To, PeerMessage Message)> Messages, Pledge? Founded) QueryFounder(
         LocalRecord local, Pledge pledge)
     {
         var founder = Founder(pledge);

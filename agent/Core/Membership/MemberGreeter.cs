@@ -11,7 +11,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class MemberGreeter(NodeContext node)
 {
-    private const int MostGreeted = NodeAddress.MostPeers;
+    private const int MaxGreeted = NodeAddress.MaxPeers;
     private static readonly TimeSpan InviteEvery = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
@@ -36,7 +36,7 @@ internal sealed class MemberGreeter(NodeContext node)
 
         _greetedOf = node.State.Members;
         var news = node.State.Members.Values.Where(m => m.Id != node.Self).Select(m => (m.Address.Host, m.Address.RingPort))
-            .Where(a => _greeted.Count < MostGreeted && _greeted.Add(a)).ToList();
+            .Where(a => _greeted.Count < MaxGreeted && _greeted.Add(a)).ToList();
         if (news.Count > 0)
         {
             node.Gossip.AddSeeds(news);
@@ -52,7 +52,7 @@ internal sealed class MemberGreeter(NodeContext node)
         }
 
         _nextInvitation = node.Now + InviteEvery;
-        foreach (var add in node.Operators.Invitations.Where(a => AgentAt(a.Host, a.Port) is not { } there || !MayCome(there)))
+        foreach (var add in node.Operators.Invitations.Where(a => AgentAt(a.Host, a.Port) is not { } there || !MayJoin(there)))
         {
             node.Gossip.Greet(node.Now, (add.Host, add.Port));
         }
@@ -77,7 +77,7 @@ internal sealed class MemberGreeter(NodeContext node)
                 : null;
         }
 
-        if (!MayCome(there) && since < FormerLifeTimeout)
+        if (!MayJoin(there) && since < FormerLifeTimeout)
         {
             return null;
         }
@@ -119,9 +119,9 @@ internal sealed class MemberGreeter(NodeContext node)
     /// is returned.
     /// </summary>
     private MemberRecord? AgentAt(string host, int port) =>
-        node.Ring.Living.Where(m => m.Address.Host == host && m.Address.RingPort == port).OrderByDescending(MayCome).FirstOrDefault();
+        node.Ring.Living.Where(m => m.Address.Host == host && m.Address.RingPort == port).OrderByDescending(MayJoin).FirstOrDefault();
 
-    private bool MayCome(MemberRecord there) => node.IsMember(there.Id)
+    private bool MayJoin(MemberRecord there) => node.IsMember(there.Id)
         || (node.Ring.IsOfThisGroup(there) && there.Facts.ClusterId.Length == 0 && !node.State.Removed.ContainsKey(there.Id));
 
     /// <summary>Names members of this service group that belong to another cluster, as every node can see by gossip.</summary>

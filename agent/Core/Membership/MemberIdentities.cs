@@ -14,68 +14,68 @@ internal sealed class MemberIdentities(Timing timing)
     /// Messages that an agent sent before it ended may arrive late and all at once, when a network heals. If they continue for longer than
     /// this, the agent is still running.
     /// </summary>
-    private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LateMessageWindow = TimeSpan.FromSeconds(5);
 
-    private readonly SortedDictionary<NodeId, Speaker> _speakers = [];
+    private readonly SortedDictionary<NodeId, Sender> _senders = [];
 
     /// <summary>The members that no longer count, and why.</summary>
     public IEnumerable<(NodeId Node, Reason Why)> Refused =>
-        _speakers.Where(s => s.Value.Why is not null).Select(s => (s.Key, s.Value.Why!));
+        _senders.Where(s => s.Value.Why is not null).Select(s => (s.Key, s.Value.Why!));
 
-    public bool Refuses(NodeId node) => _speakers.TryGetValue(node, out var speaker) && speaker.Why is not null;
+    public bool Refuses(NodeId node) => _senders.TryGetValue(node, out var sender) && sender.Why is not null;
 
     /// <summary>Whether a report is accepted. It is not if it is late, or if its sender no longer counts.</summary>
     /// <param name="now">The current time.</param>
     /// <param name="before">The member's last accepted report; null: there is none.</param>
     /// <param name="report">The new one.</param>
     /// <param name="votes">The member votes. One that does not vote may lose all its data and keep its id.</param>
-    public bool Takes(Instant now, MemberReport? before, MemberReport report, bool votes)
+    public bool Accepts(Instant now, MemberReport? before, MemberReport report, bool votes)
     {
         if (report.Run == 0)
         {
             return true; // older agents report no run
         }
 
-        if (before is null || !_speakers.TryGetValue(report.Node, out var speaker))
+        if (before is null || !_senders.TryGetValue(report.Node, out var sender))
         {
-            _speakers[report.Node] = new Speaker(report.Run, now);
+            _senders[report.Node] = new Sender(report.Run, now);
             return true;
         }
 
-        if (report.Run == speaker.Run)
+        if (report.Run == sender.Run)
         {
-            return speaker.IsAlone(now, timing);
+            return sender.IsAlone(now, timing);
         }
 
-        if (speaker.Earlier.Contains(report.Run))
+        if (sender.Earlier.Contains(report.Run))
         {
-            if (speaker.EarlierGoesOn(now, timing) <= LastWords)
+            if (sender.TrackEarlierRun(now, timing) <= LateMessageWindow)
             {
                 return false;
             }
 
-            if (now - speaker.Heard > LastWords)
+            if (now - sender.Heard > LateMessageWindow)
             {
-                speaker.Begin(report.Run, now); // the other run is the one that ended; its reports arrived late
+                sender.Begin(report.Run, now); // the other run is the one that ended; its reports arrived late
                 return true;
             }
 
-            speaker.Refuse(now, run: 0, Twins);
+            sender.Refuse(now, run: 0, Twins);
             return false;
         }
 
         if (!votes || (report.Stamp.Life > before.Stamp.Life && !Forgot(before, report)))
         {
-            speaker.Begin(report.Run, now);
+            sender.Begin(report.Run, now);
             return true;
         }
 
-        speaker.Refuse(now, report.Run, now - speaker.Heard > timing.ReportFresh ? WentBack : Twins);
+        sender.Refuse(now, report.Run, now - sender.Heard > timing.ReportFresh ? WentBack : Twins);
         return false;
     }
 
     /// <summary>The run that does not count; 0: no run of the node counts.</summary>
-    public long RefusedRun(NodeId node) => _speakers[node].RefusedRun;
+    public long RefusedRun(NodeId node) => _senders[node].RefusedRun;
 
     private static Reason WentBack =>
         new Reason("disk-went-back", "its disk was set back to an older copy, so it has forgotten votes, promises and acknowledgements");
@@ -89,7 +89,7 @@ internal sealed class MemberIdentities(Timing timing)
         (now.LogEnd > 0 && now.LogEnd < before.AppliedIndex) || now.Led < before.Led || now.Released < before.Released
         || (now.Promise?.Epoch ?? 0) < (before.Promise?.Epoch ?? 0);
 
-    private sealed class Speaker(long run, Instant now)
+    private sealed class Sender(long run, Instant now)
     {
         private Instant _refusedAt;
         private (Instant From, Instant To) _earlier = (Instant.Zero, Instant.Zero);
@@ -114,7 +114,7 @@ internal sealed class MemberIdentities(Timing timing)
         }
 
         /// <summary>For how long an earlier run has been sending without a pause.</summary>
-        public TimeSpan EarlierGoesOn(Instant now, Timing timing)
+        public TimeSpan TrackEarlierRun(Instant now, Timing timing)
         {
             _earlier = (now - _earlier.To > timing.Heartbeat * 4 ? now : _earlier.From, now);
             return now - _earlier.From;

@@ -10,7 +10,7 @@ namespace MySqlHa.Core;
 internal sealed class MemberRemoval(NodeContext node)
 {
     private const string StartAnew = "Stop its agent, empty its data directory, including node-id, and start it: it joins as a new node";
-    private readonly Dictionary<NodeId, Instant> _tellAgainAt = [];
+    private readonly Dictionary<NodeId, Instant> _notifyAgainAt = [];
 
     /// <summary>The members that are no longer accepted, with reasons.</summary>
     public IEnumerable<Reason> Distrusted =>
@@ -26,19 +26,19 @@ internal sealed class MemberRemoval(NodeContext node)
     public bool Ignores(NodeId from, PeerMessage message) => message is not (ReportFrame or JoinRequest) && node.Identities.Refuses(from);
 
     /// <summary>Tells the sender that it was removed. False: it was not.</summary>
-    public bool TellIfRemoved(NodeId from)
+    public bool NotifyIfRemoved(NodeId from)
     {
         if (node.Raft is null || !node.State.Removed.TryGetValue(from, out var removed))
         {
             return false;
         }
 
-        Tell(from, () => new RemovedNotice(node.Local.ClusterId, removed.Reason));
+        Notify(from, () => new RemovedNotice(node.Local.ClusterId, removed.Reason));
         return true;
     }
 
     /// <summary>A report of this member was not accepted: tells it why.</summary>
-    public void TellIfDistrusted(NodeId from)
+    public void NotifyIfDistrusted(NodeId from)
     {
         if (!node.Identities.Refuses(from))
         {
@@ -47,7 +47,7 @@ internal sealed class MemberRemoval(NodeContext node)
 
         node.Reports.Distrust(from);
         var why = node.Identities.Refused.First(r => r.Node == from).Why;
-        Tell(from, () => new RemovedNotice(node.Local.ClusterId, why.Text) { Code = why.Code, Run = node.Identities.RefusedRun(from) });
+        Notify(from, () => new RemovedNotice(node.Local.ClusterId, why.Text) { Code = why.Code, Run = node.Identities.RefusedRun(from) });
     }
 
     /// <summary>This node was removed: it stops voting, reporting and running mysqld.</summary>
@@ -70,11 +70,11 @@ internal sealed class MemberRemoval(NodeContext node)
             : $"this node was removed from the cluster: {notice.Why}");
     }
 
-    private void Tell(NodeId to, Func<RemovedNotice> notice)
+    private void Notify(NodeId to, Func<RemovedNotice> notice)
     {
-        if (node.Now >= _tellAgainAt.GetValueOrDefault(to))
+        if (node.Now >= _notifyAgainAt.GetValueOrDefault(to))
         {
-            _tellAgainAt[to] = node.Now + node.Timing.Heartbeat;
+            _notifyAgainAt[to] = node.Now + node.Timing.Heartbeat;
             node.Send(to, notice());
         }
     }

@@ -85,7 +85,7 @@ internal sealed class RingMembers(NodeContext node)
     }
 
     /// <summary>Gossips whether this node leads, for other service groups. This group knows it from the Raft log.</summary>
-    public void TellWhetherLeading()
+    public void AnnounceLeadership()
     {
         var leads = node.Mysqld is { Role: MysqldRole.Leading, Status: { Writable: true, OfflineMode: false } } ? node.Mysqld.RoleEpoch : 0;
         if (leads != node.Gossip.Self.Facts.Leads)
@@ -95,9 +95,9 @@ internal sealed class RingMembers(NodeContext node)
     }
 
     private bool IsNews(MemberChange change) =>
-        (IsOfThisGroup(change.After) || (change.Before is { } before && IsOfThisGroup(before))) && !OnlyTellsWhetherLeading(change);
+        (IsOfThisGroup(change.After) || (change.Before is { } before && IsOfThisGroup(before))) && !OnlyLeadershipChanged(change);
 
-    private static bool OnlyTellsWhetherLeading(MemberChange change) =>
+    private static bool OnlyLeadershipChanged(MemberChange change) =>
         change is { Before: { Status: MemberStatus.Alive } before, After: { Status: MemberStatus.Alive } after }
         && before.Facts.Leads != after.Facts.Leads && before.Address == after.Address
         && before.Facts with { Leads = after.Facts.Leads } == after.Facts;

@@ -20,13 +20,13 @@ public static class PeerCodec
     private const byte Packed = 4;
 
     /// <summary>The longest frame: 8 MiB.</summary>
-    public const int MostBytes = 8 * 1024 * 1024;
+    public const int MaxBytes = 8 * 1024 * 1024;
 
     /// <summary>Messages are compressed from this length: 64 KiB.</summary>
     public const int WorthPacking = 64 * 1024;
 
     /// <summary>The longest message after decompression: 64 MiB.</summary>
-    public const int MostUnpacked = RaftMessageCodec.MaxBytes;
+    public const int MaxUnpacked = RaftMessageCodec.MaxBytes;
 
     public static byte[] Encode(PeerMessage message) => message switch
     {
@@ -63,7 +63,7 @@ public static class PeerCodec
             {
                 Raft => DecodeRaft(bytes[1..]),
                 Exchange => new ExchangeFrame(GossipCodec.DecodeExchange(bytes[1..])),
-                Other => Whole(JsonSerializer.Deserialize(bytes[1..], PeerJson.Default.PeerMessage)),
+                Other => CheckComplete(JsonSerializer.Deserialize(bytes[1..], PeerJson.Default.PeerMessage)),
                 Packed => Decode(Unpack(bytes[1..])),
                 var kind => throw new FormatException($"frame: kind {kind} is unknown"),
             };
@@ -91,9 +91,9 @@ public static class PeerCodec
         var part = new byte[WorthPacking];
         while (packed.Read(part) is > 0 and var count)
         {
-            if (frame.Length + count > MostUnpacked)
+            if (frame.Length + count > MaxUnpacked)
             {
-                throw new FormatException($"frame: the content has more than {MostUnpacked} bytes unpacked");
+                throw new FormatException($"frame: the content has more than {MaxUnpacked} bytes unpacked");
             }
 
             frame.Write(part, 0, count);
@@ -111,11 +111,11 @@ public static class PeerCodec
         }
 
         var id = System.Text.Encoding.ASCII.GetString(bytes.Slice(1, bytes[0]));
-        return new RaftFrame(id, Applicable(RaftMessageCodec.Decode(bytes[(1 + bytes[0])..])));
+        return new RaftFrame(id, CheckApplicable(RaftMessageCodec.Decode(bytes[(1 + bytes[0])..])));
     }
 
     /// <summary>Refuses log entries that this agent could not apply. In its log they would stop the agent, at each start again.</summary>
-    private static RaftMessage Applicable(RaftMessage message)
+    private static RaftMessage CheckApplicable(RaftMessage message)
     {
         IEnumerable<object?> held = message switch
         {
@@ -136,7 +136,7 @@ public static class PeerCodec
     }
 
     /// <summary>Checks that no required property is missing: the JSON reader leaves null in it, whatever its type says.</summary>
-    private static PeerMessage Whole(PeerMessage? message)
+    private static PeerMessage CheckComplete(PeerMessage? message)
     {
         if (message is null)
         {

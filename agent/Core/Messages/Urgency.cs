@@ -11,12 +11,12 @@ namespace MySqlHa.Core;
 internal static class Urgency
 {
     /// <summary>How many bytes of log entries fit into one datagram, with everything around them.</summary>
-    private const int MostEntries = 800;
+    private const int MaxEntryBytes = 800;
 
     public static bool Of(PeerMessage message) => message switch
     {
         LeaseRequest or LeaseResponse or ReadIndexRequest or ReadIndexResponse => true,
-        RaftFrame { Message: AppendRequest append } => append.Entries.Sum(e => e.Data.Length) <= MostEntries,
+        RaftFrame { Message: AppendRequest append } => append.Entries.Sum(e => e.Data.Length) <= MaxEntryBytes,
         RaftFrame { Message: AppendResponse or VoteRequest or VoteResponse } => true,
         _ => false,
     };

@@ -27,7 +27,7 @@ internal sealed class ApplierStarts
         _heldUntil = now + (pause * Math.Pow(2, Math.Min(Count++, 8)));
     }
 
-    public void Look(MysqldStatus status)
+    public void Observe(MysqldStatus status)
     {
         if (Count > 0 && (status.AllApplied || !status.Executed.Equals(_appliedBefore)))
         {

@@ -24,7 +24,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
             return;
         }
 
-        if (waitedFor && _watch.IsHopeless(node.Now) && _killedInEpoch != node.CurrentEpoch)
+        if (waitedFor && _watch.NeedsRestart(node.Now) && _killedInEpoch != node.CurrentEpoch)
         {
             _killedInEpoch = node.CurrentEpoch; // at most once per epoch, in case the restart does not help
             _ = node.Mysql.Kill(new Reason(
@@ -50,7 +50,7 @@ internal sealed class ApplierUnblocker(NodeContext node)
 
         if (asked.Ends)
         {
-            node.Clients.TellEnded(done.Result, _ => true, "the applier waited for its lock");
+            node.Clients.LogEnded(done.Result, _ => true, "the applier waited for its lock");
         }
         else
         {

@@ -10,7 +10,7 @@ namespace MySqlHa.Core;
 internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
 {
     private GtidSet? _executed;
-    private Instant _standsSince = Instant.Zero;
+    private Instant _stalledSince = Instant.Zero;
     private Instant? _waitedForSince;
     private Instant _next = Instant.Zero;
     private FreeApplier? _underWay;
@@ -23,7 +23,7 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
     /// For two leases the applier has waited for a lock whose holder MySQL does not name, so ending a session cannot release it. An example
     /// is the lock of a prepared transaction that is not known to be read-only. Only a restart of mysqld helps.
     /// </summary>
-    public bool IsHopeless(Instant now) => _unknownSince is { } since && now - since >= timing.Lease * 2;
+    public bool NeedsRestart(Instant now) => _unknownSince is { } since && now - since >= timing.Lease * 2;
 
     /// <param name="waitedFor">A change of leader may wait for this node.</param>
     /// <returns>The effect to begin now; null: none.</returns>
@@ -32,7 +32,7 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
         _waitedForSince = waitedFor ? _waitedForSince ?? now : null;
         if (status is null or { AllApplied: true } || !status.Executed.Equals(_executed))
         {
-            (_executed, _standsSince, _unknownSince, Sessions) = (status?.Executed, now, null, []);
+            (_executed, _stalledSince, _unknownSince, Sessions) = (status?.Executed, now, null, []);
             return null;
         }
 
@@ -42,9 +42,9 @@ internal sealed class ApplierWatch(Timing timing, TimeSpan timeout)
         }
 
         var ends = _waitedForSince is { } since
-            ? now - Instant.Later(since, _standsSince) >= timing.Lease / 10
-            : now - _standsSince >= timeout;
-        if (_underWay is not null || now < _next || (!ends && now - _standsSince < timing.Lease))
+            ? now - Instant.Later(since, _stalledSince) >= timing.Lease / 10
+            : now - _stalledSince >= timeout;
+        if (_underWay is not null || now < _next || (!ends && now - _stalledSince < timing.Lease))
         {
             return null;
         }

@@ -12,7 +12,7 @@ internal sealed class BinlogPurger(NodeContext node)
     private long _underWay;
     private long _deleting;
     private Instant _nextDeletion = Instant.Zero;
-    private Reason? _toldFailure;
+    private Reason? _lastFailure;
     private GtidSet _executed = GtidSet.Empty;
     private bool _stayedDown;
     private Instant _next = Instant.Zero;
@@ -41,7 +41,7 @@ internal sealed class BinlogPurger(NodeContext node)
     private bool OwnsFiles => node.Local.RemovedBecause.Length == 0 && !node.State.Maintenance.ContainsKey(node.Self);
 
     /// <summary>The transactions whose logs may be deleted if the disk is full and mysqld is down.</summary>
-    public GtidSet MayGoWhenStopped()
+    public GtidSet PurgeableWhenStopped()
     {
         var fresh = node.Reports.Fresh;
         if (!OwnsFiles || _executed.IsEmpty || !fresh.TryGetValue(node.Self, out var own))
@@ -50,7 +50,7 @@ internal sealed class BinlogPurger(NodeContext node)
         }
 
         fresh = fresh.SetItem(node.Self, own with { LastExecuted = _executed });
-        return LogKeeping.MayGo(node.State, DiskRoom.Scarce, fresh, fresh) ?? GtidSet.Empty;
+        return LogKeeping.Purgeable(node.State, DiskRoom.Scarce, fresh, fresh) ?? GtidSet.Empty;
     }
 
     public void Measured(RoomNoted noted)
@@ -73,7 +73,7 @@ internal sealed class BinlogPurger(NodeContext node)
         if (MayDelete && node.Now >= _nextDeletion)
         {
             // This runs even if nothing can be purged: the result has this server's executed set, which other members may wait for.
-            var purge = new PurgeLogs(node.Mysqld.NextId(), MayGoWhenStopped(), Rotate: false) { Stopped = true };
+            var purge = new PurgeLogs(node.Mysqld.NextId(), PurgeableWhenStopped(), Rotate: false) { Stopped = true };
             _deleting = purge.Id;
             node.Out.Begin(purge);
         }
@@ -85,7 +85,7 @@ internal sealed class BinlogPurger(NodeContext node)
         }
 
         var reports = node.Reports.All.ToDictionary(r => r.Key, r => r.Value.Report);
-        if (LogKeeping.MayGo(node.State, _room, reports, node.Reports.Fresh) is not { } had)
+        if (LogKeeping.Purgeable(node.State, _room, reports, node.Reports.Fresh) is not { } had)
         {
             _next = node.Now + Every;
             return;
@@ -130,7 +130,7 @@ internal sealed class BinlogPurger(NodeContext node)
 
     private void Deleted(EffectResult result)
     {
-        if (result.Failure is { } why && why != _toldFailure)
+        if (result.Failure is { } why && why != _lastFailure)
         {
             node.Out.Event("effect-failed", $"purging binary logs failed: {why.Text}");
         }
@@ -139,7 +139,7 @@ internal sealed class BinlogPurger(NodeContext node)
             node.Out.Event("logs-purged", $"the disk is full: {result.Freed >> 20} MiB of binary logs were purged while mysqld was down");
         }
 
-        (_deleting, _nextDeletion, _toldFailure) = (0, node.Now + EveryStopped, result.Failure);
+        (_deleting, _nextDeletion, _lastFailure) = (0, node.Now + EveryStopped, result.Failure);
         _executed = _executed.Union(result.Set);
     }
 }

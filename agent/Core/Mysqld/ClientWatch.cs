@@ -10,11 +10,11 @@ namespace MySqlHa.Core;
 internal sealed class ClientWatch(Timing timing)
 {
     /// <summary>After a session was ended, mysqld still rolls back its work for a while, and holds its locks.</summary>
-    private static readonly TimeSpan Undoing = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan RollbackTime = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(2);
 
-    private (LookAtClients Effect, long Index)? _underWay;
+    private (ProbeClients Effect, long Index)? _underWay;
     private Instant _next = Instant.Zero;
     private (long Session, bool Told) _commit;
 
@@ -30,7 +30,7 @@ internal sealed class ClientWatch(Timing timing)
     /// <param name="switchover">The switchover that is under way from this leader; null: none.</param>
     /// <param name="index">Its index in the Raft log.</param>
     /// <param name="since">When this node heard of it.</param>
-    public LookAtClients? Watch(Instant now, Switchover? switchover, long index, Instant since, Func<long> nextId)
+    public ProbeClients? Watch(Instant now, Switchover? switchover, long index, Instant since, Func<long> nextId)
     {
         ClearFor = switchover is null || ClearFor == index ? ClearFor : 0;
         if (_underWay is not null || now < _next)
@@ -40,7 +40,7 @@ internal sealed class ClientWatch(Timing timing)
 
         var grace = switchover?.Clients ?? ClientGrace.None;
         _next = now + (switchover is not null ? timing.SwitchoverProbe : timing.Lease > Quiet ? timing.Lease : Quiet);
-        var look = new LookAtClients(nextId(), grace, Ends: switchover is not null && grace.Force && now - since >= grace.Timeout);
+        var look = new ProbeClients(nextId(), grace, Ends: switchover is not null && grace.Force && now - since >= grace.Timeout);
         _underWay = (look, switchover is null ? 0 : index);
         return look;
     }
@@ -52,7 +52,7 @@ internal sealed class ClientWatch(Timing timing)
     /// <param name="id">The effect's id.</param>
     /// <param name="result">Its result.</param>
     /// <param name="commitsEnd">Enough followers are connected to acknowledge a commit. A switchover waits for no other one.</param>
-    public LookAtClients? Ended(long id, EffectResult result, bool commitsEnd = true)
+    public ProbeClients? Ended(long id, EffectResult result, bool commitsEnd = true)
     {
         if (_underWay is not { } asked || asked.Effect.Id != id)
         {
@@ -76,7 +76,7 @@ internal sealed class ClientWatch(Timing timing)
     public string Problem(Instant now, Switchover switchover, Instant since)
     {
         var grace = switchover.Clients;
-        var timeout = grace.Timeout + (grace.Force ? Undoing : TimeSpan.Zero);
+        var timeout = grace.Timeout + (grace.Force ? RollbackTime : TimeSpan.Zero);
         return Sessions.Any(grace.WaitsFor) && now - since >= timeout
             ? $"clients of the leader were busy for longer than {timeout.TotalSeconds:0.#} s"
                 + $" ({Readers.Named([.. Sessions.Where(grace.WaitsFor)])}); writes continued"

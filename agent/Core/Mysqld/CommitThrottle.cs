@@ -40,7 +40,7 @@ internal sealed class CommitThrottle(NodeContext node)
         var leads = node.Mysqld.Role == MysqldRole.Leading
             && node.State.Current is { Closed: false } open && open.Number == node.Mysqld.RoleEpoch;
         var best = leads ? FlowControl.Best(node.State.Current!, node.Reports.Fresh) : null;
-        var next = FlowControl.Next(_delay ?? 0, best?.LagSeconds, FallsBack(best), Bound);
+        var next = FlowControl.Next(_delay ?? 0, best?.LagSeconds, FallsBehind(best), Bound);
         _next = node.Now + Every;
         if (next != _delay)
         {
@@ -64,7 +64,7 @@ internal sealed class CommitThrottle(NodeContext node)
     /// Compares how many transactions were committed and applied since the last call, because a lag shows the effect of a delay only after
     /// some seconds. The followers have to be a tenth faster, so that they catch up.
     /// </summary>
-    private bool FallsBack(MysqldStatus? best)
+    private bool FallsBehind(MysqldStatus? best)
     {
         var before = _before;
         _before = best is null ? null : (node.Mysqld.Status!.Executed.Count, best.Executed.Count);

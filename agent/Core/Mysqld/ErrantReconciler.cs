@@ -28,7 +28,7 @@ internal sealed class ErrantReconciler(NodeContext node)
 
     public void Advance()
     {
-        _tracker.InLife(node.Mysqld.Stops);
+        _tracker.ResetIfRestarted(node.Mysqld.Stops);
         if (node.Mysqld is not { State: MysqldState.Running, Status: { } status })
         {
             return;
@@ -46,13 +46,13 @@ internal sealed class ErrantReconciler(NodeContext node)
 
         if (_tracker.MayTakeIn(node.Now) && ToTakeIn(leads, leader, status) is { } missing)
         {
-            Begin(new TakeInErrants(node.Mysqld.NextId(), missing, leads));
+            Begin(new CommitErrants(node.Mysqld.NextId(), missing, leads));
         }
 
         if (status is { ApplierErrorNumber: Errants.UnknownBranch, ApplierRunning: false } && _tracker.MayPass(node.Now)
             && node.Options.Rules.PassKnownXaEnds)
         {
-            Begin(new PassKnownEnd(node.Mysqld.NextId(), Whatever: node.State.Current is not { Closed: false }));
+            Begin(new PassKnownEnd(node.Mysqld.NextId(), Force: node.State.Current is not { Closed: false }));
         }
 
         void Begin(Effect effect)
@@ -104,7 +104,7 @@ internal sealed class ErrantReconciler(NodeContext node)
         if (leads)
         {
             var others = node.Reports.Fresh.Values.Where(r => r.Node != node.Self);
-            return Errants.ToTakeIn(others, status.Executed, node.Options.Rules.TakeInOnlyDescribed);
+            return Errants.ToCommit(others, status.Executed, node.Options.Rules.TakeInOnlyDescribed);
         }
 
         var expired = leader is not null && node.Mysqld.Role != MysqldRole.Leading ? Errants.Expired(leader, status) : GtidSet.Empty;

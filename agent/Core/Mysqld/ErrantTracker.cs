@@ -37,7 +37,7 @@ internal sealed class ErrantTracker
 
     /// <summary>After a restart of mysqld, earlier effects have ended, and the data may have been replaced.</summary>
     /// <param name="life">A number that changes with each start of mysqld.</param>
-    public void InLife(long life)
+    public void ResetIfRestarted(long life)
     {
         if (life != _life)
         {
@@ -99,7 +99,7 @@ internal sealed class ErrantTracker
             case ReadErrants read:
                 _reading = (read.Id, read.Errant, serverUuid);
                 break;
-            case TakeInErrants:
+            case CommitErrants:
                 _takingIn = effect.Id;
                 break;
             case PassKnownEnd:

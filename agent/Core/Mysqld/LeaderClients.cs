@@ -20,7 +20,7 @@ internal sealed class LeaderClients(NodeContext node)
     public bool InTheWay => node.Switchover.Current is not null && _watch.ClearFor != node.Switchover.Index
         && node.Options.ControllerRules.WaitForClients;
 
-    public void LookSoon() => _watch.Hurry();
+    public void ProbeSoon() => _watch.Hurry();
 
     public string ProblemFor(Switchover switchover) => _watch.Problem(node.Now, switchover, node.Switchover.Since);
 
@@ -44,7 +44,7 @@ internal sealed class LeaderClients(NodeContext node)
         }
     }
 
-    /// <summary>Whether this result is that of <see cref="LookAtClients"/>.</summary>
+    /// <summary>Whether this result is that of <see cref="ProbeClients"/>.</summary>
     public bool Ended(EffectDone done)
     {
         var before = (_watch.ClearFor, _watch.Sessions);
@@ -58,7 +58,7 @@ internal sealed class LeaderClients(NodeContext node)
 
         if (asked.Ends)
         {
-            TellEnded(done.Result, asked.Grace.WaitsFor, "an operator forced the switchover");
+            LogEnded(done.Result, asked.Grace.WaitsFor, "an operator forced the switchover");
         }
 
         if (_watch.LongCommit is { } large)
@@ -74,7 +74,7 @@ internal sealed class LeaderClients(NodeContext node)
         return true;
     }
 
-    public void TellEnded(EffectResult result, Func<ClientSession, bool> which, string why)
+    public void LogEnded(EffectResult result, Func<ClientSession, bool> which, string why)
     {
         foreach (var session in result.Sessions.Where(which))
         {

@@ -13,13 +13,13 @@ internal sealed class MysqldEffects(NodeContext node)
     /// <summary>
     /// A receiver that is trying to connect stops only after that attempt, so the stop is tried this many times before mysqld is killed.
     /// </summary>
-    private const int MostStops = 3;
+    private const int MaxStops = 3;
 
     private (long Epoch, GtidSet? Set) _began;
     private (long Epoch, NodeId Leader) _followed;
     private FinalGtidSet? _final;
     private AckHistory _promiseHistory;
-    private int _stopsInVain;
+    private int _failedStops;
     private GtidSet? _owed;
 
     // The stop of mysqld and the epoch for which its binary log was read. Server is null if the log is inconclusive.
@@ -78,7 +78,7 @@ internal sealed class MysqldEffects(NodeContext node)
 
         if (node.Mysqld.EventsEnded(done.Id, done.Result, node.Now))
         {
-            TellFailure("enabling scheduled events", done.Result);
+            LogFailure("enabling scheduled events", done.Result);
             return;
         }
 
@@ -95,7 +95,7 @@ internal sealed class MysqldEffects(NodeContext node)
         if (ended is not null)
         {
             node.Mysql.Activity = "";
-            TellFailure(EffectNames.Of(ended), done.Result);
+            LogFailure(EffectNames.Of(ended), done.Result);
             Settle(ended, done.Result);
         }
     }
@@ -104,7 +104,7 @@ internal sealed class MysqldEffects(NodeContext node)
     private static (bool?, bool?, bool?, int?) Reported(MysqldStatus? status) =>
         (status?.ReceiverRunning, status?.Writable, status?.OfflineMode, status?.AttachedAckers);
 
-    private void TellFailure(string what, EffectResult result)
+    private void LogFailure(string what, EffectResult result)
     {
         if (result.Failure is { } why)
         {
@@ -117,7 +117,7 @@ internal sealed class MysqldEffects(NodeContext node)
         switch (ended)
         {
             case StopReceiving stop when result.Ok:
-                _stopsInVain = 0;
+                _failedStops = 0;
                 KeepPromise(stop.Epoch, result.Set);
                 break;
             case FollowSource when !result.Set.IsEmpty:
@@ -131,7 +131,7 @@ internal sealed class MysqldEffects(NodeContext node)
                 break;
             case DemoteServer demote when result.Ok:
                 _final = new FinalGtidSet(demote.Epoch, result.Set);
-                node.Clients.TellEnded(result, _ => true, "it kept this server from becoming read-only");
+                node.Clients.LogEnded(result, _ => true, "it kept this server from becoming read-only");
                 break;
             case PromoteServer promote when result.Ok:
                 _began = (promote.Epoch, result.Set);
@@ -161,7 +161,7 @@ internal sealed class MysqldEffects(NodeContext node)
                     Settings = result.Ok ? node.Local.Settings.TriedAgain() : node.Local.Settings, // they may depend on the data
                 });
                 break;
-            case StopReceiving when result.Failure is { Code: "unknown" } && ++_stopsInVain < MostStops && node.Options.Rules.RetrySlowStop:
+            case StopReceiving when result.Failure is { Code: "unknown" } && ++_failedStops < MaxStops && node.Options.Rules.RetrySlowStop:
                 break; // the stop is retried; nothing was promised yet
             case StopReceiving or PromoteServer or DemoteServer or DropRelayLog when !result.Ok:
                 // It is unknown whether the effect took place. A dead mysqld neither receives nor writes.

@@ -200,7 +200,7 @@ internal sealed class MysqldReconciler(NodeContext node)
                 return Begin(new DemoteServer(mysqld.NextId(), demote.Epoch, node.Timing.Lease * 2));
             case MysqldAction.Reseed reseed when node.State.Members.TryGetValue(reseed.Donor, out var donor):
                 ReinitAsked = false;
-                node.Busy.TellEnded("this node's data is cloned again");
+                node.Busy.LogEnded("this node's data is cloned again");
                 ForgoRewind();
                 DiscardAckHistory(node.CurrentEpoch);
                 return Begin(new ReseedServer(mysqld.NextId(), AtNewestAddress(donor), reseed.Extra, reseed.Why));

@@ -10,20 +10,20 @@ internal sealed class MysqldTracker(Timing timing)
     private static readonly TimeSpan CrashLoopWindow = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestHoldDown = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongLogin = TimeSpan.FromSeconds(5);
-    private const int MostDoublings = 5;
+    private const int MaxDoublings = 5;
     private readonly Dictionary<long, (long Epoch, ImmutableSortedDictionary<NodeId, ReportStamp> Witnesses)> _markers = [];
     private long _nextId = 1;
     private Effect? _underWay;
-    private (long Id, Instant Since)? _look;
+    private (long Id, Instant Since)? _probe;
     private Instant _silentFrom = Instant.Zero; // silence before it does not count
     private Instant _steppedAt = Instant.Zero;
     private int _killedForHanging;
-    private readonly StandingCommits _commits = new(timing.Lease * 5);
+    private readonly StalledCommits _commits = new(timing.Lease * 5);
     private Instant? _loginsWaitSince;
     private Instant? _timedOutSince; // a status query that has to log in fails after a while, and the next one continues its wait
-    private Instant _nextLook = Instant.Zero;
-    private Instant _lookedAt = Instant.Zero;
-    private long _looksThatCount;
+    private Instant _nextProbe = Instant.Zero;
+    private Instant _probedAt = Instant.Zero;
+    private long _firstValidProbe;
     private bool _killSent;
     private Instant _startedAt = Instant.Zero;
     private int _deaths;
@@ -63,9 +63,9 @@ internal sealed class MysqldTracker(Timing timing)
         get;
         set
         {
-            _nextLook = value < field ? Instant.Zero
-                : value > field && _nextLook > Instant.Zero ? Instant.Later(_nextLook, _lookedAt + value)
-                : _nextLook;
+            _nextProbe = value < field ? Instant.Zero
+                : value > field && _nextProbe > Instant.Zero ? Instant.Later(_nextProbe, _probedAt + value)
+                : _nextProbe;
             field = value;
         }
     } = timing.Probe;
@@ -85,7 +85,7 @@ internal sealed class MysqldTracker(Timing timing)
         Hung = IsHung(now),
         HungForLong = IsHung(now) && now >= SilentSince + Timeout,
         Unanswered = IsOverdue(now) && !IsHung(now),
-        UnansweredForLong = State == MysqldState.Running && now - (_timedOutSince ?? _look?.Since ?? now) >= timing.HungTimeout,
+        UnansweredForLong = State == MysqldState.Running && now - (_timedOutSince ?? _probe?.Since ?? now) >= timing.HungTimeout,
         LoginsWait = _loginsWaitSince is { } since && now - since >= timing.Lease,
         MarkerUnderWay = _markers.Count > 0,
         LongUnderWay = _commits.TooLong(now),
@@ -98,7 +98,7 @@ internal sealed class MysqldTracker(Timing timing)
         Access = Access,
         AccessHeldBack = now < _accessHeldUntil,
         SourceHeldBack = now < _sourceHeldUntil,
-        EventsSeenTo = _eventsId > 0 || _eventsEpoch == RoleEpoch || now < _eventsHeldUntil,
+        EventsHandled = _eventsId > 0 || _eventsEpoch == RoleEpoch || now < _eventsHeldUntil,
     };
 
     public MysqldState ShownState(Instant now) => IsHung(now) ? MysqldState.Hung : _killSent ? MysqldState.Stopping : State;
@@ -116,7 +116,7 @@ internal sealed class MysqldTracker(Timing timing)
         (State, Pid, Found) = (state, pid, state == MysqldState.Running);
         if (state == MysqldState.Running)
         {
-            _nextLook = Instant.Zero;
+            _nextProbe = Instant.Zero;
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed class MysqldTracker(Timing timing)
                 _killSent = true;
                 return;
             case ProbeMysqld:
-                (_look, _lookedAt, _nextLook) = ((effect.Id, now), now, now + ProbeInterval);
+                (_probe, _probedAt, _nextProbe) = ((effect.Id, now), now, now + ProbeInterval);
                 return;
             case EnableEvents:
                 _eventsId = effect.Id;
@@ -148,10 +148,10 @@ internal sealed class MysqldTracker(Timing timing)
             case PromoteServer promote:
                 (Role, RoleEpoch) = (MysqldRole.Leading, promote.Epoch);
                 (_eventsEpoch, _eventsHeldUntil) = (0, Instant.Zero); // an earlier demotion stopped the scheduled events
-                _nextLook = Instant.Later(_nextLook, now + timing.Probe);
+                _nextProbe = Instant.Later(_nextProbe, now + timing.Probe);
                 break;
             case DemoteServer:
-                _nextLook = Instant.Later(_nextLook, now + timing.Probe);
+                _nextProbe = Instant.Later(_nextProbe, now + timing.Probe);
                 break;
             case StartApplier:
                 Applier.Begin(Status);
@@ -197,15 +197,15 @@ internal sealed class MysqldTracker(Timing timing)
     /// <summary>The effect that this result ends; null: it belongs to an earlier run of mysqld.</summary>
     public Effect? Ended(long id, EffectResult result, Instant now)
     {
-        if (_look?.Id == id)
+        if (_probe?.Id == id)
         {
-            _timedOutSince = result.Status is null && now - _look.Value.Since >= LongLogin ? _timedOutSince ?? _look.Value.Since : null;
-            _look = null;
-            if (result.Status is { } status && id >= _looksThatCount && State == MysqldState.Running)
+            _timedOutSince = result.Status is null && now - _probe.Value.Since >= LongLogin ? _timedOutSince ?? _probe.Value.Since : null;
+            _probe = null;
+            if (result.Status is { } status && id >= _firstValidProbe && State == MysqldState.Running)
             {
                 Status = status;
-                Applier.Look(status);
-                _commits.Look(now, status.WaitingSessions > 0 ? status.UnderWay : GtidSet.Empty);
+                Applier.Observe(status);
+                _commits.Observe(now, status.WaitingSessions > 0 ? status.UnderWay : GtidSet.Empty);
                 _loginsWaitSince = status.LoginsWait ? _loginsWaitSince ?? now : null;
                 Pid = result.MysqldPid > 0 ? result.MysqldPid : Pid;
             }
@@ -220,9 +220,9 @@ internal sealed class MysqldTracker(Timing timing)
 
         var ended = _underWay;
         _underWay = null;
-        _looksThatCount = _nextId;
+        _firstValidProbe = _nextId;
         Status = result.Status ?? (State != MysqldState.Running ? Status : Known(ended, result));
-        _nextLook = result.Status is not null ? now + ProbeInterval
+        _nextProbe = result.Status is not null ? now + ProbeInterval
             : ended is PromoteServer or DemoteServer && Status is not null ? now + timing.SwitchoverProbe
             : Instant.Zero;
         Problem = result.Failure;
@@ -251,9 +251,9 @@ internal sealed class MysqldTracker(Timing timing)
     /// <summary>mysqld is restarted on purpose, so this does not count as a crash, which would delay its next start.</summary>
     public void Restarting() => (_deaths, _startedAt) = (0, Instant.Zero);
 
-    public bool ProbeIsDue(Instant now) => State == MysqldState.Running && _look is null && !_killSent && now >= _nextLook;
+    public bool ProbeIsDue(Instant now) => State == MysqldState.Running && _probe is null && !_killSent && now >= _nextProbe;
 
-    public void ProbeNow() => _nextLook = Instant.Zero;
+    public void ProbeNow() => _nextProbe = Instant.Zero;
 
     /// <summary>mysqld is alive, even if the status query has no answer.</summary>
     public void GaveSignOfLife(Instant now) => _silentFrom = now;
@@ -276,17 +276,17 @@ internal sealed class MysqldTracker(Timing timing)
         var next = Instant.Never;
         if (State == MysqldState.Running && !_killSent)
         {
-            next = _look is { } look ? NextHangCheck(look.Since, now) : _nextLook;
+            next = _probe is { } probe ? NextHangCheck(probe.Since, now) : _nextProbe;
         }
 
         return State == MysqldState.Stopped && now < _heldUntil ? Instant.Earlier(next, _heldUntil) : next;
     }
 
     /// <summary>Since when mysqld has given no sign of life, as far as is known. Valid only while a status query is under way.</summary>
-    private Instant SilentSince => Instant.Later(_look?.Since ?? Instant.Zero, _silentFrom);
+    private Instant SilentSince => Instant.Later(_probe?.Since ?? Instant.Zero, _silentFrom);
 
     /// <summary>How long a mysqld may hang if nobody waits for it.</summary>
-    private TimeSpan Timeout => timing.HungTimeout * Math.Pow(2, Math.Min(_killedForHanging, MostDoublings));
+    private TimeSpan Timeout => timing.HungTimeout * Math.Pow(2, Math.Min(_killedForHanging, MaxDoublings));
 
     /// <summary>
     /// When an unanswered status query changes its meaning next: first it is overdue, then mysqld hangs, then it has hung for long.
@@ -297,7 +297,7 @@ internal sealed class MysqldTracker(Timing timing)
         : SilentSince + Timeout is var forLong && forLong > now ? forLong
         : Instant.Never;
 
-    private bool IsOverdue(Instant now) => State == MysqldState.Running && _look is { } look && now - look.Since >= timing.Hung;
+    private bool IsOverdue(Instant now) => State == MysqldState.Running && _probe is { } probe && now - probe.Since >= timing.Hung;
 
     private bool IsHung(Instant now) => IsOverdue(now) && now - SilentSince >= timing.Hung;
 
@@ -380,12 +380,12 @@ internal sealed class MysqldTracker(Timing timing)
 
     private void Forget()
     {
-        (Role, RoleEpoch, Status, Pid, _look, Access) = (MysqldRole.None, 0, null, 0, null, null);
+        (Role, RoleEpoch, Status, Pid, _probe, Access) = (MysqldRole.None, 0, null, 0, null, null);
         _markers.Clear();
         (_loginsWaitSince, _timedOutSince) = (null, null);
-        _commits.Look(Instant.Zero, GtidSet.Empty);
+        _commits.Observe(Instant.Zero, GtidSet.Empty);
         (_eventsId, _eventsEpoch, _eventsHeldUntil) = (0, 0, Instant.Zero);
-        (_looksThatCount, _nextLook) = (_nextId, Instant.Zero);
+        (_firstValidProbe, _nextProbe) = (_nextId, Instant.Zero);
     }
 
     private void HoldDown(Instant now)

@@ -10,7 +10,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class SettingsReconciler(NodeContext node)
 {
-    private const int MostTrials = 2;
+    private const int MaxTrials = 2;
     private readonly SettingsTracker _tracker = new();
     private readonly Dictionary<long, (long Token, NodeId From)> _trials = []; // by effect
     private Instant _unsettledSince = Instant.Never;
@@ -70,8 +70,8 @@ internal sealed class SettingsReconciler(NodeContext node)
     public void Started(EffectResult result)
     {
         var before = node.Local.Settings;
-        var after = result.Ok ? before.CameUp()
-            : result is { EndedInStart: true, Failure: { } why } && node.Options.Rules.FallBackToGoodSettings ? before.Fell(why.Text)
+        var after = result.Ok ? before.Started()
+            : result is { EndedInStart: true, Failure: { } why } && node.Options.Rules.FallBackToGoodSettings ? before.Failed(why.Text)
             : before;
         if (after == before)
         {
@@ -94,7 +94,7 @@ internal sealed class SettingsReconciler(NodeContext node)
     public void Advance()
     {
         var (wanted, local) = (Wanted, node.Local.Settings);
-        _tracker.InLife(node.Mysqld.Stops);
+        _tracker.ResetIfRestarted(node.Mysqld.Stops);
         if (!MayBeSet() || (wanted.Version > 0 && wanted.Version == local.Refused) || !_tracker.IsDue(wanted, node.Now))
         {
             return;
@@ -165,7 +165,7 @@ internal sealed class SettingsReconciler(NodeContext node)
     /// <summary>The controller wants to know whether this leader's mysqld would accept some settings.</summary>
     public void Requested(NodeId from, SettingsTrial ask)
     {
-        if (node.Raft?.Leader != from || node.Mysqld is not { State: MysqldState.Running, Status: not null } || _trials.Count >= MostTrials)
+        if (node.Raft?.Leader != from || node.Mysqld is not { State: MysqldState.Running, Status: not null } || _trials.Count >= MaxTrials)
         {
             node.Send(from, new SettingsTrialResult(
                 ask.Token, [new Reason("not-tried", "the leader's mysqld does not run, or is checking other settings; try again")], []));

@@ -27,7 +27,7 @@ internal sealed class SettingsTracker
 
     /// <summary>After a restart of mysqld, settings that were changed at runtime are gone, and so are pending ones.</summary>
     /// <param name="life">A number that changes with each start of mysqld.</param>
-    public void InLife(long life)
+    public void ResetIfRestarted(long life)
     {
         if (life != _life)
         {

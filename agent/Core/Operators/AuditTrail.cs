@@ -7,7 +7,7 @@ namespace MySqlHa.Core;
 internal sealed class AuditTrail(NodeContext node)
 {
     /// <summary>The entry for a request; null: nobody is named, or the request changes nothing.</summary>
-    public AuditEntry? EntryOf(NodeId via, ForwardedRequest ask) => ask.Caller is { } caller && !RequestText.OnlyLooks(ask.Request)
+    public AuditEntry? EntryOf(NodeId via, ForwardedRequest ask) => ask.Caller is { } caller && !RequestText.IsDryRun(ask.Request)
         ? new AuditEntry(via, ask.CallId, node.WallClock, caller, RequestText.Of(ask.Request, node.NameOf))
         : null;
 

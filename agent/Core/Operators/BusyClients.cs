@@ -21,7 +21,7 @@ internal sealed class BusyClients(NodeContext node)
 
     public string? AtWorkOn(NodeId member) => member == node.Self ? AtWork : node.Reports.Of(member)?.AtWork;
 
-    public void TellEnded(string why)
+    public void LogEnded(string why)
     {
         foreach (var session in _sessions)
         {

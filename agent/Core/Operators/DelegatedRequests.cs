@@ -72,7 +72,7 @@ internal sealed class DelegatedRequests(NodeContext node)
                 _open[token] = call with { Against = against };
                 var set = askable ?? SettingValues.Ordered(config.Set ?? SettingValues.Empty);
                 var all = node.State.Settings.Values.RemoveRange(config.Unset ?? []).SetItems(set);
-                node.Send(SettingsPolicy.WhoTries(observed)!.Value, new SettingsTrial(token, set, all));
+                node.Send(SettingsPolicy.TrialNode(observed)!.Value, new SettingsTrial(token, set, all));
                 break;
             case RestartRequest restart when !node.Audit.Propose(entry):
                 Refuse(call with { Entry = null }, [new Reason(
@@ -149,7 +149,7 @@ internal sealed class DelegatedRequests(NodeContext node)
             node.KeepLocal(node.Local with { Settings = again });
         }
 
-        node.Busy.TellEnded("an operator asked for a restart of mysqld");
+        node.Busy.LogEnded("an operator asked for a restart of mysqld");
         node.Mysqld.Restarting();
         _ = node.Mysql.Kill(new Reason("restart", "an operator asked for its restart"));
     }

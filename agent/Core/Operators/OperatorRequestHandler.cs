@@ -23,7 +23,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
     public (long Epoch, string Reason, NodeId? Preferred, NodeId? LossAccepted)? Failover { get; private set; }
 
     /// <summary>Handles a request: returns an answer, or the command to propose (null: none), and then the answer follows later.</summary>
-    public (OperatorAnswer? AtOnce, ClusterCommand? Command) Take(
+    public (OperatorAnswer? AtOnce, ClusterCommand? Command) Handle(
         Instant now, NodeId origin, long callId, OperatorRequest request, ControllerInput seen, AuditEntry? entry)
     {
         var epoch = seen.State.Current?.Number ?? 0;
@@ -42,7 +42,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         switch (request)
         {
             case PlanSwitchoverRequest wish:
-                var planned = TakePlan(wish, seen);
+                var planned = HandlePlan(wish, seen);
                 if (planned.Answer.Outcome != OperatorOutcome.Done || planned.Command is null)
                 {
                     return (planned.Answer, null);
@@ -51,7 +51,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 (whenDone, command) = planned;
                 break;
             case CancelSwitchoverRequest:
-                var cancelled = TakeCancel(seen);
+                var cancelled = HandleCancel(seen);
                 if (cancelled.Command is null)
                 {
                     return (cancelled.Answer, null);
@@ -93,7 +93,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                     var able = ControllerPolicy.SwitchoverTargets(seen).Where(n => target is null || n == target);
                     var names = string.Join(" or ", able.Select(n => Name(seen.State, n)));
                     return (Done("can-switch-over", $"nothing is in the way: {names} would lead epoch {epoch + 1}. Nothing was changed"
-                        + Readers.Fate(clients)), null);
+                        + Readers.DescribeImpact(clients)), null);
                 }
 
                 var cause = request is StepDownRequest ? "an operator asked the leader to step down" : "an operator asked for a switchover";
@@ -173,7 +173,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 command = new SetMember(seen.State.Members[vote.Node] with { Votes = vote.Votes });
                 break;
             case RollingRequest or StopRollingRequest:
-                var rolled = RollingRequests.Take(request, seen, origin, callId, entry);
+                var rolled = RollingRequests.Handle(request, seen, origin, callId, entry);
                 if (rolled.Command is null)
                 {
                     return (rolled.Answer, null);
@@ -194,7 +194,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
     public static TimeSpan WaitOf(OperatorRequest request) => IInterruptsClients.DelayOf(request)
         + (request is SwitchoverRequest { Force: true } or StepDownRequest { Force: true } ? TimeSpan.FromSeconds(60) : TimeSpan.Zero);
 
-    private static (OperatorAnswer Answer, PlanSwitchover? Command) TakePlan(PlanSwitchoverRequest wish, ControllerInput seen)
+    private static (OperatorAnswer Answer, PlanSwitchover? Command) HandlePlan(PlanSwitchoverRequest wish, ControllerInput seen)
     {
         var furthest = (long)PlanPolicy.Furthest.TotalMilliseconds;
         var at = wish.At?.ToUnixTimeMilliseconds() ?? (seen.WallClock + Math.Clamp(wish.InMilliseconds ?? 0, 0, furthest + 1));
@@ -216,7 +216,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         return (Done("planned", $"{what} is planned{hint}"), new PlanSwitchover(plan));
     }
 
-    private static (OperatorAnswer Answer, ClusterCommand? Command) TakeCancel(ControllerInput seen)
+    private static (OperatorAnswer Answer, ClusterCommand? Command) HandleCancel(ControllerInput seen)
     {
         const string Why = "an operator cancelled it";
         var current = seen.State.Current;

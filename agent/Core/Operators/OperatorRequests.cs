@@ -25,7 +25,7 @@ internal sealed class OperatorRequests(NodeContext node)
     public long DrilledEpoch { get; private set; }
 
     /// <summary>The leader has applied everything that is applied here, and has not released its epoch: it continues to lead.</summary>
-    private bool LeaderLeadsOn => node.State.Current is { Closed: false } open && node.Reports.Of(open.Leader) is { } known
+    private bool LeaderContinues => node.State.Current is { Closed: false } open && node.Reports.Of(open.Leader) is { } known
         && known.AppliedIndex >= node.AppliedIndex && known.Released < open.Number;
 
     /// <summary>An operator's request arrived at this node.</summary>
@@ -130,7 +130,7 @@ internal sealed class OperatorRequests(NodeContext node)
     public void Settle()
     {
         node.Greeter.Invite();
-        foreach (var (origin, callId, answer, entry) in _handler.Settle(node.Now, node.State, LeaderLeadsOn, node.Greeter.Outcome))
+        foreach (var (origin, callId, answer, entry) in _handler.Settle(node.Now, node.State, LeaderContinues, node.Greeter.Outcome))
         {
             node.Send(origin, new ForwardedResponse(callId, answer));
             if (entry is not null && node.Audit.IsKept(entry))
@@ -174,7 +174,7 @@ internal sealed class OperatorRequests(NodeContext node)
     private void Handle(NodeId from, ForwardedRequest ask)
     {
         var entry = node.Audit.EntryOf(from, ask);
-        var (answer, command) = _handler.Take(node.Now, from, ask.CallId, ask.Request, node.Observer.Observe(), entry);
+        var (answer, command) = _handler.Handle(node.Now, from, ask.CallId, ask.Request, node.Observer.Observe(), entry);
         if (answer is not null)
         {
             _ = entry is null || node.Audit.Propose(entry.With(answer));

@@ -9,7 +9,7 @@ internal static class RollingRequests
     /// <summary>
     /// The answer, and the command to propose; without a command the answer is due at once, otherwise when the command is applied.
     /// </summary>
-    public static (OperatorAnswer Answer, SetRolling? Command) Take(
+    public static (OperatorAnswer Answer, SetRolling? Command) Handle(
         OperatorRequest request, ControllerInput seen, NodeId origin, long callId, AuditEntry? entry)
     {
         if (request is not RollingRequest wish)
@@ -36,7 +36,7 @@ internal static class RollingRequests
 
         var order = RollingPolicy.Order(seen, wish.All, []);
         var known = RollingPolicy.AsFarAsKnown(seen, wish.All);
-        if (order.IsEmpty && (wish.DryRun || !RollingPolicy.ComesToKnow(seen, wish.All)))
+        if (order.IsEmpty && (wish.DryRun || !RollingPolicy.AwaitsReports(seen, wish.All)))
         {
             return (OperatorRequestHandler.Done("nothing-waits", $"nothing waits for a restart{known}"), null);
         }

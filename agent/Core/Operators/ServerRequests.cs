@@ -42,12 +42,12 @@ internal sealed class ServerRequests(NodeContext node)
             return;
         }
 
-        var effect = new SeeToRequest(node.Mysqld.NextId(), request);
+        var effect = new RunRequest(node.Mysqld.NextId(), request);
         _underWay[effect.Id] = (from, ask);
         node.Out.Begin(effect);
     }
 
-    /// <summary>Whether this result is that of <see cref="SeeToRequest"/>.</summary>
+    /// <summary>Whether this result is that of <see cref="RunRequest"/>.</summary>
     public bool Ended(EffectDone done)
     {
         if (!_underWay.Remove(done.Id, out var asked))

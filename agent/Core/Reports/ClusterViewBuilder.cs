@@ -79,7 +79,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         }
 
         // Shown for a day; later it is only in the history.
-        if (node.State is { Current.PlansDropped: [.., { Cancelled: false } dropped], Plan: null } && IsOfToday(dropped.When))
+        if (node.State is { Current.PlansDropped: [.., { Cancelled: false } dropped], Plan: null } && IsInLastDay(dropped.When))
         {
             yield return new Reason("plan-dropped", $"{PlanPolicy.Describe(node.State, dropped.Plan)} was dropped: {dropped.Reason}");
         }
@@ -88,7 +88,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         {
             yield return new Reason("rolling-restart", $"a rolling restart is under way: {RollingPolicy.Describe(node.State, rolling)}");
         }
-        else if (node.State.Rolling is { End: { Outcome: not OperatorOutcome.Done, Reason: var why } } last && IsOfToday(last.EndedAt))
+        else if (node.State.Rolling is { End: { Outcome: not OperatorOutcome.Done, Reason: var why } } last && IsInLastDay(last.EndedAt))
         {
             yield return new Reason(
                 "rolling-stopped", $"the rolling restart stopped: {why.Text}; asked again, it {RollingView.AskedAgain(last.All)}");
@@ -100,7 +100,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         }
     }
 
-    private bool IsOfToday(long unixMilliseconds) => node.WallClock - unixMilliseconds < TimeSpan.FromDays(1).TotalMilliseconds;
+    private bool IsInLastDay(long unixMilliseconds) => node.WallClock - unixMilliseconds < TimeSpan.FromDays(1).TotalMilliseconds;
 
     /// <summary>Computed when it is first read, perhaps on another thread; its inputs are immutable.</summary>
     private Lazy<Explanation?> Explain(ImmutableArray<MemberView> members)

@@ -29,9 +29,9 @@ internal sealed class StatusReporter(NodeContext node)
         }
 
         var known = node.Reports.Of(from);
-        if (node.Options.Rules.RefuseOldDisks && !node.Identities.Takes(node.Now, known, report, raft.Configuration.Voters.Contains(from)))
+        if (node.Options.Rules.RefuseOldDisks && !node.Identities.Accepts(node.Now, known, report, raft.Configuration.Voters.Contains(from)))
         {
-            node.Removal.TellIfDistrusted(from);
+            node.Removal.NotifyIfDistrusted(from);
         }
         else if (known is null || (report.Run != 0 && report.Run != known.Run) || report.IsNewerThan(known))
         {

@@ -13,7 +13,7 @@ internal sealed class BinlogPosition(string dataDirectory)
 
     /// <param name="read">Called for each log in turn. Returns the offset at which the next call resumes.</param>
     /// <param name="cancellation">Checked between two logs.</param>
-    public void ReadOn(Func<BinlogReader, long> read, CancellationToken cancellation)
+    public void ReadNew(Func<BinlogReader, long> read, CancellationToken cancellation)
     {
         foreach (var path in BinlogArchive.LogFiles(dataDirectory, "binlog").SkipWhile(p => string.CompareOrdinal(p, _path) < 0).ToList())
         {
@@ -21,7 +21,7 @@ internal sealed class BinlogPosition(string dataDirectory)
             using var log = Open(path);
             if (path == _path && _at > 0)
             {
-                log.GoOnAt(_at);
+                log.ResumeAt(_at);
             }
 
             Set(path, read(log));

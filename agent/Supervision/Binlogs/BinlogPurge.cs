@@ -49,10 +49,10 @@ internal static class BinlogPurge
     }
 
     /// <summary>A server that was killed while it began a log leaves a file that the index lacks, and that it will not read.</summary>
-    private static BinlogRoom Listed(string directory)
+    private static BinlogSizes Listed(string directory)
     {
         var listed = Lines(directory).Select(l => PathOf(directory, l)).ToHashSet();
-        return new BinlogRoom([.. BinlogRoom.Read(directory).Logs.Where(l => listed.Contains(l.Path))]);
+        return new BinlogSizes([.. BinlogSizes.Read(directory).Logs.Where(l => listed.Contains(l.Path))]);
     }
 
     private static List<string> Lines(string directory) =>

@@ -75,7 +75,7 @@ internal sealed class BinlogReader : IDisposable
     }
 
     /// <summary>Resumes where an earlier reader of the same log ended.</summary>
-    public void GoOnAt(long end) => End = end;
+    public void ResumeAt(long end) => End = end;
 
     /// <summary>The next event; false at the end, torn or not.</summary>
     public bool Next()
@@ -118,19 +118,19 @@ internal sealed class BinlogReader : IDisposable
     }
 
     /// <summary>Returns the bytes after the header, including the checksum, up to a limit, because the length may be damaged.</summary>
-    public byte[] Body(int most)
+    public byte[] Body(int limit)
     {
-        var body = new byte[Math.Min(End - Start - HeaderLength, most)];
+        var body = new byte[Math.Min(End - Start - HeaderLength, limit)];
         _file.Position = Start + HeaderLength;
         _file.ReadExactly(body);
         return body;
     }
 
     /// <summary>Copies the raw event, including header and checksum, starting at <paramref name="from"/> and up to a limit.</summary>
-    public void CopyTo(Stream to, long from, long most)
+    public void CopyTo(Stream to, long from, long limit)
     {
         _file.Position = Start + from;
-        var left = Math.Min(End - Start - from, most);
+        var left = Math.Min(End - Start - from, limit);
         while (left > 0)
         {
             var part = _part.AsSpan(0, (int)Math.Min(left, _part.Length));

@@ -43,7 +43,7 @@ public static class BinlogRewind
             var name = string.Create(CultureInfo.InvariantCulture, $"epoch-{order.Epoch}-{order.ServerUuid[..8]}");
             var archive = Path.Combine(archives, name);
             var made = ReadManifest(archive);
-            refusal ??= WhyNot(dataDirectory, order, made);
+            refusal ??= FindRefusal(dataDirectory, order, made);
             if (log is null || refusal is not null)
             {
                 return new RewindOutcome.Refused($"the binary log is not cut: {refusal}");
@@ -122,7 +122,7 @@ public static class BinlogRewind
         return refusal is null ? path : null;
     }
 
-    private static string? WhyNot(string dataDirectory, RewindOrder order, ArchiveManifest? made)
+    private static string? FindRefusal(string dataDirectory, RewindOrder order, ArchiveManifest? made)
     {
         if (DataInUse.By(dataDirectory) is { } user)
         {

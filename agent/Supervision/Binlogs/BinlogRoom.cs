@@ -3,13 +3,13 @@ using MySqlHa.Model;
 namespace MySqlHa.Supervision;
 
 /// <summary>The binary logs of a data directory and their sizes, oldest first. Only their headers are read.</summary>
-internal sealed record BinlogRoom(IReadOnlyList<(string Path, long Bytes, GtidSet? Before)> Logs)
+internal sealed record BinlogSizes(IReadOnlyList<(string Path, long Bytes, GtidSet? Before)> Logs)
 {
     public long Bytes => Logs.Sum(l => l.Bytes);
 
     public long LastBytes => Logs is [.., var last] ? last.Bytes : 0;
 
-    public static BinlogRoom Read(string directory) =>
+    public static BinlogSizes Read(string directory) =>
         new([.. BinlogArchive.LogFiles(directory, "binlog")
             .Select(path => (path, new FileInfo(path).Length, BinlogFile.ReadBefore(path)))]);
 

@@ -104,7 +104,7 @@ internal sealed record BinlogTail(GtidSet Transactions, long From, long HeadEnd,
             BinlogEvent.AnonymousGtid => "it contains a transaction without a GTID",
             BinlogEvent.Incident => "mysqld noted that events are missing in it",
             BinlogEvent.Gtid or BinlogEvent.TaggedGtid => Begin(),
-            _ => _from < 0 ? null : GoOn(),
+            _ => _from < 0 ? null : ReadTailEvent(),
         };
 
         private string? Begin()
@@ -136,7 +136,7 @@ internal sealed record BinlogTail(GtidSet Transactions, long From, long HeadEnd,
         }
 
         /// <summary>Handles an event after the first one that is not kept.</summary>
-        private string? GoOn() => (_place, log.Type) switch
+        private string? ReadTailEvent() => (_place, log.Type) switch
         {
             (Place.Begun or Place.Inside, BinlogEvent.Query) => BinlogQuery.Read(log.Body(BinlogQuery.LongestHead)) is { } query
                 ? Take(query)

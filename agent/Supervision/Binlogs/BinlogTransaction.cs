@@ -36,7 +36,7 @@ internal sealed record BinlogTransaction(string Source, long Number, long Start,
                 end = log.End;
             }
 
-            log.GoOnAt(end);
+            log.ResumeAt(end);
             return new BinlogTransaction(source, number, start, end, committed);
         }
 

@@ -24,10 +24,10 @@ public sealed partial class EngineLog(string dataDirectory)
     }
 
     /// <summary>Reads the events since the last call. Throws <see cref="SupervisionException"/> if a log cannot be read.</summary>
-    public IReadOnlyList<ReplacedEngine> ReadOn(CancellationToken cancellation)
+    public IReadOnlyList<ReplacedEngine> ReadNew(CancellationToken cancellation)
     {
         var found = new List<ReplacedEngine>();
-        _position.ReadOn(
+        _position.ReadNew(
             log =>
             {
                 while (log.Next())

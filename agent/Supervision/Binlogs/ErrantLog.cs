@@ -34,14 +34,14 @@ public sealed class ErrantLog(string dataDirectory)
 
             if (_position.IsSet)
             {
-                _position.ReadOn(Walk, cancellation);
+                _position.ReadNew(Walk, cancellation);
             }
 
             var missing = wanted.Minus(_seen.ToSet());
             if (!missing.IsEmpty && BinlogFile.FirstWith(dataDirectory, missing) is { } path)
             {
                 _position.Set(path, 0);
-                _position.ReadOn(Walk, cancellation);
+                _position.ReadNew(Walk, cancellation);
             }
 
             return new ErrantsRead(

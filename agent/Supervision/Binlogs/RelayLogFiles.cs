@@ -8,7 +8,7 @@ namespace MySqlHa.Supervision;
 public static class RelayLogFiles
 {
     /// <summary>How many of the newest files are checked. A host loses only recent data; older files are already synced.</summary>
-    private const int Young = 16;
+    private const int Newest = 16;
 
     /// <summary>Describes what is wrong; null: every file in the index exists and begins like a log.</summary>
     public static string? Problem(string dataDirectory)
@@ -18,7 +18,7 @@ public static class RelayLogFiles
             var names = NamesIn(dataDirectory);
             // If a file is missing, mysqld creates a new one with the same name, and adds the name once more.
             return names.GroupBy(n => n).FirstOrDefault(n => n.Count() > 1) is { } twice ? $"{Path.GetFileName(twice.Key)} was missing"
-                : names.TakeLast(Young).Select(n => ProblemOf(dataDirectory, n)).FirstOrDefault(p => p is not null);
+                : names.TakeLast(Newest).Select(n => ProblemOf(dataDirectory, n)).FirstOrDefault(p => p is not null);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

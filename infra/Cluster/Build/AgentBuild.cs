@@ -10,7 +10,7 @@ namespace MySqlHa.Infra.Build;
 public sealed class AgentBuild
 {
     // Packages unused for this long are deleted, and rebuilt on demand.
-    private static readonly TimeSpan Kept = TimeSpan.FromDays(30);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromDays(30);
 
     private readonly Func<Task<string>> _archive;
 
@@ -86,7 +86,7 @@ public sealed class AgentBuild
         using var work = WorkFolder.Below(folder);
         using var publisher = new Publisher(sources, version, runtime, work.Path);
         // A run that fails elsewhere, or is broken off, ends without waiting for this.
-        using var early = new EarlyEnd(() =>
+        using var early = new ExitHook(() =>
         {
             publisher.Dispose();
             work.Dispose();
@@ -96,7 +96,7 @@ public sealed class AgentBuild
         var packed = DebianPackage.Write(published, $"{sources.Release}+g{version}", architecture.Canonical, work.Path);
         File.Move(packed, archive, overwrite: true);
         Log.Info(FormattableString.Invariant($"the agent is built, after {clock.Elapsed.TotalSeconds:0} s"));
-        foreach (var old in Directory.EnumerateFiles(folder, "mysqlha-*").Where(f => Age(f) > Kept))
+        foreach (var old in Directory.EnumerateFiles(folder, "mysqlha-*").Where(f => Age(f) > CacheLifetime))
         {
             File.Delete(old);
         }

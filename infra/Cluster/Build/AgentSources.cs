@@ -10,10 +10,10 @@ namespace MySqlHa.Infra.Build;
 /// </summary>
 public sealed class AgentSources
 {
-    private static readonly string[] Single = ["Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj"];
+    private static readonly string[] ProjectFiles = ["Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj"];
 
     // Other files in agent/ do not affect the build: notes, editor and file manager leftovers, analyzer lists.
-    private static readonly string[] Endings = [".cs", ".css", ".html", ".js", ".pl", ".sh", ".sql"];
+    private static readonly string[] Extensions = [".cs", ".css", ".html", ".js", ".pl", ".sh", ".sql"];
 
     private AgentSources(string root) => Root = root;
 
@@ -52,7 +52,7 @@ public sealed class AgentSources
     public IReadOnlyList<string> Files()
     {
         var agent = new DirectoryInfo(Path.Combine(Root, "agent"));
-        return [.. Below(agent, "agent").Concat(Single).OrderBy(Key, StringComparer.Ordinal)];
+        return [.. Below(agent, "agent").Concat(ProjectFiles).OrderBy(Key, StringComparer.Ordinal)];
     }
 
     /// <summary>A hash (12 hex digits) of all build inputs for this runtime.</summary>
@@ -91,7 +91,7 @@ public sealed class AgentSources
                     yield return file;
                 }
             }
-            else if (Endings.Contains(entry.Extension))
+            else if (Extensions.Contains(entry.Extension))
             {
                 yield return name;
             }

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace MySqlHa.Infra.Build;
 
 /// <summary>Runs an action if the process exits before disposal, unless it is killed (see <see cref="WorkFolder"/>).</summary>
-internal sealed class EarlyEnd : IDisposable
+internal sealed class ExitHook : IDisposable
 {
     // These signals end a process without raising ProcessExit.
     private static readonly PosixSignal[] Silent = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
@@ -12,7 +12,7 @@ internal sealed class EarlyEnd : IDisposable
     private readonly Action _act;
     private int _done;
 
-    public EarlyEnd(Action act)
+    public ExitHook(Action act)
     {
         _act = act;
         AppDomain.CurrentDomain.ProcessExit += OnExit;

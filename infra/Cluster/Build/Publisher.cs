@@ -7,11 +7,11 @@ namespace MySqlHa.Infra.Build;
 /// <summary>`dotnet publish` of the agent, as a process that ends with this object.</summary>
 internal sealed class Publisher : IDisposable
 {
-    private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
     private readonly string _output;
     private readonly Process _process;
-    private volatile string _doing = "fetching packages";
+    private volatile string _phase = "fetching packages";
 
     /// <param name="work">An empty folder.</param>
     public Publisher(AgentSources sources, string version, string runtime, string work)
@@ -46,15 +46,15 @@ internal sealed class Publisher : IDisposable
     }
 
     /// <summary>Waits for the build and returns the output folder.</summary>
-    /// <param name="tell">Receives the current phase every few seconds.</param>
-    public async Task<string> RunAsync(Action<string> tell)
+    /// <param name="progress">Receives the current phase every few seconds.</param>
+    public async Task<string> RunAsync(Action<string> progress)
     {
         var lines = new List<string>();
         var read = Task.WhenAll(ReadAsync(_process.StandardOutput, lines), ReadAsync(_process.StandardError, lines));
         var ended = Task.WhenAll(read, _process.WaitForExitAsync());
-        while (await Task.WhenAny(ended, Task.Delay(TellEvery)) != ended)
+        while (await Task.WhenAny(ended, Task.Delay(ProgressInterval)) != ended)
         {
-            tell(_doing);
+            progress(_phase);
         }
 
         await ended;
@@ -92,9 +92,9 @@ internal sealed class Publisher : IDisposable
             }
 
             // agent -> …/mysqlha.dll
-            _doing = line.Contains(" -> ", StringComparison.Ordinal) ? "generating machine code"
+            _phase = line.Contains(" -> ", StringComparison.Ordinal) ? "generating machine code"
                 : line.Contains("Restored", StringComparison.Ordinal) ? "compiling"
-                : _doing;
+                : _phase;
         }
     }
 }

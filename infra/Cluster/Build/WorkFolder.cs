@@ -23,7 +23,7 @@ internal sealed class WorkFolder : IDisposable
         _ = Directory.CreateDirectory(parent);
         foreach (var left in Directory.EnumerateDirectories(parent))
         {
-            if (TryHold(left) is { } held)
+            if (TryLock(left) is { } held)
             {
                 new WorkFolder(left, held).Dispose();
             }
@@ -31,7 +31,7 @@ internal sealed class WorkFolder : IDisposable
 
         // A short name, because Windows limits path length.
         var path = System.IO.Path.Combine(parent, Guid.NewGuid().ToString("N")[..8]);
-        var mine = TryHold(path) ?? throw new IOException($"{path}{LockEnding} cannot be locked");
+        var mine = TryLock(path) ?? throw new IOException($"{path}{LockEnding} cannot be locked");
         _ = Directory.CreateDirectory(path);
         return new WorkFolder(path, mine);
     }
@@ -60,7 +60,7 @@ internal sealed class WorkFolder : IDisposable
         _lock.Dispose();
     }
 
-    private static FileStream? TryHold(string folder)
+    private static FileStream? TryLock(string folder)
     {
         try
         {

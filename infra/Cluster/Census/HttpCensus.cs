@@ -15,7 +15,7 @@ public sealed class HttpCensus : ICensus
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PerRequest = TimeSpan.FromSeconds(5);
     private readonly int _port;
-    private readonly Func<HttpMessageHandler> _way;
+    private readonly Func<HttpMessageHandler> _newHandler;
 
     /// <param name="port">The agents' API port.</param>
     public HttpCensus(int port = Ports.Http)
@@ -23,8 +23,8 @@ public sealed class HttpCensus : ICensus
     {
     }
 
-    /// <param name="way">Creates the handler that connects to the nodes.</param>
-    internal HttpCensus(Func<HttpMessageHandler> way, int port = Ports.Http) => (_way, _port) = (way, port);
+    /// <param name="newHandler">Creates the handler that connects to the nodes.</param>
+    internal HttpCensus(Func<HttpMessageHandler> newHandler, int port = Ports.Http) => (_newHandler, _port) = (newHandler, port);
 
     public async Task<CensusNode> LeaderAsync(IReadOnlyList<CensusNode> nodes, TimeSpan timeout)
     {
@@ -60,17 +60,17 @@ public sealed class HttpCensus : ICensus
     {
         using var client = Client();
         var answers = await Task.WhenAll(nodes.Select(node => AskAsync(client, node, CancellationToken.None)));
-        return answers.Where(a => a.IsAgents).OrderByDescending(a => a.Good).ThenByDescending(a => a.Epoch).FirstOrDefault()?.Node;
+        return answers.Where(a => a.FromAgent).OrderByDescending(a => a.Good).ThenByDescending(a => a.Epoch).FirstOrDefault()?.Node;
     }
 
-    public async Task<IReadOnlyList<CensusNode>> UnwellAsync(IReadOnlyList<CensusNode> nodes)
+    public async Task<IReadOnlyList<CensusNode>> UnhealthyAsync(IReadOnlyList<CensusNode> nodes)
     {
         using var client = Client();
         var answers = await Task.WhenAll(nodes.Select(node => AskAsync(client, node, CancellationToken.None, "health")));
-        return answers.Any(a => a.IsAgents) ? [.. answers.Where(a => !a.Good).Select(a => a.Node)] : [];
+        return answers.Any(a => a.FromAgent) ? [.. answers.Where(a => !a.Good).Select(a => a.Node)] : [];
     }
 
-    private HttpClient Client() => new(_way()) { Timeout = PerRequest };
+    private HttpClient Client() => new(_newHandler()) { Timeout = PerRequest };
 
     private async Task<Answer> AskAsync(
         HttpClient client, CensusNode node, CancellationToken cancellation, string path = "leader")
@@ -109,5 +109,5 @@ public sealed class HttpCensus : ICensus
         : "gives no reason";
 
     /// <param name="Good">Status 200: the node leads, or is healthy.</param>
-    private sealed record Answer(CensusNode Node, bool Good, long Epoch, string Text, bool IsAgents);
+    private sealed record Answer(CensusNode Node, bool Good, long Epoch, string Text, bool FromAgent);
 }

@@ -11,7 +11,7 @@ public interface ICensus
     Task<CensusNode?> MemberAsync(IReadOnlyList<CensusNode> nodes);
 
     /// <summary>The unhealthy nodes; empty if no agent is reachable.</summary>
-    Task<IReadOnlyList<CensusNode>> UnwellAsync(IReadOnlyList<CensusNode> nodes);
+    Task<IReadOnlyList<CensusNode>> UnhealthyAsync(IReadOnlyList<CensusNode> nodes);
 }
 
 /// <summary>A node as the stack knows it.</summary>

@@ -10,7 +10,7 @@ internal sealed class JumpHostHandler : DelegatingHandler
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
-    private readonly SemaphoreSlim _one = new(1);
+    private readonly SemaphoreSlim _gate = new(1);
     private readonly Dictionary<string, ForwardedPortLocal> _ports = [];
     private readonly PrivateKeyFile _key;
     private readonly SshClient _ssh;
@@ -44,7 +44,7 @@ internal sealed class JumpHostHandler : DelegatingHandler
         {
             _ssh.Dispose();
             _key.Dispose();
-            _one.Dispose();
+            _gate.Dispose();
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class JumpHostHandler : DelegatingHandler
 
     private async Task<int> ForwardAsync(string host, int port, CancellationToken cancellation)
     {
-        await _one.WaitAsync(cancellation);
+        await _gate.WaitAsync(cancellation);
         try
         {
             if (!_ssh.IsConnected)
@@ -92,7 +92,7 @@ internal sealed class JumpHostHandler : DelegatingHandler
         }
         finally
         {
-            _ = _one.Release();
+            _ = _gate.Release();
         }
     }
 }

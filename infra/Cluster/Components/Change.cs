@@ -10,10 +10,10 @@ namespace MySqlHa.Infra.Components;
 /// </summary>
 internal static class Change
 {
-    /// <param name="what">A change to any of these values replaces the resource.</param>
-    public static Local.Command Of(string name, Resource parent, params object[] what) => new(
+    /// <param name="triggers">A change to any of these values replaces the resource.</param>
+    public static Local.Command Of(string name, Resource parent, params object[] triggers) => new(
         $"{name}-change",
         // No command: there is nothing to run.
-        new Local.CommandArgs { Triggers = what, Logging = Local.Logging.None, AddPreviousOutputInEnv = false },
+        new Local.CommandArgs { Triggers = triggers, Logging = Local.Logging.None, AddPreviousOutputInEnv = false },
         new CustomResourceOptions { Parent = parent });
 }

@@ -57,7 +57,7 @@ internal sealed class Cluster
         if (backupKey is not null)
         {
             installations.ForEach(installation => installation.PutBackupKey(backupKey.Now));
-            backups?.Keep(backupKey.Now);
+            backups?.StoreKey(backupKey.Now);
             Log.Info(
                 backups is null
                     ? "a restore needs the backup key, and `pulumi destroy` deletes it: keep the secret output backupKey somewhere else"
@@ -81,13 +81,13 @@ internal sealed class Cluster
         var leader = Leader(census, plan, machines, rollout);
         LeaderIp = leader.Apply(node => node.Address);
         LeaderPrivateIp = leader.Apply(node => node.PrivateIp);
-        CensusUrl = leader.Apply(node => node == Nobody ? "" : $"{Commands.Scheme(plan.Settings)}://{node.Address}:{Ports.Http}/census");
+        CensusUrl = leader.Apply(node => node == NoNode ? "" : $"{Commands.Scheme(plan.Settings)}://{node.Address}:{Ports.Http}/census");
         NodeIps = Output.All(machines.Select(machine => machine.Address));
         SshCommands = NodeIps.Apply(ips => ips.Select(ip => Commands.Ssh(plan.Settings, ip)).ToImmutableArray());
         WriterEndpoint = balancer?.WriterEndpoint ?? Output.Create("");
         ReaderEndpoint = balancer?.ReaderEndpoint ?? Output.Create("");
-        MysqlCommand = leader.Apply(node => node == Nobody ? "" : Commands.Mysql(plan.Settings, node));
-        MysqlUpdate = rollout.NewerMysql.Apply(Told);
+        MysqlCommand = leader.Apply(node => node == NoNode ? "" : Commands.Mysql(plan.Settings, node));
+        MysqlUpdate = rollout.NewerMysql.Apply(WarnIfAny);
         ClientUser = Output.Create(plan.Settings.ClientUser);
         AdminPassword = rollout.Password;
         CaCertificate = Output.Unsecret(ringKey.Now.Apply(RingAuthority.Of));
@@ -129,10 +129,10 @@ internal sealed class Cluster
 
     public Output<string> MonthlyCost { get; }
 
-    private static CensusNode Nobody { get; } = new("", "", "");
+    private static CensusNode NoNode { get; } = new("", "", "");
 
     /// <summary>Logs the text as a warning, because a preview does not show outputs.</summary>
-    private static string Told(string text)
+    private static string WarnIfAny(string text)
     {
         if (text.Length > 0)
         {
@@ -147,7 +147,7 @@ internal sealed class Cluster
     {
         if (Deployment.Instance.IsDryRun)
         {
-            return OutputUtilities.CreateUnknown(Nobody);
+            return OutputUtilities.CreateUnknown(NoNode);
         }
 
         var timeout = TimeSpan.FromSeconds(plan.Settings.WaitSeconds);
@@ -159,7 +159,7 @@ internal sealed class Cluster
             }
             catch (NoLeaderException e)
             {
-                return (Node: Nobody, Why: (NoLeaderException?)e);
+                return (Node: NoNode, Why: (NoLeaderException?)e);
             }
         });
         // Throw in a separate output: every output derived from a failed one would report the error again.

@@ -25,7 +25,7 @@ public sealed class ClusterNetwork : ComponentResource
         }
         else
         {
-            (VpcId, var routes) = Make(name, plan);
+            (VpcId, var routes) = CreateVpc(name, plan);
             MakeSubnets(name, plan, routes);
         }
 
@@ -37,7 +37,7 @@ public sealed class ClusterNetwork : ComponentResource
     public Output<string> SubnetIn(string zone) => _subnets[zone];
 
     /// <summary>Creates a VPC with an internet gateway.</summary>
-    private (Output<string> Vpc, Output<string> Routes) Make(string name, ClusterPlan plan)
+    private (Output<string> Vpc, Output<string> Routes) CreateVpc(string name, ClusterPlan plan)
     {
         var child = new CustomResourceOptions { Parent = this };
         var vpc = new Aws.Ec2.Vpc(plan.Resource($"{name}-vpc"), new Aws.Ec2.VpcArgs

@@ -28,7 +28,7 @@ internal sealed class OwnBackups : ComponentResource
         {
             BucketName = id.Apply(text => $"mysql-{plan.Settings.Group}-backups-{Release.Hash(text)}"),
             Tags = Tags.Of(plan, name),
-        }, Kept(unchanged: "bucket"));
+        }, Retained(unchanged: "bucket"));
         Resource[] before = [.. Secured(), .. plan.Settings.Existing.InstanceProfile is null ? Role() : []];
         Address = Output.All(before.OfType<CustomResource>().Select(resource => resource.Id).Append(_bucket.Id))
             .Apply(ids => $"s3://{ids[^1]}");
@@ -52,24 +52,24 @@ internal sealed class OwnBackups : ComponentResource
 
     /// <summary>Stores the key in Secrets Manager, because the stack's state is deleted with the stack.</summary>
     /// <param name="key">Secret.</param>
-    public void Keep(Output<string> key)
+    public void StoreKey(Output<string> key)
     {
         var secret = new Aws.SecretsManager.Secret(_plan.Resource($"{_name}-key"), new Aws.SecretsManager.SecretArgs
         {
             Name = _bucket.Id.Apply(SecretOf),
             Description = "Opens the backups of a MySQL cluster. Without it they are lost.",
             Tags = Tags.Of(_plan, _name),
-        }, Kept(unchanged: "name"));
+        }, Retained(unchanged: "name"));
         _ = new Aws.SecretsManager.SecretVersion(
             _plan.Resource($"{_name}-key-text"),
             new Aws.SecretsManager.SecretVersionArgs { SecretId = secret.Id, SecretString = key },
-            Kept());
+            Retained());
     }
 
     private static string SecretOf(string bucket) => $"mysqlha/{bucket}";
 
     /// <param name="after">S3 refuses two changes of one bucket at a time.</param>
-    private CustomResourceOptions Kept(Resource? after = null, string? unchanged = null) => new()
+    private CustomResourceOptions Retained(Resource? after = null, string? unchanged = null) => new()
     {
         Parent = this,
         RetainOnDelete = true,
@@ -84,7 +84,7 @@ internal sealed class OwnBackups : ComponentResource
         {
             Bucket = _bucket.Id,
             VersioningConfiguration = new Aws.S3.Inputs.BucketVersioningVersioningConfigurationArgs { Status = "Enabled" },
-        }, Kept());
+        }, Retained());
         yield return versions;
         yield return new Aws.S3.BucketServerSideEncryptionConfiguration(
             Name("encryption"),
@@ -102,7 +102,7 @@ internal sealed class OwnBackups : ComponentResource
                             },
                     },
                 },
-            }, Kept());
+            }, Retained());
         var closed = new Aws.S3.BucketPublicAccessBlock(Name("closed"), new Aws.S3.BucketPublicAccessBlockArgs
         {
             Bucket = _bucket.Id,
@@ -110,13 +110,13 @@ internal sealed class OwnBackups : ComponentResource
             BlockPublicPolicy = true,
             IgnorePublicAcls = true,
             RestrictPublicBuckets = true,
-        }, Kept());
+        }, Retained());
         yield return closed;
         yield return new Aws.S3.BucketPolicy(Name("policy"), new Aws.S3.BucketPolicyArgs
         {
             Bucket = _bucket.Id,
             Policy = _bucket.Arn.Apply(arn => BackupRights.OfBucket(arn, _plan.Settings.Existing.InstanceRole)),
-        }, Kept(after: closed));
+        }, Retained(after: closed));
         yield return new Aws.S3.BucketLifecycleConfiguration(Name("cleaning"), new Aws.S3.BucketLifecycleConfigurationArgs
         {
             Bucket = _bucket.Id,
@@ -134,7 +134,7 @@ internal sealed class OwnBackups : ComponentResource
                         new Aws.S3.Inputs.BucketLifecycleConfigurationRuleAbortIncompleteMultipartUploadArgs { DaysAfterInitiation = 7 },
                 },
             },
-        }, Kept(after: versions));
+        }, Retained(after: versions));
     }
 
     private IEnumerable<Resource> Role()

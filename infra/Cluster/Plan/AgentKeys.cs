@@ -14,7 +14,7 @@ internal static partial class AgentKeys
     private const string Allowed =
         "use hooks, log-level, proxy (max-connections, threads, max-lag), telemetry, webhooks or api (read, tls, tokens)";
 
-    private static readonly string[] Handed = ["api", "hooks", "log-level", "proxy", "telemetry", "webhooks"];
+    private static readonly string[] PassedThrough = ["api", "hooks", "log-level", "proxy", "telemetry", "webhooks"];
 
     // The allowed subkeys. The others are set by the stack, or refer to files that it does not install.
     private static readonly Dictionary<string, string[]> Parts = new()
@@ -42,7 +42,7 @@ internal static partial class AgentKeys
             var of = parts is not null && property.Value.ValueKind == JsonValueKind.Object
                 ? property.Value.EnumerateObject().Select(p => p.Name).FirstOrDefault(name => !parts.Contains(name))
                 : null;
-            if (!Handed.Contains(property.Name) || (parts is not null && property.Value.ValueKind != JsonValueKind.Object))
+            if (!PassedThrough.Contains(property.Name) || (parts is not null && property.Value.ValueKind != JsonValueKind.Object))
             {
                 read.Refuse($"{Key}.{property.Name}", "is not supported", Allowed);
             }
@@ -50,7 +50,7 @@ internal static partial class AgentKeys
             {
                 read.Refuse($"{Key}.{property.Name}.{of}", "is not supported", Allowed);
             }
-            else if (property.Name != "api" || property.Value.EnumerateObject().All(one => IsOfApi(read, one)))
+            else if (property.Name != "api" || property.Value.EnumerateObject().All(one => CheckApiKey(read, one)))
             {
                 var value = property.Name == "api" ? WithTokensPath(property.Value) : JsonSerializer.Serialize(property.Value, Plain);
                 lines[property.Name] = $"{property.Name}: {YamlLine.Of(value)}";
@@ -82,7 +82,7 @@ internal static partial class AgentKeys
             {
                 read.Refuse(name, $"'{node.Value.GetRawText()}'", "use a mapping of tags, like {\"nofailover\": true}");
             }
-            else if (node.Value.EnumerateObject().Count(tag => IsGood(read, name, tag)) is var good && good > 0)
+            else if (node.Value.EnumerateObject().Count(tag => CheckTag(read, name, tag)) is var good && good > 0)
             {
                 lines[node.Name] = $"tags: {YamlLine.Of(JsonSerializer.Serialize(node.Value, Plain))}";
             }
@@ -109,13 +109,13 @@ internal static partial class AgentKeys
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63} (admin|read) sha256:[0-9a-f]{64}\z")]
     private static partial Regex TokenLine();
 
-    private static bool IsOfApi(ValueReader read, JsonProperty one) => one.Name == "tokens"
+    private static bool CheckApiKey(ValueReader read, JsonProperty one) => one.Name == "tokens"
         ? AreTokens(one.Value) || Refused(
             read, "agent.api.tokens", "is invalid", "use a list of the lines that 'mysqlha token new' prints")
         : (one.Value.ValueKind == JsonValueKind.String && OfApi[one.Name].Contains(one.Value.GetString()))
         || Refused(read, $"agent.api.{one.Name}", "is invalid", $"use {string.Join(" or ", OfApi[one.Name])}");
 
-    private static bool IsGood(ValueReader read, string node, JsonProperty tag)
+    private static bool CheckTag(ValueReader read, string node, JsonProperty tag)
     {
         var (name, value) = ($"{node}.{tag.Name}", tag.Value);
         if (tag.Name == "priority")

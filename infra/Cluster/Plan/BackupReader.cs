@@ -63,9 +63,9 @@ internal static partial class BackupReader
         }
 
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size)
-            || size is < LeastScratchGb or > SettingsReader.MostDataGb)
+            || size is < LeastScratchGb or > SettingsReader.MaxDataGb)
         {
-            read.Refuse($"{Key}.{Scratch}", $"'{text}'", $"use a whole number from {LeastScratchGb} to {SettingsReader.MostDataGb}");
+            read.Refuse($"{Key}.{Scratch}", $"'{text}'", $"use a whole number from {LeastScratchGb} to {SettingsReader.MaxDataGb}");
         }
 
         values["scratch"] = Paths.Scratch;

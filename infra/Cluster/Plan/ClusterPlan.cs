@@ -67,7 +67,7 @@ public sealed record ClusterPlan
 
     /// <summary>A copy of the plan in which the machines keep these instance types.</summary>
     /// <param name="types">By the machines' names in AWS.</param>
-    public ClusterPlan Keeping(IReadOnlyDictionary<string, string> types) =>
+    public ClusterPlan WithTypes(IReadOnlyDictionary<string, string> types) =>
         new(Settings, Subnets, [.. Nodes.Select(node => node with { KeepsType = TypeOf(node, types) })]);
 
     /// <summary>Matches by suffix, because the name prefix may have changed.</summary>

@@ -11,8 +11,8 @@ internal static partial class ExistingReader
         "securityGroupIds", "instanceProfile", "placementGroup", "tenancy", "resourceTags", "namePrefix", "owner",
     ];
 
-    private static readonly string[] OfJumpHost = ["jumpHostKey", "jumpHostPrivateKey"];
-    private static readonly string[] SaidBySubnets = ["network", "zones"];
+    private static readonly string[] JumpHostKeys = ["jumpHostKey", "jumpHostPrivateKey"];
+    private static readonly string[] ImpliedBySubnets = ["network", "zones"];
 
     /// <summary>Adds the values of these keys to the settings.</summary>
     public static Settings Read(ValueReader read, Settings settings)
@@ -53,7 +53,7 @@ internal static partial class ExistingReader
         }
 
         var key = read.Optional("jumpHostKey", HostKeyPattern(), "a public key like ssh-ed25519 AAAA…, without a leading host name");
-        foreach (var part in OfJumpHost.Where(part => read.Has(part) && !read.Has("jumpHost")))
+        foreach (var part in JumpHostKeys.Where(part => read.Has(part) && !read.Has("jumpHost")))
         {
             read.Refuse(part, "is given without jumpHost", "set both or neither");
         }
@@ -77,7 +77,7 @@ internal static partial class ExistingReader
         var existing = settings.Existing;
         if (existing.SubnetIds.Count > 0)
         {
-            foreach (var key in SaidBySubnets.Where(read.Has))
+            foreach (var key in ImpliedBySubnets.Where(read.Has))
             {
                 read.Refuse(key, $"'{read.Raw(key)}'", "subnetIds already determines this: remove one of the two keys");
             }

@@ -84,31 +84,31 @@ public static class MadeVolumes
 
     /// <summary>Returns one sentence per conflict between the settings and the volumes.</summary>
     /// <param name="made">This stack's volumes.</param>
-    public static IReadOnlyList<string> Against(Settings settings, IReadOnlyList<MadeVolume> made)
+    public static IReadOnlyList<string> Check(Settings settings, IReadOnlyList<MadeVolume> made)
     {
         var data = made.Where(volume => volume.Node is not null).OrderBy(volume => volume.Node, StringComparer.Ordinal).ToList();
         var planned = data.Where(volume => int.Parse(volume.Node![4..], CultureInfo.InvariantCulture) <= settings.Nodes).ToList();
         return
         [
-            .. Kept(data, GroupTag, $"mysql.{settings.Group}", "group", "a cluster cannot be renamed"),
-            .. Kept(
+            .. CheckUnchanged(data, GroupTag, $"mysql.{settings.Group}", "group", "a cluster cannot be renamed"),
+            .. CheckUnchanged(
                 data, NetworkTag, NetworkOf(settings).Value, NetworkOf(settings).Key, "machines cannot move to another network"),
-            .. Keys(settings, planned),
-            .. Kept(
+            .. CheckKmsKey(settings, planned),
+            .. CheckUnchanged(
                 data, ArchitectureTag, settings.Architecture.Name, "architecture",
                 "its machines cannot be changed one by one to another architecture"),
-            .. Kept(data, ClientUserTag, settings.ClientUser, "clientUser", "that account is created once, with the cluster"),
-            .. Zones(settings, planned),
-            .. Sizes(settings, planned),
-            .. One(settings, [.. data.Except(planned)]),
+            .. CheckUnchanged(data, ClientUserTag, settings.ClientUser, "clientUser", "that account is created once, with the cluster"),
+            .. CheckZones(settings, planned),
+            .. CheckSizes(settings, planned),
+            .. CheckSingleNode(settings, [.. data.Except(planned)]),
         ];
     }
 
     /// <summary>The same check for scratch volumes.</summary>
-    public static IEnumerable<string> AgainstScratch(Settings settings, IEnumerable<MadeVolume> scratch) => scratch
+    public static IEnumerable<string> CheckScratch(Settings settings, IEnumerable<MadeVolume> scratch) => scratch
         .Where(volume => volume.Gb > settings.Backup?.ScratchGb).OrderByDescending(volume => volume.Gb).Take(1).Select(volume =>
             $"backup.scratchGb '{settings.Backup!.ScratchGb}': {volume.Name} ({volume.Id}) has {volume.Gb} GiB, and an EBS volume can "
-            + $"grow, not shrink: use a whole number from {volume.Gb} to {SettingsReader.MostDataGb}, or first deploy without the key");
+            + $"grow, not shrink: use a whole number from {volume.Gb} to {SettingsReader.MaxDataGb}, or first deploy without the key");
 
     /// <summary>The configuration key and value that identify the machines' network.</summary>
     private static (string Key, string Value) NetworkOf(Settings settings) => settings.Existing switch
@@ -118,14 +118,14 @@ public static class MadeVolumes
         _ => ("network", settings.Network.ToString()),
     };
 
-    private static IEnumerable<string> Keys(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
+    private static IEnumerable<string> CheckKmsKey(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
         .Where(volume => settings.Existing.KmsKeyId is { } key && volume.Key.Length > 0 && volume.Key != key)
         .Take(1).Select(volume =>
             $"kmsKeyId '{settings.Existing.KmsKeyId}': the data of {volume.Node} ({volume.Id}) is encrypted with {volume.Key}, and a "
             + "volume keeps its key: set kmsKeyId to it; for another key create a second stack");
 
     /// <param name="value">The configured value.</param>
-    private static IEnumerable<string> Kept(IReadOnlyList<MadeVolume> data, string tag, string value, string key, string why)
+    private static IEnumerable<string> CheckUnchanged(IReadOnlyList<MadeVolume> data, string tag, string value, string key, string why)
     {
         string Short(string text) => key == "group" && text.StartsWith("mysql.", StringComparison.Ordinal) ? text["mysql.".Length..] : text;
         return data.Where(volume => volume.Tags.TryGetValue(tag, out var made) && made != value).Take(1).Select(volume =>
@@ -133,7 +133,7 @@ public static class MadeVolumes
             + $"use {Short(volume.Tags[tag])}, or create another stack, or run `pulumi destroy` first if there is no data yet");
     }
 
-    private static IEnumerable<string> Zones(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
+    private static IEnumerable<string> CheckZones(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
         .Where(volume => volume.Zone.Length > 0 && !settings.Zones.Contains(volume.Zone))
         .GroupBy(volume => volume.Zone)
         .Select(zone =>
@@ -146,13 +146,13 @@ public static class MadeVolumes
                 + " with a copy of the others' data";
         });
 
-    private static IEnumerable<string> Sizes(Settings settings, IReadOnlyList<MadeVolume> planned)
+    private static IEnumerable<string> CheckSizes(Settings settings, IReadOnlyList<MadeVolume> planned)
     {
         var largest = planned.MaxBy(volume => volume.Gb);
         if (largest is not null && largest.Gb > settings.DataGb)
         {
             yield return $"dataGb '{settings.DataGb}': {largest.Name} ({largest.Id}) has {largest.Gb} GiB, and an EBS volume "
-                + $"can grow, not shrink: use a whole number from {largest.Gb} to {SettingsReader.MostDataGb}";
+                + $"can grow, not shrink: use a whole number from {largest.Gb} to {SettingsReader.MaxDataGb}";
         }
 
         var root = planned.Select(v => int.TryParse(v.Tags.GetValueOrDefault(RootTag), CultureInfo.InvariantCulture, out var gb) ? gb : 0)
@@ -160,11 +160,11 @@ public static class MadeVolumes
         if (root > settings.RootGb)
         {
             yield return $"rootGb '{settings.RootGb}': the machines' disks have {root} GiB, and can grow, not shrink: "
-                + $"use a whole number from {root} to {SettingsReader.MostRootGb}";
+                + $"use a whole number from {root} to {SettingsReader.MaxRootGb}";
         }
     }
 
-    private static IEnumerable<string> One(Settings settings, IReadOnlyList<MadeVolume> others)
+    private static IEnumerable<string> CheckSingleNode(Settings settings, IReadOnlyList<MadeVolume> others)
     {
         if (settings.Nodes == 1 && others.Count > 0)
         {

@@ -49,8 +49,8 @@ internal static class MonthlyCost
             parts.Add(("load balancer", Balancer * Hours));
         }
 
-        var told = parts.Where(part => part.Price > 0).Select(part => $"{part.What} {Round(part.Price)}");
-        var sum = $"about {Round(parts.Sum(part => part.Price))} USD ({string.Join(", ", told)})";
+        var items = parts.Where(part => part.Price > 0).Select(part => $"{part.What} {Round(part.Price)}");
+        var sum = $"about {Round(parts.Sum(part => part.Price))} USD ({string.Join(", ", items)})";
         var unknown = machine is null ? $" and {nodes} x {settings.InstanceType}, whose price is not known here" : "";
         var elsewhere = settings.Region == Region ? "" : $", which are not those of {settings.Region}";
         return $"{sum}{unknown}; at list prices of {Region} in {Day}{elsewhere}; "

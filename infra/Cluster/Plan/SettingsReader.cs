@@ -16,13 +16,13 @@ public static partial class SettingsReader
     ];
 
     /// <summary>The maximum size of a gp3 volume, in GiB.</summary>
-    public const int MostDataGb = 16384;
+    public const int MaxDataGb = 16384;
 
-    public const int MostRootGb = 1024;
+    public const int MaxRootGb = 1024;
 
-    private static readonly string[] Doors = ["sshFrom", "censusFrom", "ringFrom", "clientsFrom"];
+    private static readonly string[] AccessKeys = ["sshFrom", "censusFrom", "ringFrom", "clientsFrom"];
 
-    private static readonly string[] OfAgentYaml = ["agent", "mysqlSettings", "tags", "backup"];
+    private static readonly string[] AgentYamlKeys = ["agent", "mysqlSettings", "tags", "backup"];
 
     private static readonly IReadOnlyList<Cidr> Everyone = [Cidr.Everywhere];
 
@@ -45,9 +45,9 @@ public static partial class SettingsReader
             read.Refuse(key, "contains characters that are not UTF-8", "save the text as UTF-8");
         }
 
-        var given = Given(read, stackName, read.Required("aws:region", region, RegionPattern(), "a region like eu-central-1"));
+        var given = ReadAll(read, stackName, read.Required("aws:region", region, RegionPattern(), "a region like eu-central-1"));
         CheckRelations(read, given);
-        given = given with { AgentYamlIsSecret = OfAgentYaml.Any(hidden.Contains) };
+        given = given with { AgentYamlIsSecret = AgentYamlKeys.Any(hidden.Contains) };
         return read.Problems.Count == 0 ? given : throw new PlanException(read.Problems);
     }
 
@@ -74,7 +74,7 @@ public static partial class SettingsReader
     /// <summary>A stack is for production if its name says so: <c>production</c>, <c>prod</c>, <c>shop-prod-eu</c>.</summary>
     public static bool IsProduction(string stackName) => ProductionPattern().IsMatch(stackName);
 
-    private static Settings Given(ValueReader read, string stackName, string region)
+    private static Settings ReadAll(ValueReader read, string stackName, string region)
     {
         var nodes = int.Parse(read.Text("nodes", NodesPattern(), "1, or a whole number from 3 to 9", "3"), CultureInfo.InvariantCulture);
         var architecture = read.Named("architecture", Architecture.Named, "arm64 or x64", Architecture.Arm64);
@@ -93,8 +93,8 @@ public static partial class SettingsReader
             Architecture = architecture,
             InstanceType = read.Named("instanceType", text => InstanceTypeName.ArchitectureOf(text) is null ? null : text,
                 "an EC2 instance type like m7g.large", architecture.DefaultInstanceType),
-            RootGb = read.Number("rootGb", 8, MostRootGb, 16),
-            DataGb = read.Number("dataGb", 10, MostDataGb, 100),
+            RootGb = read.Number("rootGb", 8, MaxRootGb, 16),
+            DataGb = read.Number("dataGb", 10, MaxDataGb, 100),
             SshFrom = read.Ranges("sshFrom", Everyone),
             CensusFrom = read.Ranges("censusFrom", Everyone),
             RingFrom = read.Ranges("ringFrom", []),
@@ -222,7 +222,7 @@ public static partial class SettingsReader
     }
 
     private static IReadOnlyDictionary<string, IReadOnlyList<string>> GroupsFrom(ValueReader read) =>
-        Doors.Select(key => (Key: key, Groups: read.Groups(key)))
+        AccessKeys.Select(key => (Key: key, Groups: read.Groups(key)))
             .Where(from => from.Groups.Count > 0).ToDictionary(from => from.Key, from => from.Groups);
 
     private static IReadOnlyList<string> ZonesOf(string region) =>

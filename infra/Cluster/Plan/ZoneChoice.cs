@@ -21,7 +21,7 @@ internal static class ZoneChoice
     }
 
     /// <summary>Returns one sentence per problem.</summary>
-    public static IEnumerable<string> Against(Settings settings, IReadOnlyList<string>? offered)
+    public static IEnumerable<string> Check(Settings settings, IReadOnlyList<string>? offered)
     {
         var (type, region) = (settings.InstanceType, settings.Region);
         if (offered is { Count: 0 })
@@ -37,7 +37,7 @@ internal static class ZoneChoice
     }
 
     /// <summary>Checks the zones of the planned nodes. A zone without nodes need not offer the type.</summary>
-    public static IEnumerable<string> Against(ClusterPlan plan, IReadOnlyList<string>? offered)
+    public static IEnumerable<string> Check(ClusterPlan plan, IReadOnlyList<string>? offered)
     {
         var type = plan.Settings.InstanceType;
         return plan.Nodes.Where(node => offered is { Count: > 0 } && !offered.Contains(node.Zone)).GroupBy(node => node.Zone).Select(zone =>

@@ -37,16 +37,16 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         List<string> problems =
         [
             .. existing.Problems,
-            .. MadeVolumes.Against(settings, found.Volumes),
-            .. MadeVolumes.AgainstScratch(settings, scratch),
-            .. ZoneChoice.Against(settings, offered),
-            .. await Quotas.AgainstAsync(settings, found, questions),
+            .. MadeVolumes.Check(settings, found.Volumes),
+            .. MadeVolumes.CheckScratch(settings, scratch),
+            .. ZoneChoice.Check(settings, offered),
+            .. await Quotas.CheckAsync(settings, found, questions),
         ];
         ClusterPlan? plan = null;
         try
         {
             plan = settings.Zones.Count == 0 ? null : ClusterPlan.Of(settings, found);
-            problems.AddRange(plan is null ? [] : ZoneChoice.Against(plan, offered));
+            problems.AddRange(plan is null ? [] : ZoneChoice.Check(plan, offered));
         }
         catch (PlanException e)
         {
@@ -65,7 +65,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         }
 
         await Balancers.CheckAsync(plan!, questions);
-        plan = found.Volumes.Count > 1 ? plan!.Keeping(await MachineTypes.KeptAsync(settings, questions, census)) : plan;
+        plan = found.Volumes.Count > 1 ? plan!.WithTypes(await MachineTypes.KeptAsync(settings, questions, census)) : plan;
         return new AwsSurvey(plan!, made!, questions.Warnings) { HasScratch = scratch.Count > 0 };
     }
 
@@ -111,7 +111,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         var made = all.Where(volume => volume.IsScratch).ToList();
         foreach (var ofNode in all.Where(volume => volume.Node is not null).GroupBy(volume => volume.Node))
         {
-            made.Add(ofNode.Count() == 1 ? ofNode.Single() : await OneOfAsync(settings, [.. ofNode], questions));
+            made.Add(ofNode.Count() == 1 ? ofNode.Single() : await PickVolumeAsync(settings, [.. ofNode], questions));
         }
 
         return made;
@@ -134,7 +134,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
     /// <summary>
     /// Picks one of a node's volumes. The others were left by killed runs, or belong to a first-release stack with the same short name.
     /// </summary>
-    private static async Task<MadeVolume> OneOfAsync(
+    private static async Task<MadeVolume> PickVolumeAsync(
         Settings settings, IReadOnlyList<MadeVolume> ofNode, Questions questions)
     {
         var own = ofNode.Where(volume => volume.Tags.GetValueOrDefault(Tags.Stack) == Tags.Owner(settings)).ToList();

@@ -25,10 +25,10 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
         }
         else if (existing.VpcId is not null)
         {
-            await RangeAsync(settings, found, questions, problems);
+            await CheckRangeAsync(settings, found, questions, problems);
         }
 
-        await GroupsAsync(settings, questions, problems);
+        await CheckGroupsAsync(settings, questions, problems);
         return new ExistingSurvey(settings, [.. subnets.Select(subnet => subnet.Planned)], problems);
     }
 
@@ -65,7 +65,7 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
     }
 
     /// <summary>Checks that the range for new subnets is a free part of the existing VPC.</summary>
-    private static async Task RangeAsync(Settings settings, Found found, Questions questions, List<string> problems)
+    private static async Task CheckRangeAsync(Settings settings, Found found, Questions questions, List<string> problems)
     {
         var vpc = settings.Existing.VpcId!;
         var network = await questions.AskAsync(
@@ -102,7 +102,7 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
 
     private static bool Overlap(Cidr one, string other) => Cidr.Parse(other) is { } range && (one.Contains(range) || range.Contains(one));
 
-    private static async Task GroupsAsync(Settings settings, Questions questions, List<string> problems)
+    private static async Task CheckGroupsAsync(Settings settings, Questions questions, List<string> problems)
     {
         foreach (var id in settings.Existing.SecurityGroupIds)
         {

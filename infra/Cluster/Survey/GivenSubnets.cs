@@ -21,7 +21,7 @@ internal static class GivenSubnets
         }
 
         var wanted = settings.Nodes - found.Volumes.Count(volume => volume.Address is not null);
-        var all = await Task.WhenAll(ids.Select(id => questions.AskAsync($"the subnet {id}", () => OneAsync(id, wanted, questions))));
+        var all = await Task.WhenAll(ids.Select(id => questions.AskAsync($"the subnet {id}", () => LookUpAsync(id, wanted, questions))));
         List<GivenSubnet> subnets = [.. all.OfType<GivenSubnet>()];
         if (subnets.Count < ids.Count)
         {
@@ -29,18 +29,18 @@ internal static class GivenSubnets
         }
 
         Check(settings, subnets, problems);
-        var ways = await Task.WhenAll(subnets.Select(subnet => WayAsync(settings, subnet, questions)));
-        problems.AddRange(ways.OfType<string>());
+        var egressProblems = await Task.WhenAll(subnets.Select(subnet => CheckEgressAsync(settings, subnet, questions)));
+        problems.AddRange(egressProblems.OfType<string>());
         return subnets;
     }
 
-    private static async Task<GivenSubnet> OneAsync(string id, int wanted, Questions questions)
+    private static async Task<GivenSubnet> LookUpAsync(string id, int wanted, Questions questions)
     {
         var subnet = await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, questions.Options);
         var planned = new PlannedSubnet(subnet.AvailabilityZone, subnet.CidrBlock)
         {
             Id = id,
-            Free = wanted > 0 ? await FreeAsync(id, Cidr.Parse(subnet.CidrBlock)!.Value, wanted, questions) : [],
+            Free = wanted > 0 ? await FindFreeAsync(id, Cidr.Parse(subnet.CidrBlock)!.Value, wanted, questions) : [],
         };
         return new GivenSubnet(planned, subnet.VpcId);
     }
@@ -48,7 +48,7 @@ internal static class GivenSubnets
     /// <summary>
     /// Searches downwards from the last address, to avoid manually assigned addresses. A node keeps its address in a tag of its volume.
     /// </summary>
-    private static async Task<IReadOnlyList<string>> FreeAsync(string id, Cidr range, int wanted, Questions questions)
+    private static async Task<IReadOnlyList<string>> FindFreeAsync(string id, Cidr range, int wanted, Questions questions)
     {
         var free = new List<string>();
         // The last address of a subnet, and its first four, are AWS' own.
@@ -90,7 +90,7 @@ internal static class GivenSubnets
     }
 
     /// <summary>Returns why the machines would have no internet access; null if they have, or if the look-up fails.</summary>
-    private static async Task<string?> WayAsync(Settings settings, GivenSubnet subnet, Questions questions)
+    private static async Task<string?> CheckEgressAsync(Settings settings, GivenSubnet subnet, Questions questions)
     {
         var id = subnet.Planned.Id!;
         var table = await questions.TryAsync($"the routes of {id}", () => RoutesAsync(id, subnet.VpcId, questions));
@@ -99,15 +99,15 @@ internal static class GivenSubnets
             return null;
         }
 
-        var way = table.Routes.OrEmpty().FirstOrDefault(route => route.CidrBlock == Cidr.Everywhere.ToString());
-        var isPublic = way?.GatewayId?.StartsWith("igw-", StringComparison.Ordinal) == true;
-        if (way is null && settings.Image is not null)
+        var egress = table.Routes.OrEmpty().FirstOrDefault(route => route.CidrBlock == Cidr.Everywhere.ToString());
+        var isPublic = egress?.GatewayId?.StartsWith("igw-", StringComparison.Ordinal) == true;
+        if (egress is null && settings.Image is not null)
         {
             questions.Warn($"{id} has no route to 0.0.0.0/0: MySQL's packages must be in {settings.Image}, or in a reachable archive");
             return null;
         }
 
-        return way is null
+        return egress is null
             ? $"subnetIds '{id}': its route table {table.RouteTableId} has no route to 0.0.0.0/0, and the machines fetch MySQL's packages: "
                 + "use a subnet with a NAT gateway, or an image that contains the packages"
             : isPublic == settings.PublicAddresses ? null

@@ -33,12 +33,12 @@ internal static class MachineTypes
         }
 
         var running = machines.Where(m => m.InstanceState == "running").ToList();
-        var unwell = await census.UnwellAsync(
+        var unhealthy = await census.UnhealthyAsync(
             [.. running.Select(m => new CensusNode(NameOf(m), settings.PublicAddresses ? m.PublicIp : m.PrivateIp, m.PrivateIp))]);
         List<string> wrong =
         [
             .. machines.Except(running).Select(m => $"{NameOf(m)} is {m.InstanceState}"),
-            .. unwell.Select(n => $"{n.Name} is unhealthy"),
+            .. unhealthy.Select(n => $"{n.Name} is unhealthy"),
         ];
         if (wrong.Count == 0)
         {

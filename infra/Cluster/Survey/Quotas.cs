@@ -13,7 +13,7 @@ internal static class Quotas
     private const string Processors = "L-1216C47A";
 
     /// <summary>Returns one sentence per problem. Checks only if resources remain to be created.</summary>
-    public static async Task<IReadOnlyList<string>> AgainstAsync(Settings settings, Found found, Questions questions)
+    public static async Task<IReadOnlyList<string>> CheckAsync(Settings settings, Found found, Questions questions)
     {
         var problems = await Task.WhenAll(AddressesAsync(settings, questions), ProcessorsAsync(settings, found, questions));
         return [.. problems.OfType<string>()];
@@ -34,7 +34,7 @@ internal static class Quotas
         }
 
         var all = await questions.TryAsync(What, () => CountAsync(questions, new()));
-        var most = await questions.TryAsync(What, () => MostAsync(questions, Addresses));
+        var most = await questions.TryAsync(What, () => LimitAsync(questions, Addresses));
         var others = all - own;
         return others + settings.Nodes > most
             ? $"nodes '{settings.Nodes}': each machine has an Elastic IP address, and this account may have {most} in {settings.Region}, "
@@ -55,7 +55,7 @@ internal static class Quotas
         const string What = "how many processors this account may have";
         var each = await questions.TryAsync(What, async () => (int?)(await Aws.Ec2.GetInstanceType.InvokeAsync(
             new Aws.Ec2.GetInstanceTypeArgs { InstanceType = settings.InstanceType }, questions.Options)).DefaultVcpus);
-        var most = each is null ? null : await questions.TryAsync(What, () => MostAsync(questions, Processors));
+        var most = each is null ? null : await questions.TryAsync(What, () => LimitAsync(questions, Processors));
         return settings.Nodes * each > most
             ? $"nodes '{settings.Nodes}': with {settings.InstanceType} that is {settings.Nodes * each} processors, and this account may "
                 + $"run {most} in {settings.Region}: ask AWS to raise the quota 'Running On-Demand Standard instances' first "
@@ -66,7 +66,7 @@ internal static class Quotas
     private static async Task<int?> CountAsync(Questions questions, Aws.Ec2.GetEipsArgs of) =>
         (await Aws.Ec2.GetEips.InvokeAsync(of, questions.Options)).AllocationIds.OrEmpty().Length;
 
-    private static async Task<int?> MostAsync(Questions questions, string quota)
+    private static async Task<int?> LimitAsync(Questions questions, string quota)
     {
         var asked = new Aws.ServiceQuotas.GetServiceQuotaArgs { ServiceCode = "ec2", QuotaCode = quota };
         return (int)(await Aws.ServiceQuotas.GetServiceQuota.InvokeAsync(asked, questions.Options)).Value;

@@ -73,7 +73,7 @@ internal sealed class AgentNode : IAsyncDisposable
         }
     }
 
-    public bool Runs => _agent is { HasExited: false };
+    public bool IsRunning => _agent is { HasExited: false };
 
     public int Pid => _agent!.Id;
 
@@ -120,7 +120,7 @@ internal sealed class AgentNode : IAsyncDisposable
 
     public void Start(params string[] flags)
     {
-        Assert.False(Runs, $"{Host}: its agent is already running");
+        Assert.False(IsRunning, $"{Host}: its agent is already running");
         _logStart = File.Exists(LogFile) ? new FileInfo(LogFile).Length : 0;
         var start = new ProcessStartInfo("/bin/sh");
         foreach (var word in (string[])["-c", "log=$1; shift; exec \"$@\" </dev/null >>\"$log\" 2>&1", "sh", LogFile, .. Program,
@@ -136,10 +136,10 @@ internal sealed class AgentNode : IAsyncDisposable
     public async Task<(int Code, string Printed)> RefusedAsync(params string[] flags)
     {
         Start(flags);
-        return await EndAsync(within: 20);
+        return await WaitForExitAsync(within: 20);
     }
 
-    public async Task<(int Code, string Printed)> EndAsync(double within)
+    public async Task<(int Code, string Printed)> WaitForExitAsync(double within)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(within));
         try
@@ -159,7 +159,7 @@ internal sealed class AgentNode : IAsyncDisposable
     {
         using var kill = Process.Start("kill", ["-TERM", $"{_agent!.Id}"]);
         await kill.WaitForExitAsync();
-        _ = await EndAsync(within: 20);
+        _ = await WaitForExitAsync(within: 20);
     }
 
     public Task UntilPrintedAsync(string words, double within) =>
@@ -174,7 +174,7 @@ internal sealed class AgentNode : IAsyncDisposable
             if (Stopwatch.GetElapsedTime(since).TotalSeconds > within)
             {
                 Assert.Fail(
-                    $"{Host}: not within {within} s: {what}. Its agent {(Runs ? "runs" : "has ended")} and printed:\n{Printed}");
+                    $"{Host}: not within {within} s: {what}. Its agent {(IsRunning ? "runs" : "has ended")} and printed:\n{Printed}");
             }
 
             await Task.Delay(50);
@@ -226,7 +226,7 @@ internal sealed class AgentNode : IAsyncDisposable
     /// <summary>Kills the agent at once, and mysqld and guard too.</summary>
     public async Task KillAsync()
     {
-        if (Runs)
+        if (IsRunning)
         {
             _agent!.Kill();
             await _agent.WaitForExitAsync();

@@ -4,7 +4,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Tests that start their own agents. They run after all parallel tests, because they fill disks and occupy ports.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class AgentRoom
+public sealed class AgentCollection
 {
     public const string Name = "single agents";
 }

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class ApplierPolicyTests(SandboxCluster cluster)
 {
     [Fact]

@@ -13,10 +13,10 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Backs up a cluster during a failover, and restores a new cluster to a point in time. Both are separate sandboxes, created while the
 /// shared cluster is idle.
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 {
-    private const string Kept = "127.0.0.71";
+    private const string Source = "127.0.0.71";
     private const string Restored = "127.0.0.81";
 
     /// <summary>Rows per second, shared by several clients because a single one is limited by commit latency.</summary>
@@ -32,26 +32,26 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _ = await RunAsync(Kept, "down");
-        _ = await RunAsync(Kept, "up", "--timing", Timing, "--backup", _backups);
-        _client = (await StatusAsync(Kept)).Client;
+        _ = await RunAsync(Source, "down");
+        _ = await RunAsync(Source, "up", "--timing", Timing, "--backup", _backups);
+        _client = (await StatusAsync(Source)).Client;
     }
 
     public async Task DisposeAsync()
     {
-        _ = await RunAsync(Kept, "down");
+        _ = await RunAsync(Source, "down");
         Directory.Delete(_backups, recursive: true);
     }
 
     [Fact]
-    public async Task Three_moments_around_a_lost_leader_have_exactly_the_rows_that_were_acknowledged_by_then()
+    public async Task Restores_to_three_points_around_a_failover_contain_exactly_the_acknowledged_rows()
     {
         await BeginAsync();
 
         var moments = new List<(DateTimeOffset At, int Rows)> { await WriteAsync(1, 200) };
         var before = await WriteAsync(201, 300);
         moments.Add(before);
-        _ = await RunAsync(Kept, "kill", "leader", "--machine");
+        _ = await RunAsync(Source, "kill", "leader", "--machine");
         moments.Add(await WriteAsync(301, 500));
         _ = await WriteAsync(501, 510);
         _ = await UntilAsync("all is archived", backups => backups.Until > moments[^1].At);
@@ -68,27 +68,27 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// </summary>
     [Fact]
     [Trait("Length", "long")]
-    public async Task Any_moment_has_exactly_the_rows_that_were_acknowledged_by_then()
+    public async Task A_restore_to_any_point_in_time_contains_exactly_the_acknowledged_rows()
     {
         var minutes = double.Parse(Environment.GetEnvironmentVariable("MYSQLHA_BACKUP_MINUTES") ?? "10", CultureInfo.InvariantCulture);
         await BeginAsync();
-        var blows = new Queue<(double At, string[][] Commands)>(
+        var faults = new Queue<(double At, string[][] Commands)>(
         [
             (0.2, [["kill", "leader", "--machine"]]), (0.4, [["up"], ["backup", "now"]]), (0.6, [["switchover"]]),
             (0.8, [["kill", "leader", "--mysqld"]]),
         ]);
-        var (clock, moments, rows, striking) = (Stopwatch.StartNew(), new List<(DateTimeOffset At, int Rows)>(), 0, Task.CompletedTask);
-        while (clock.Elapsed.TotalMinutes < minutes || blows.Count > 0 || !striking.IsCompleted)
+        var (clock, moments, rows, injecting) = (Stopwatch.StartNew(), new List<(DateTimeOffset At, int Rows)>(), 0, Task.CompletedTask);
+        while (clock.Elapsed.TotalMinutes < minutes || faults.Count > 0 || !injecting.IsCompleted)
         {
-            if (blows.TryPeek(out var blow) && clock.Elapsed.TotalMinutes > blow.At * minutes && striking.IsCompleted)
+            if (faults.TryPeek(out var fault) && clock.Elapsed.TotalMinutes > fault.At * minutes && injecting.IsCompleted)
             {
-                await striking;
-                _ = blows.Dequeue();
-                striking = Task.Run(async () =>
+                await injecting;
+                _ = faults.Dequeue();
+                injecting = Task.Run(async () =>
                 {
-                    foreach (var command in blow.Commands)
+                    foreach (var command in fault.Commands)
                     {
-                        await StrikeAsync(command);
+                        await InjectAsync(command);
                     }
                 });
             }
@@ -99,7 +99,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 
         var rate = rows / clock.Elapsed.TotalSeconds;
         log.WriteLine($"{rows} rows in {clock.Elapsed.TotalSeconds:0} s: {rate:0.0} a second");
-        await striking;
+        await injecting;
         _ = await UntilAsync("all is archived", backups => backups.Until > moments[^1].At);
         foreach (var (at, known) in moments.Shuffle().Take(20))
         {
@@ -123,10 +123,10 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         var away = $"{_backups}-away";
         Directory.Move(_backups, away);
         _ = await WriteAsync(51, 150);
-        var next = (await StatusAsync(Kept)).Nodes.First(n => n.Role == "follower").Address;
-        _ = await RunAsync(Kept, "reinit", next);
-        await Eventually.HoldsAsync("the cloned node follows", async () => (await StatusAsync(Kept)).Whole, seconds: 120);
-        _ = await RunAsync(Kept, "switchover", next);
+        var next = (await StatusAsync(Source)).Nodes.First(n => n.Role == "follower").Address;
+        _ = await RunAsync(Source, "reinit", next);
+        await Eventually.HoldsAsync("the cloned node follows", async () => (await StatusAsync(Source)).Whole, seconds: 120);
+        _ = await RunAsync(Source, "switchover", next);
         var last = await WriteAsync(151, 200);
         Directory.Move(away, _backups);
         _ = await UntilAsync("all is archived", backups => backups.Until > last.At);
@@ -137,7 +137,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
             _ = await SandboxCluster.DoAsync(connection, "DROP TABLE kept.notes", within: 10);
         }
 
-        _ = await RunAsync(Kept, "restore-schema", "kept", "--table", "notes", "--to", Text(last.At));
+        _ = await RunAsync(Source, "restore-schema", "kept", "--table", "notes", "--to", Text(last.At));
         await using var again = await ConnectAsync();
         var rows = await Column.ReadAsync(
             again, "SELECT COUNT(*) FROM kept_restored.notes", value => Convert.ToInt32(value, CultureInfo.InvariantCulture));
@@ -150,23 +150,23 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// </summary>
     [Fact]
     [Trait("Length", "long")]
-    public async Task What_no_log_has_any_more_is_told_and_in_a_base_copy_at_once()
+    public async Task A_gap_in_all_logs_is_reported_and_covered_by_an_immediate_base_copy()
     {
         await BeginAsync();
         _ = await WriteAsync(1, 50);
         var away = $"{_backups}-away";
         Directory.Move(_backups, away);
         _ = await WriteAsync(51, 150);
-        var nodes = (await StatusAsync(Kept)).Nodes;
+        var nodes = (await StatusAsync(Source)).Nodes;
         foreach (var node in nodes.OrderBy(n => n.Role != "follower"))
         {
             if (node.Role != "follower")
             {
-                _ = await RunAsync(Kept, "switchover", nodes.First(n => n.Role == "follower").Address);
+                _ = await RunAsync(Source, "switchover", nodes.First(n => n.Role == "follower").Address);
             }
 
-            _ = await RunAsync(Kept, "reinit", node.Address);
-            await Eventually.HoldsAsync("the cloned node follows", async () => (await StatusAsync(Kept)).Whole, seconds: 120);
+            _ = await RunAsync(Source, "reinit", node.Address);
+            await Eventually.HoldsAsync("the cloned node follows", async () => (await StatusAsync(Source)).Whole, seconds: 120);
         }
 
         Directory.Move(away, _backups);
@@ -263,12 +263,12 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// On a busy machine a command may time out waiting for a leader, or find the first comparison of backups still running. In both cases
     /// it has done nothing, and is retried.
     /// </summary>
-    private static Task StrikeAsync(string[] words) => Eventually.HoldsAsync(
+    private static Task InjectAsync(string[] words) => Eventually.HoldsAsync(
         $"./sandbox {string.Join(' ', words)} is accepted",
         async () =>
         {
             const int NoLeader = 3;
-            var (exit, output, errors) = await SandboxCluster.TryAtAsync(Kept, words, within: 600);
+            var (exit, output, errors) = await SandboxCluster.TryAtAsync(Source, words, within: 600);
             Assert.True(exit is 0 or NoLeader || errors.Contains("[backup-runs]", StringComparison.Ordinal), output + errors);
             return exit == 0;
         },
@@ -284,7 +284,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
             what,
             async () =>
             {
-                var (exit, output, _) = await SandboxCluster.TryAtAsync(Kept, ["backup", "list", "--json"], within: 60);
+                var (exit, output, _) = await SandboxCluster.TryAtAsync(Source, ["backup", "list", "--json"], within: 60);
                 backups = exit != 0 ? backups
                     : JsonSerializer.Deserialize<JsonElement>(output).GetProperty("backups")
                         .Deserialize<Backups>(JsonSerializerOptions.Web)!;

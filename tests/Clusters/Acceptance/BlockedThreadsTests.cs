@@ -7,7 +7,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Work that blocks on a disk must not starve the agent's ring and API of threads.</summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class BlockedThreadsTests : OwnAgents
 {
     private const double Timeout = 120; // on a busy machine
@@ -18,7 +18,7 @@ public sealed class BlockedThreadsTests : OwnAgents
     private static readonly string[] SmallMachine = ["env", "DOTNET_PROCESSOR_COUNT=2", "DOTNET_ThreadPool_DisableStarvationDetection=1"];
 
     [Fact]
-    public async Task A_follower_whose_proof_hangs_in_every_read_still_takes_part_in_a_switchover()
+    public async Task A_follower_whose_backup_verification_hangs_in_every_read_still_takes_part_in_a_switchover()
     {
         var (folder, key) = (Directory.CreateDirectory(Path.Combine(Home, "backups")).FullName, Path.Combine(Home, "backup.key"));
         BackupKeyFile.Create(key, new BackupKeys([BackupKey.Make()]));
@@ -33,7 +33,7 @@ public sealed class BlockedThreadsTests : OwnAgents
 
         var leader = await AgentNode.StartAsync(Nodes);
         var (next, proving) = (Nodes.First(n => n != leader), Nodes.Last(n => n != leader));
-        await DoneAsync(leader, "backup", "now", "--node", proving.Host);
+        await RunCliAsync(leader, "backup", "now", "--node", proving.Host);
         string[] Manifests() => Directory.GetFiles(folder, "manifest", SearchOption.AllDirectories);
         await proving.UntilAsync("a base copy is complete", () => Task.FromResult(Manifests().Length > 0), Timeout);
 
@@ -45,11 +45,11 @@ public sealed class BlockedThreadsTests : OwnAgents
         var pipes = parts.ConvertAll(part => File.OpenHandle(part, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite));
         try
         {
-            await DoneAsync(leader, "backup", "verify", "--node", proving.Host);
+            await RunCliAsync(leader, "backup", "verify", "--node", proving.Host);
             await proving.UntilAsync(
                 "all readers hang", () => Task.FromResult(OpenFilesOf(proving).Count(parts.Contains) == Readers), Timeout);
 
-            await DoneAsync(leader, "switchover", "--to", next.Host);
+            await RunCliAsync(leader, "switchover", "--to", next.Host);
             await proving.UntilAsync(
                 "it follows the next leader",
                 async () => await proving.LeaderAsync() == next.Host && await proving.FollowersAsync() == 2,
@@ -65,7 +65,7 @@ public sealed class BlockedThreadsTests : OwnAgents
         Directory.GetFileSystemEntries($"/proc/{node.Pid}/fd").Select(entry => new FileInfo(entry).LinkTarget ?? "");
 
     /// <summary>Repeats a command that is refused, because the node may still be busy with the step before.</summary>
-    private static Task DoneAsync(AgentNode node, params string[] words) => node.UntilAsync(
+    private static Task RunCliAsync(AgentNode node, params string[] words) => node.UntilAsync(
         $"'{string.Join(' ', words)}' is done",
         async () => (await CommandLineRun.OfAsync([.. words, "--address", node.Host, "--ring-key", node.KeyFile])).Code == 0,
         Timeout);

@@ -3,25 +3,25 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>A fault injected into a healthy cluster. Anything it kills, freezes, cuts off or breaks is repaired afterwards.</summary>
 /// <remarks>
 /// The fault matrix covers:
-/// <see cref="ProcessBlows"/>: mysqld, agent, guard or a whole node is killed, frozen or restarted; on the leader, one or both
+/// <see cref="ProcessFaults"/>: mysqld, agent, guard or a whole node is killed, frozen or restarted; on the leader, one or both
 /// followers, or all nodes; also in combination, and during a clone, a switchover or another failover.
-/// <see cref="NetworkBlows"/>: one or both directions; the ring, the data or both; a single link; flapping; packet loss.
-/// <see cref="DiskBlows"/>: full, read-only, stalled or slow.
-/// <see cref="TimeBlows"/>: wall clock jumps, and followers that lag by 30 s.
+/// <see cref="NetworkFaults"/>: one or both directions; the ring, the data or both; a single link; flapping; packet loss.
+/// <see cref="DiskFaults"/>: full, read-only, stalled or slow.
+/// <see cref="TimeFaults"/>: wall clock jumps, and followers that lag by 30 s.
 /// Not covered: stopping mysqld externally with SIGTERM or SHUTDOWN, which confirms commits that no follower has to waiting clients; and
 /// host clock drift, which the simulation covers.
 /// </remarks>
-/// <param name="Strike">Injects the fault, given the node numbers of the leader and its followers.</param>
-public sealed record Blow(string Name, Func<FaultCluster, int, int[], Task> Strike)
+/// <param name="Inject">Injects the fault, given the node numbers of the leader and its followers.</param>
+public sealed record InjectedFault(string Name, Func<FaultCluster, int, int[], Task> Inject)
 {
-    public static readonly IReadOnlyList<Blow> All =
-        [.. ProcessBlows.All, .. NetworkBlows.All, .. DiskBlows.All, .. TimeBlows.All];
+    public static readonly IReadOnlyList<InjectedFault> All =
+        [.. ProcessFaults.All, .. NetworkFaults.All, .. DiskFaults.All, .. TimeFaults.All];
 
     /// <summary>Why the fault cannot be injected on this machine, or null if it can.</summary>
-    public string? Refusal { get; init; }
+    public string? SkipReason { get; init; }
 
     /// <summary>The cluster is unavailable until the fault is repaired.</summary>
-    public bool Ends { get; init; }
+    public bool NeedsRepair { get; init; }
 
     /// <summary>The fault must not change the leader.</summary>
     public bool Harmless { get; init; }

@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Adds, replaces and removes real nodes under continuous writes.</summary>
 [Trait("Length", "long")]
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     [Fact]
@@ -21,7 +21,7 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
         {
             await SandboxCluster.RunAsync("up", "--nodes", "5");
             await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 5);
-            Say("3 to 5 nodes", began, probe);
+            Log("3 to 5 nodes", began, probe);
             await ExpectVotersAsync(5);
 
             var five = await cluster.ExpectAsync("five whole nodes", 20, s => s.Whole && s.Nodes.Count == 5);
@@ -32,13 +32,13 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
             _ = await cluster.ExpectAsync("a new node in the old one's place", 90, s => s.Whole && s.Nodes[replaced - 1].Id != old);
             await ExpectVotersAsync(5);
             await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 5);
-            Say($"node {replaced} replaced", replace, probe);
+            Log($"node {replaced} replaced", replace, probe);
             Assert.Equal(await RowsAsync(five.LeaderNumber), await RowsAsync(replaced));
 
             var shrink = Stopwatch.GetTimestamp();
             await SandboxCluster.RunAsync("up", "--nodes", "3");
             await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 5);
-            Say("5 to 3 nodes", shrink, probe);
+            Log("5 to 3 nodes", shrink, probe);
             await ExpectVotersAsync(3);
         }
         finally
@@ -72,7 +72,7 @@ public sealed class ChangingClusterTests(SandboxCluster cluster, ITestOutputHelp
 
     private async Task<long> RowsAsync(int node) => (await cluster.ReadAsync(node, "SELECT COUNT(*) FROM t.probe WHERE id <= 100"))[0];
 
-    private void Say(string what, long since, WritersProbe probe) => output.WriteLine(string.Create(
+    private void Log(string what, long since, WritersProbe probe) => output.WriteLine(string.Create(
         CultureInfo.InvariantCulture,
         $"{what}: {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s, "
             + $"longest gap in acknowledged writes {probe.LargestGap(since).TotalSeconds:0.00} s"));

@@ -8,11 +8,11 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// Clients that forget their transactions, and clients whose statements take hours, while the leader of a real cluster changes.
 /// </summary>
-[Collection(ClusterRoom.Name)]
-public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
+[Collection(ClusterCollection.Name)]
+public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
 {
     [Fact]
-    public async Task Forgotten_transactions_on_both_followers_do_not_keep_a_failover_from_happening()
+    public async Task Forgotten_transactions_on_both_followers_do_not_block_a_failover()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await MakeTableAsync(leader, "forgotten");
@@ -45,11 +45,11 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
             await SandboxCluster.RunAsync("start", $"{leader}");
         }
 
-        _ = await cluster.WholeAsync(within: 60);
+        _ = await cluster.HealthyAsync(within: 60);
     }
 
     [Fact]
-    public async Task Stalled_runs_of_mysqldump_on_both_followers_do_not_keep_a_failover_from_happening()
+    public async Task Stalled_runs_of_mysqldump_on_both_followers_do_not_block_a_failover()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await MakeTableAsync(leader, "dumped");
@@ -82,7 +82,7 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
             await SandboxCluster.RunAsync("start", $"{leader}");
         }
 
-        _ = await cluster.WholeAsync(within: 60);
+        _ = await cluster.HealthyAsync(within: 60);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
 
         _ = await SandboxCluster.DoAsync(client, "CREATE USER patient", within: 90);
         _ = await kills;
-        _ = await cluster.WholeAsync(within: 60);
+        _ = await cluster.HealthyAsync(within: 60);
         _ = await SandboxCluster.DoAsync(client, "DROP USER patient", within: 20);
         Assert.Equal(epoch, await cluster.EpochAsync(leader));
     }
@@ -123,18 +123,18 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
         }
 
         var (exit, _, errors) = await refused;
-        await cluster.ShouldAsync(exit == 4 && errors.Contains("UPDATE", StringComparison.Ordinal), $"ended with {exit}: {errors}");
-        await cluster.ShouldAsync(!running.IsCompleted, "the statement was ended");
+        await cluster.AssertAsync(exit == 4 && errors.Contains("UPDATE", StringComparison.Ordinal), $"ended with {exit}: {errors}");
+        await cluster.AssertAsync(!running.IsCompleted, "the statement was ended");
         Assert.Equal(leader, (await cluster.StatusAsync()).LeaderNumber);
 
         var forced = await MysqlhaProgram.RunAsync("switchover", "--force");
-        await cluster.ShouldAsync(forced.Exit == 0, $"forced, it ended with {forced.Exit}: {forced.Errors}");
+        await cluster.AssertAsync(forced.Exit == 0, $"forced, it ended with {forced.Exit}: {forced.Errors}");
         _ = await Record.ExceptionAsync(() => running);
         SandboxCluster.Abandon(writer);
-        Assert.NotEqual(leader, (await cluster.WholeAsync(within: 40)).LeaderNumber);
+        Assert.NotEqual(leader, (await cluster.HealthyAsync(within: 40)).LeaderNumber);
         var uptime = (await cluster.ReadAsync(
             leader, "SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Uptime'"))[0];
-        await cluster.ShouldAsync(
+        await cluster.AssertAsync(
             uptime >= Stopwatch.GetElapsedTime(began).TotalSeconds - 5, $"the old leader's mysqld was restarted {uptime} s ago");
     }
 
@@ -155,9 +155,9 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
 
         await UntilAsync("a dry run names it", async () => await MysqlhaProgram.RunAsync("switchover", "--dry-run") is (0, var said, _)
             && said.Contains($"would take over {Named}", StringComparison.Ordinal));
-        await SaysAsync(4, Named, "switchover", "--wait", "1s");
-        _ = await cluster.WholeAsync(within: 40);
-        await SaysAsync(0, "leads epoch", "switchover", "--wait", "1s", "--force");
+        await AssertOutputAsync(4, Named, "switchover", "--wait", "1s");
+        _ = await cluster.HealthyAsync(within: 40);
+        await AssertOutputAsync(0, "leads epoch", "switchover", "--wait", "1s", "--force");
 
         var next = (await cluster.OtherLeaderAsync(than: leader, within: 25)).LeaderNumber;
         _ = await cluster.DoAsync(next, "XA COMMIT 't1'", within: 20);
@@ -166,7 +166,7 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
 
     [Fact]
     [Trait("Length", "long")]
-    public async Task Restarts_and_a_reinit_name_a_dump_on_a_follower_and_leave_it_alone_if_they_are_to_wait()
+    public async Task Restart_and_reinit_report_a_dump_on_a_follower_and_spare_it_with_the_wait_option()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var follower = SandboxCluster.Numbers.First(n => n != leader);
@@ -177,20 +177,20 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
         await UntilAsync("a dry run names it", async () =>
             (await MysqlhaProgram.RunAsync("restart", "--rolling", "--all", "--dry-run")).Output.Contains(named, StringComparison.Ordinal));
 
-        await SaysAsync(4, named, "restart", address, "--wait", "0s");
-        await SaysAsync(4, named, "reinit", address, "--wait", "1s");
-        await SaysAsync(4, $"the restart waits for {named}", "restart", "--rolling", "--all", "--wait", "1s");
+        await AssertOutputAsync(4, named, "restart", address, "--wait", "0s");
+        await AssertOutputAsync(4, named, "reinit", address, "--wait", "1s");
+        await AssertOutputAsync(4, $"the restart waits for {named}", "restart", "--rolling", "--all", "--wait", "1s");
         _ = await SandboxCluster.DoAsync(reader, "DO 1", within: 10);
 
-        await SaysAsync(0, $"The restart ended {named}", "restart", address);
+        await AssertOutputAsync(0, $"The restart ended {named}", "restart", address);
         SandboxCluster.Abandon(reader);
-        _ = await cluster.WholeAsync(within: 60);
+        _ = await cluster.HealthyAsync(within: 60);
     }
 
-    private async Task SaysAsync(int code, string words, params string[] command)
+    private async Task AssertOutputAsync(int code, string words, params string[] command)
     {
         var (exit, output, errors) = await MysqlhaProgram.RunAsync(command);
-        await cluster.ShouldAsync(
+        await cluster.AssertAsync(
             exit == code && (output + errors).Contains(words, StringComparison.Ordinal),
             $"'{string.Join(' ', command)}' ended with {exit}: {output}{errors}");
     }
@@ -209,7 +209,7 @@ public sealed class ClientsInTheWayStoryTests(SandboxCluster cluster)
         var since = Stopwatch.GetTimestamp();
         while (!await holds())
         {
-            await cluster.ShouldAsync(Stopwatch.GetElapsedTime(since).TotalSeconds < 40, $"not within 40 s: {what}");
+            await cluster.AssertAsync(Stopwatch.GetElapsedTime(since).TotalSeconds < 40, $"not within 40 s: {what}");
             await Task.Delay(200);
         }
     }

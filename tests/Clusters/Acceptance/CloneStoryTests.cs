@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Clones that are blocked, with real agents and servers under write load.</summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int[] Lasts = [184, 185, 186];
@@ -24,11 +24,11 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
 
     /// <summary>Commits wait for the node that needs the clone, and the clone waits for each commit.</summary>
     [Fact]
-    public async Task A_new_machine_gets_the_data_and_acknowledges_where_the_only_other_follower_is_in_maintenance()
+    public async Task A_new_machine_is_cloned_and_acknowledges_while_the_only_other_follower_is_in_maintenance()
     {
         var (maintained, replaced) = (Followers()[0], Followers()[1]);
         await using var probe = await WritersProbe.StartAsync((_, within) => ConnectAsync(within), [1], leader: 1);
-        await DoneAsync("maintenance", maintained.Host, "--for", "1h", "--reason", "a new disk");
+        await RunCliAsync("maintenance", maintained.Host, "--for", "1h", "--reason", "a new disk");
         await CrashAsync(maintained);
         await replaced.KillAsync();
         Directory.Delete(replaced.Data, recursive: true);
@@ -38,7 +38,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 300);
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"rows are acknowledged after {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s"));
-        await DoneAsync("maintenance", maintained.Host, "--end");
+        await RunCliAsync("maintenance", maintained.Host, "--end");
         var (user, password) = _leader.Account();
         await probe.EveryRowIsEverywhereAsync([.. Nodes.Select(n => n.Host)], user, password, within: 60);
     }
@@ -65,7 +65,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         await silent.StopAsync();
         await cloned.UntilAsync("its agent is missed", async () => (await cloned.ViewAsync()).GetProperty("members").EnumerateArray()
             .Any(m => m.GetProperty("liveness").GetString() == "confirmed"), within: 60);
-        await DoneAsync("reinit", cloned.Host, "--yes");
+        await RunCliAsync("reinit", cloned.Host, "--yes");
         silent.Start();
 
         await cloned.UntilPrintedAsync("waits for commits that no follower acknowledges", within: 120);
@@ -87,7 +87,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         await kill.WaitForExitAsync();
     }
 
-    private async Task DoneAsync(params string[] words)
+    private async Task RunCliAsync(params string[] words)
     {
         var run = await CommandLineRun.OfAsync([.. words, "--address", _leader.Host, "--ring-key", _leader.KeyFile]);
         Assert.True(run.Code == 0, $"{string.Join(' ', words)}: {run.Code}: {run.Output}{run.Error}");

@@ -4,7 +4,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The tests that share the one cluster, and so run one after another.</summary>
 [CollectionDefinition(Name)]
-public sealed class ClusterRoom : ICollectionFixture<SandboxCluster>
+public sealed class ClusterCollection : ICollectionFixture<SandboxCluster>
 {
     public const string Name = "sandbox cluster";
 }

@@ -7,21 +7,21 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// A configuration change reaches every node of a real cluster, with a rolling restart if it needs one.
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class ConfigurationTests(SandboxCluster cluster)
 {
     [Fact]
     [Trait("Length", "long")]
-    public async Task What_is_set_once_is_on_every_node_live_or_by_a_rolling_restart_that_costs_no_acknowledged_write()
+    public async Task A_setting_reaches_every_node_live_or_by_a_rolling_restart_that_loses_no_acknowledged_write()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         try
         {
-            await RefusesAsync();
+            await AssertRefusalsAsync();
 
             // Dynamic settings apply at once.
             var set = await MysqlhaProgram.RunAsync("config", "set", "max_connections=333", "innodb-read-io-threads=7");
-            await cluster.ShouldAsync(
+            await cluster.AssertAsync(
                 set.Exit == 0 && set.Output.Contains("innodb_read_io_threads: mysqld applies that", StringComparison.Ordinal), $"{set}");
             var version = (await ConfigurationAsync()).GetProperty("version").GetInt64();
             await UntilAsync("all follow", c => Members(c).All(m => m.GetProperty("version").GetInt64() == version
@@ -36,11 +36,11 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
             await using var probe = await WritersProbe.StartAsync(cluster, leader);
             var began = Stopwatch.GetTimestamp();
             var rolling = await MysqlhaProgram.RunAsync("restart", "--rolling");
-            await cluster.ShouldAsync(rolling.Exit == 0, $"{rolling}");
+            await cluster.AssertAsync(rolling.Exit == 0, $"{rolling}");
             Assert.Contains("3 restarted in", rolling.Output, StringComparison.Ordinal);
             await probe.ProgressAsync(after: Stopwatch.GetTimestamp(), within: 20);
             await UntilAsync("nothing waits", c => Members(c).All(m => m.GetProperty("pendingRestart").GetArrayLength() == 0));
-            Assert.NotEqual(leader, (await cluster.WholeAsync(within: 30)).LeaderNumber);
+            Assert.NotEqual(leader, (await cluster.HealthyAsync(within: 30)).LeaderNumber);
             foreach (var node in SandboxCluster.Numbers)
             {
                 Assert.Equal([7], await cluster.ReadAsync(node, "SELECT @@global.innodb_read_io_threads"));
@@ -63,16 +63,16 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
         }
 
         var again = await MysqlhaProgram.RunAsync("restart", "--rolling");
-        await cluster.ShouldAsync(again.Exit == 0, $"{again}");
+        await cluster.AssertAsync(again.Exit == 0, $"{again}");
         foreach (var node in SandboxCluster.Numbers)
         {
             Assert.NotEqual([7], await cluster.ReadAsync(node, "SELECT @@global.innodb_read_io_threads"));
         }
 
-        _ = await cluster.WholeAsync(within: 30);
+        _ = await cluster.HealthyAsync(within: 30);
     }
 
-    private async Task RefusesAsync()
+    private async Task AssertRefusalsAsync()
     {
         foreach (var (setting, says) in new[]
         {
@@ -85,7 +85,7 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
         })
         {
             var refused = await MysqlhaProgram.RunAsync("config", "set", setting);
-            await cluster.ShouldAsync(
+            await cluster.AssertAsync(
                 refused.Exit == 4 && refused.Errors.Contains(says, StringComparison.Ordinal), $"{setting}: {refused}");
         }
 
@@ -96,7 +96,7 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
             file, "set: {max_connections: 5000000, nonsense: 1, gtid_mode: OFF, long_query_time: soon, back_log: 99}\n");
         var all = await MysqlhaProgram.RunAsync("config", "apply", file);
         File.Delete(file);
-        await cluster.ShouldAsync(all.Exit == 4 && (await ConfigurationAsync()).GetProperty("version").GetInt64() == before, $"{all}");
+        await cluster.AssertAsync(all.Exit == 4 && (await ConfigurationAsync()).GetProperty("version").GetInt64() == before, $"{all}");
         foreach (var says in (string[])
             ["value of '5000000'; allowed: 1 to 100000", "knows no such variable", "gtid_mode: only the agents set this",
                 "long_query_time: ", "'soon'"])
@@ -105,7 +105,7 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
         }
 
         var stale = await MysqlhaProgram.RunAsync("config", "set", "max_connections=333", "--if-version", "99");
-        await cluster.ShouldAsync(stale.Exit == 4 && stale.Errors.Contains("other-version", StringComparison.Ordinal), $"{stale}");
+        await cluster.AssertAsync(stale.Exit == 4 && stale.Errors.Contains("other-version", StringComparison.Ordinal), $"{stale}");
     }
 
     private static async Task<JsonElement> ConfigurationAsync() =>
@@ -118,7 +118,7 @@ public sealed class ConfigurationTests(SandboxCluster cluster)
         var since = Stopwatch.GetTimestamp();
         while (await ConfigurationAsync() is var now && !condition(now))
         {
-            await cluster.ShouldAsync(Stopwatch.GetElapsedTime(since).TotalSeconds < 40, $"not within 40 s: {what}\n{now}");
+            await cluster.AssertAsync(Stopwatch.GetElapsedTime(since).TotalSeconds < 40, $"not within 40 s: {what}\n{now}");
             await Task.Delay(200);
         }
     }

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// A crash of the leader's agent has no effect if the agent restarts within its lease. The lease is long enough for slow machines.
 /// </summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class CrashedAgentTests : OwnAgents
 {
     private static readonly int[] Lasts = [167, 168, 169];
@@ -37,7 +37,7 @@ public sealed class CrashedAgentTests : OwnAgents
             await kill.WaitForExitAsync();
         }
 
-        _ = await leader.EndAsync(within: 10);
+        _ = await leader.WaitForExitAsync(within: 10);
         leader.Start();
         await leader.UntilAsync("it still leads", async () => await leader.LeaderAsync() == leader.Host, within: 60);
 

@@ -10,11 +10,11 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Checks the README's guarantees on real nodes under continuous writes. After every fault there is a leader without an operator's help,
 /// the failed node returns as a follower, and every node has every acknowledged row exactly once.
 /// </summary>
-[Collection(ClusterRoom.Name)]
-public sealed class DiaryTests(SandboxCluster cluster)
+[Collection(ClusterCollection.Name)]
+public sealed class AvailabilityTests(SandboxCluster cluster)
 {
     [Fact]
-    public async Task What_is_written_on_the_leader_is_read_on_both_followers_and_followers_refuse_writes()
+    public async Task Rows_written_on_the_leader_reach_both_followers_and_followers_refuse_writes()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
@@ -29,16 +29,16 @@ public sealed class DiaryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    public Task The_leaders_mysqld_is_killed() => StrikeAsync("--mysqld", startAgain: false);
+    public Task The_leaders_mysqld_is_killed() => FailLeaderAsync("--mysqld", startAgain: false);
 
     [Fact]
-    public Task The_leaders_agent_is_killed_and_started_again() => StrikeAsync("--agent", startAgain: true);
+    public Task The_leaders_agent_is_killed_and_started_again() => FailLeaderAsync("--agent", startAgain: true);
 
     [Fact]
-    public Task The_leaders_node_is_killed_and_started_again() => StrikeAsync("--machine", startAgain: true);
+    public Task The_leaders_node_is_killed_and_started_again() => FailLeaderAsync("--machine", startAgain: true);
 
     [Fact]
-    public Task The_leaders_node_freezes_and_thaws() => StrikeAsync("--freeze", startAgain: true);
+    public Task The_leaders_node_freezes_and_thaws() => FailLeaderAsync("--freeze", startAgain: true);
 
     [PartitionFact]
     public async Task The_leader_is_cut_off_and_comes_back()
@@ -52,12 +52,12 @@ public sealed class DiaryTests(SandboxCluster cluster)
         // Clients still reach the isolated leader, but it must acknowledge nothing.
         await Assert.ThrowsAnyAsync<Exception>(() => cluster.DoAsync(leader, "INSERT INTO t.probe (id) VALUES (-2)", within: 1));
         await SandboxCluster.RunAsync("heal");
-        await BackAsync(probe, leader, epoch, within: 40);
+        await ExpectRejoinAsync(probe, leader, epoch, within: 40);
         Assert.NotEqual(leader, next);
     }
 
     [PartitionFact]
-    public async Task A_follower_is_cut_off_and_comes_back_while_nobody_else_notices()
+    public async Task A_follower_is_cut_off_and_returns_without_affecting_the_leader_or_clients()
     {
         var (leader, epoch, probe) = await BeginAsync();
         await using var writers = probe;
@@ -67,8 +67,8 @@ public sealed class DiaryTests(SandboxCluster cluster)
         _ = await cluster.ExpectAsync("the cut-off node is seen to be missing", 40, s => s.Nodes[follower - 1].Health != "ok");
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
         await SandboxCluster.RunAsync("heal");
-        var whole = await cluster.WholeAsync(within: 40);
-        await cluster.ShouldAsync(leader == whole.LeaderNumber, $"node {leader} still leads, not node {whole.LeaderNumber}");
+        var whole = await cluster.HealthyAsync(within: 40);
+        await cluster.AssertAsync(leader == whole.LeaderNumber, $"node {leader} still leads, not node {whole.LeaderNumber}");
         Assert.Equal(epoch, await cluster.EpochAsync(leader));
         Assert.True(probe.LargestGap(cut).TotalSeconds < 3, $"a follower's absence cost the writers {probe.LargestGap(cut)}");
         await probe.EveryRowIsEverywhereAsync(cluster);
@@ -86,7 +86,7 @@ public sealed class DiaryTests(SandboxCluster cluster)
             await SandboxCluster.RunAsync("start", Text(node));
         }
 
-        _ = await cluster.WholeAsync(within: 60);
+        _ = await cluster.HealthyAsync(within: 60);
         await probe.ProgressAsync(dead, within: 30);
         await probe.EveryRowIsEverywhereAsync(cluster);
     }
@@ -103,7 +103,7 @@ public sealed class DiaryTests(SandboxCluster cluster)
             "a whole cluster with a new agent", 40, s => s.Whole && s.Nodes[leader - 1].AgentPid != before.Nodes[leader - 1].AgentPid);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
         var gap = probe.LargestGap(restart);
-        await cluster.ShouldAsync(leader == after.LeaderNumber, $"node {leader} still leads, not node {after.LeaderNumber}");
+        await cluster.AssertAsync(leader == after.LeaderNumber, $"node {leader} still leads, not node {after.LeaderNumber}");
         Assert.Equal(before.Nodes[leader - 1].MysqldPid, after.Nodes[leader - 1].MysqldPid);
         Assert.Equal(epoch, await cluster.EpochAsync(leader));
         Assert.True(gap.TotalSeconds <= 1.5, $"the writers waited {gap}");
@@ -111,23 +111,23 @@ public sealed class DiaryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    public async Task Events_run_on_whoever_leads_and_nowhere_else()
+    public async Task Events_run_only_on_the_current_leader()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         _ = await cluster.DoAsync(leader, "CREATE DATABASE clock");
         _ = await cluster.DoAsync(leader, "CREATE TABLE clock.ticks (id BIGINT AUTO_INCREMENT PRIMARY KEY, server INT UNSIGNED)");
         _ = await cluster.DoAsync(
             leader, "CREATE EVENT clock.tick ON SCHEDULE EVERY 1 SECOND DO INSERT INTO clock.ticks (server) VALUES (@@server_id)");
-        await TickedByAsync(leader);
+        await WaitForTicksAsync(leader);
         await SandboxCluster.RunAsync("kill", Text(leader), "--mysqld");
         var next = (await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber;
-        await TickedByAsync(next);
-        _ = await cluster.WholeAsync(within: 40);
+        await WaitForTicksAsync(next);
+        _ = await cluster.HealthyAsync(within: 40);
         Assert.Equal([0], await cluster.ReadAsync(leader, "SELECT COUNT(*) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"));
         _ = await cluster.DoAsync(next, "DROP DATABASE clock");
     }
 
-    private async Task TickedByAsync(int node)
+    private async Task WaitForTicksAsync(int node)
     {
         var server = (await cluster.ReadAsync(node, "SELECT @@server_id"))[0];
         await Eventually.HoldsAsync(
@@ -144,27 +144,27 @@ public sealed class DiaryTests(SandboxCluster cluster)
     /// <summary>
     /// Kills or freezes the leader and expects a failover. The old leader must then follow, after a start if it needs one.
     /// </summary>
-    private async Task StrikeAsync(string blow, bool startAgain)
+    private async Task FailLeaderAsync(string fault, bool startAgain)
     {
         var (leader, epoch, probe) = await BeginAsync();
         await using var writers = probe;
-        string[] words = blow == "--freeze" ? ["kill", Text(leader), "--machine", "--freeze"] : ["kill", Text(leader), blow];
-        var struck = Stopwatch.GetTimestamp();
+        string[] words = fault == "--freeze" ? ["kill", Text(leader), "--machine", "--freeze"] : ["kill", Text(leader), fault];
+        var injected = Stopwatch.GetTimestamp();
         await SandboxCluster.RunAsync(words);
         _ = await cluster.OtherLeaderAsync(leader, within: 40);
-        await probe.ProgressAsync(struck + Stopwatch.Frequency, within: 30);
+        await probe.ProgressAsync(injected + Stopwatch.Frequency, within: 30);
         if (startAgain)
         {
             await SandboxCluster.RunAsync("start", Text(leader));
         }
 
-        await BackAsync(probe, leader, epoch, within: 40);
+        await ExpectRejoinAsync(probe, leader, epoch, within: 40);
     }
 
-    private async Task BackAsync(WritersProbe probe, int old, long epoch, double within)
+    private async Task ExpectRejoinAsync(WritersProbe probe, int old, long epoch, double within)
     {
-        var whole = await cluster.WholeAsync(within);
-        await cluster.ShouldAsync(old != whole.LeaderNumber, $"node {old} follows when it is back");
+        var whole = await cluster.HealthyAsync(within);
+        await cluster.AssertAsync(old != whole.LeaderNumber, $"node {old} follows when it is back");
         Assert.True(await cluster.EpochAsync(whole.LeaderNumber) > epoch, "a new leader without a new epoch");
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
         await probe.EveryRowIsEverywhereAsync(cluster);

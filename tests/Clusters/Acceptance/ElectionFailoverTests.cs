@@ -7,14 +7,14 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Applications that elect a leader among themselves, by port 6446 of any node, while the cluster changes its own.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private const int ReadWrite = 6446;
 
     [Fact]
     [Trait("Length", "long")]
-    public async Task Across_failovers_and_switchovers_never_two_believe_that_they_lead_and_soon_one_does_again()
+    public async Task At_most_one_candidate_leads_across_failovers_and_switchovers_and_one_soon_leads_again()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var (exit, _, errors) = await MysqlhaProgram.RunAsync("election", "install");
@@ -28,17 +28,17 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
                 seed: i))
             .ToList();
         var running = candidates.Select(c => Task.Run(() => c.RunAsync(stop.Token))).ToList();
-        _ = await LedAsync(beliefs, since: 0, within: 15);
-        foreach (var blow in (string[][])[["kill", "leader", "--mysqld"], ["switchover"], ["kill", "leader", "--mysqld"], ["switchover"]])
+        _ = await WaitForLeaderAsync(beliefs, since: 0, within: 15);
+        foreach (var fault in (string[][])[["kill", "leader", "--mysqld"], ["switchover"], ["kill", "leader", "--mysqld"], ["switchover"]])
         {
-            var struck = Stopwatch.GetTimestamp();
-            await SandboxCluster.RunAsync(blow);
+            var injected = Stopwatch.GetTimestamp();
+            await SandboxCluster.RunAsync(fault);
             leader = (await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber;
             var others = Stopwatch.GetTimestamp();
-            var next = await LedAsync(beliefs, others, lease.TotalSeconds + 20);
-            output.WriteLine($"{string.Join(' ', blow)}: {next.Candidate} was confirmed under the next leader, in term {next.Term}, "
-                + $"{Stopwatch.GetElapsedTime(struck, next.From).TotalSeconds:0.0} s after the command began");
-            _ = await cluster.WholeAsync(within: 60);
+            var next = await WaitForLeaderAsync(beliefs, others, lease.TotalSeconds + 20);
+            output.WriteLine($"{string.Join(' ', fault)}: {next.Candidate} was confirmed under the next leader, in term {next.Term}, "
+                + $"{Stopwatch.GetElapsedTime(injected, next.From).TotalSeconds:0.0} s after the command began");
+            _ = await cluster.HealthyAsync(within: 60);
         }
 
         var calm = Stopwatch.GetTimestamp();
@@ -55,7 +55,7 @@ public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHel
     }
 
     /// <summary>Waits for the first candidate that is confirmed as leader after the given timestamp.</summary>
-    private static async Task<Belief> LedAsync(ConcurrentQueue<Belief> beliefs, long since, double within)
+    private static async Task<Belief> WaitForLeaderAsync(ConcurrentQueue<Belief> beliefs, long since, double within)
     {
         var began = Stopwatch.GetTimestamp();
         while (true)

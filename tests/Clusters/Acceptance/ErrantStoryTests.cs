@@ -7,7 +7,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Writes that MySQL allows on read-only nodes, as made by transaction managers and reporting jobs.</summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 [Trait("Length", "long")]
 public sealed class ErrantStoryTests : OwnAgents
 {
@@ -23,7 +23,7 @@ public sealed class ErrantStoryTests : OwnAgents
     }
 
     [Fact]
-    public async Task What_followers_wrote_by_themselves_costs_neither_a_leader_nor_a_clone_nor_a_row()
+    public async Task Errant_transactions_on_followers_block_no_failover_force_no_clone_and_lose_no_row()
     {
         var followers = Nodes.Where(n => n != _leader).ToArray();
         await PrepareAsync(1, 2, 3, 4);
@@ -43,7 +43,7 @@ public sealed class ErrantStoryTests : OwnAgents
         _leader.Start();
         await next.UntilAsync("all follow", FollowAsync, Timeout);
         await DoAsync(next, "CREATE DATABASE late");
-        await EverywhereAsync("0 1 3 4");
+        await ExpectRowsAsync("0 1 3 4");
         foreach (var node in Nodes)
         {
             await node.UntilAsync(
@@ -60,17 +60,17 @@ public sealed class ErrantStoryTests : OwnAgents
         await PrepareAsync([.. Enumerable.Range(1, many)]);
         var next = Nodes.First(n => n != _leader);
         var switchover = CommandLineRun.OfAsync(["switchover", "--to", next.Host, "--address", next.Host, "--ring-key", next.KeyFile]);
-        var told = 0;
+        var confirmed = 0;
         foreach (var number in Enumerable.Range(1, many))
         {
             // A transaction manager commits on the host it knows. Without a reply it retries on the next leader, which may already have the
             // commit.
-            told += await TryAsync(_leader, $"XA COMMIT '{number}'") ? 1 : 0;
+            confirmed += await TryAsync(_leader, $"XA COMMIT '{number}'") ? 1 : 0;
         }
 
         // On a busy machine another node may end up as leader. Confirmed commits must survive in any case.
         _ = await switchover;
-        Assert.InRange(told, 1, many);
+        Assert.InRange(confirmed, 1, many);
         await next.UntilAsync(
             "there is a leader",
             async () => await next.LeaderAsync() is { Length: > 0 } host && (next = Nodes.Single(n => n.Host == host)) is not null,
@@ -81,11 +81,11 @@ public sealed class ErrantStoryTests : OwnAgents
             _ = await TryAsync(next, $"XA COMMIT '{number}'");
         }
 
-        await EverywhereAsync(string.Join(' ', Enumerable.Range(0, many + 1)));
+        await ExpectRowsAsync(string.Join(' ', Enumerable.Range(0, many + 1)));
     }
 
     [Fact]
-    public async Task Prepared_transactions_of_readers_cost_a_failover_no_mysqld_and_the_next_leader_begins_a_new_log()
+    public async Task A_failover_with_prepared_transactions_of_readers_kills_no_mysqld_and_starts_a_new_log()
     {
         var followers = Nodes.Where(n => n != _leader).ToArray();
         await DoAsync(_leader, "CREATE TABLE t.read (note LONGTEXT)", "INSERT INTO t.read VALUES (REPEAT('x', 2000000))");
@@ -108,16 +108,16 @@ public sealed class ErrantStoryTests : OwnAgents
         Assert.All(followers, n => Assert.DoesNotContain("killing mysqld", n.Printed, StringComparison.Ordinal));
         await followers[next].UntilAsync("it has a new log", () => Task.FromResult(LogsOf(followers[next]) > logs[next]), Timeout);
         _leader.Start();
-        await EverywhereAsync("0 1");
+        await ExpectRowsAsync("0 1");
 
         static int LogsOf(AgentNode node) => Directory.GetFiles(node.MysqlDirectory, "binlog.0*").Length;
     }
 
     [Fact]
-    public async Task Followers_that_cannot_apply_a_row_stop_to_acknowledge_and_are_cloned()
+    public async Task Followers_that_cannot_apply_a_row_stop_acknowledging_and_are_cloned()
     {
         var followers = Nodes.Where(n => n != _leader).ToArray();
-        await EverywhereAsync("0");
+        await ExpectRowsAsync("0");
         foreach (var follower in followers)
         {
             await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(follower.MysqlDirectory)).Connection;
@@ -129,7 +129,7 @@ public sealed class ErrantStoryTests : OwnAgents
         await DoAsync(_leader, "INSERT INTO t.xa VALUES (1)");
         await Task.WhenAll(followers.Select(n => n.UntilPrintedAsync("this node acknowledges nothing", Timeout)));
         await _leader.UntilAsync("writes work again", () => TryAsync(_leader, "REPLACE INTO t.xa VALUES (2)"), Timeout);
-        await EverywhereAsync("0 1 2");
+        await ExpectRowsAsync("0 1 2");
     }
 
     private static async Task DoAsync(AgentNode node, params string[] statements)
@@ -173,7 +173,7 @@ public sealed class ErrantStoryTests : OwnAgents
         }
     }
 
-    private async Task EverywhereAsync(string rows)
+    private async Task ExpectRowsAsync(string rows)
     {
         foreach (var node in Nodes)
         {

@@ -6,11 +6,11 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The predictions of <c>/explain</c> match what a real cluster then does.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class ExplainTests(SandboxCluster cluster)
 {
     [Fact]
-    public async Task Every_node_names_who_would_be_next_and_after_a_loss_that_no_more_can_be_borne()
+    public async Task Every_node_names_the_next_leader_and_failover_is_reported_impossible_after_a_node_is_lost()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         foreach (var node in SandboxCluster.Numbers)
@@ -30,7 +30,7 @@ public sealed class ExplainTests(SandboxCluster cluster)
             .Single(m => m.GetProperty("address").GetString() == SandboxCluster.AddressOf(follower));
         Assert.Equal(["not-heard"], Codes(lost.GetProperty("reasons")));
         await SandboxCluster.RunAsync("start", Text(follower));
-        _ = await cluster.WholeAsync(within: 40);
+        _ = await cluster.HealthyAsync(within: 40);
 
         var before = await UntilAsync(leader, e => e.GetProperty("failoverPossible").GetBoolean());
         Assert.True(before.GetProperty("promisesPossible").GetInt32() >= before.GetProperty("promisesNeeded").GetInt32());
@@ -48,7 +48,7 @@ public sealed class ExplainTests(SandboxCluster cluster)
             }
 
             var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < 20;
-            await cluster.ShouldAsync(soon, $"node {node} explains something else: {explained}");
+            await cluster.AssertAsync(soon, $"node {node} explains something else: {explained}");
             await Task.Delay(50);
         }
     }

@@ -29,14 +29,14 @@ public sealed class FaultCluster : SandboxCluster
 
     protected override string Timing => SoakTests.Timing ?? base.Timing;
 
-    protected override bool CanBeMadeAnew => false; // its disks and clocks are repaired instead
+    protected override bool CanBeRecreated => false; // its disks and clocks are repaired instead
 
     public override async Task InitializeAsync()
     {
         LoopDisk.UnmountLeftovers(Path.Combine(Home, BaseIp));
         await BuildAsync();
         await RunAsync("down");
-        if (LoopDisk.Refusal is null)
+        if (LoopDisk.SkipReason is null)
         {
             foreach (var node in Numbers)
             {
@@ -45,7 +45,7 @@ public sealed class FaultCluster : SandboxCluster
         }
 
         await base.InitializeAsync();
-        if (NodeClock.Refusal is null)
+        if (NodeClock.SkipReason is null)
         {
             // "up" starts all nodes with the same environment, but each needs its own clock.
             await RunAsync("down", "--keep-data");
@@ -55,13 +55,13 @@ public sealed class FaultCluster : SandboxCluster
                 await StartAsync(node);
             }
 
-            _ = await WholeAsync(within: 90);
+            _ = await HealthyAsync(within: 90);
         }
     }
 
     public override async Task DisposeAsync()
     {
-        await MendAsync();
+        await HealAsync();
         await RunAsync("down", "--keep-data");
         foreach (var disk in _disks.Values)
         {
@@ -77,7 +77,7 @@ public sealed class FaultCluster : SandboxCluster
 
     internal LoopDisk Disk(int node) => _disks[node];
 
-    internal override async Task MendAsync()
+    internal override async Task HealAsync()
     {
         _holds.ForEach(h => Abandon(h));
         _holds.Clear();
@@ -88,14 +88,14 @@ public sealed class FaultCluster : SandboxCluster
 
         foreach (var (node, disk) in _disks)
         {
-            disk.Mend();
+            disk.ClearFaults();
             if (disk.Broken)
             {
                 // The first scan can miss a process that was in the middle of an exec when its agent was killed.
                 await Eventually.HoldsAsync("nothing runs on the disk", async () =>
                 {
-                    await EndAsync(node);
-                    return disk.TakeOut();
+                    await KillNodeAsync(node);
+                    return disk.TryUnmount();
                 });
                 disk.Repair();
             }
@@ -142,12 +142,12 @@ public sealed class FaultCluster : SandboxCluster
             _ = Signal.Send(agent, Signal.Terminate);
         }
 
-        await GoneAsync(agents, within: 10);
+        await WaitForExitAsync(agents, within: 10);
         await StartAsync(node);
     }
 
     /// <summary>Signals the node's processes directly, without the delay of a command.</summary>
-    internal void Strike(int node, int signal, bool agent = false, bool mysqld = false, bool guard = false)
+    internal void SendSignal(int node, int signal, bool agent = false, bool mysqld = false, bool guard = false)
     {
         var processes = Processes(node);
         foreach (var process in (IEnumerable<LiveProcess>)[
@@ -211,21 +211,21 @@ public sealed class FaultCluster : SandboxCluster
         }
     }
 
-    /// <summary>The table that is written to, for <see cref="HoldAsync"/>.</summary>
-    internal string Held { get; set; } = "t.probe";
+    /// <summary>The table that is written to, for <see cref="BlockApplierAsync"/>.</summary>
+    internal string LockedTable { get; set; } = "t.probe";
 
     /// <summary>
-    /// Locks the writers' table on this follower until <see cref="MendAsync"/> or <see cref="LetGo"/>.
+    /// Locks the writers' table on this follower until <see cref="HealAsync"/> or <see cref="UnblockAppliers"/>.
     /// The applier blocks, while the receiver keeps acknowledging.
     /// </summary>
-    internal async Task HoldAsync(int follower)
+    internal async Task BlockApplierAsync(int follower)
     {
         var connection = await ConnectAsync(follower, within: 5);
-        _ = await DoAsync(connection, $"LOCK TABLES {Held} READ", within: 5);
+        _ = await DoAsync(connection, $"LOCK TABLES {LockedTable} READ", within: 5);
         _holds.Add(connection);
     }
 
-    internal void LetGo()
+    internal void UnblockAppliers()
     {
         _holds.ForEach(h => Abandon(h));
         _holds.Clear();
@@ -246,8 +246,8 @@ public sealed class FaultCluster : SandboxCluster
     private static JsonElement Member(JsonElement view, string? id) =>
         view.GetProperty("members").EnumerateArray().FirstOrDefault(m => m.GetProperty("id").GetString() == id);
 
-    private static bool Near(DateTimeOffset? told, TimeSpan offset) =>
-        told is { } time && (time - DateTimeOffset.UtcNow - offset).Duration() < TimeSpan.FromSeconds(30);
+    private static bool Near(DateTimeOffset? reported, TimeSpan offset) =>
+        reported is { } time && (time - DateTimeOffset.UtcNow - offset).Duration() < TimeSpan.FromSeconds(30);
 
     private async Task<DateTimeOffset?> MysqldTimeAsync(int node) =>
         DateTimeOffset.FromUnixTimeSeconds((await ReadAsync(node, "SELECT UNIX_TIMESTAMP()"))[0]);
@@ -260,16 +260,16 @@ public sealed class FaultCluster : SandboxCluster
     }
 
     /// <summary>Kills all processes of a node and waits until they have exited.</summary>
-    private async Task EndAsync(int node)
+    private async Task KillNodeAsync(int node)
     {
         for (var left = Processes(node).All.ToList(); left.Count > 0; left = [.. Processes(node).All])
         {
             left.ForEach(p => Signal.Send(p, Signal.Kill));
-            await GoneAsync(left, within: 10);
+            await WaitForExitAsync(left, within: 10);
         }
     }
 
-    private static async Task GoneAsync(IReadOnlyList<LiveProcess> processes, double within)
+    private static async Task WaitForExitAsync(IReadOnlyList<LiveProcess> processes, double within)
     {
         var since = Stopwatch.GetTimestamp();
         while (processes.Any(p => p.Alive))

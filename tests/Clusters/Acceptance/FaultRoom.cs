@@ -4,7 +4,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Fault and soak tests share one cluster, and run alone after all parallel tests.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class FaultRoom : ICollectionFixture<FaultCluster>
+public sealed class FaultCollection : ICollectionFixture<FaultCluster>
 {
     public const string Name = "mistreated cluster";
 }

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A full disk, before a start and while a node leads.</summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class FullDiskTests : IAsyncLifetime
 {
     private const string Purged = "of binary logs were purged while mysqld was down";
@@ -40,7 +40,7 @@ public sealed class FullDiskTests : IAsyncLifetime
     }
 
     [MountFact]
-    public async Task A_leader_whose_disk_gets_full_hands_over_stays_out_and_comes_back_when_there_is_room()
+    public async Task A_leader_whose_disk_fills_up_hands_over_and_rejoins_when_space_is_freed()
     {
         foreach (var last in Lasts)
         {
@@ -57,7 +57,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         var next = await LeaderAsync(other: leader.Host);
         await WriteAsync(next, "INSERT INTO t.t VALUES (2, '')");
         await leader.UntilPrintedAsync($"the disk of {leader.Data} is full", within: 30);
-        Assert.True(leader.Runs, leader.Printed);
+        Assert.True(leader.IsRunning, leader.Printed);
 
         disk.MakeRoom();
         await leader.UntilAsync(
@@ -70,7 +70,7 @@ public sealed class FullDiskTests : IAsyncLifetime
     }
 
     [MountFact]
-    public async Task An_agent_that_cannot_keep_what_it_must_stays_out_and_begins_anew_when_there_is_room()
+    public async Task An_agent_that_cannot_persist_its_state_stays_out_and_restarts_when_space_is_freed()
     {
         var node = Node(66, mebibytes: 500);
         node.Start();
@@ -84,7 +84,7 @@ public sealed class FullDiskTests : IAsyncLifetime
 
         // To found a cluster the node must agree, and it must persist its agreement first.
         await node.UntilPrintedAsync($"The disk of {node.Data} is full: this node is offline until space is freed", within: 60);
-        Assert.True(node.Runs, node.Printed);
+        Assert.True(node.IsRunning, node.Printed);
         Assert.DoesNotContain("is founded with", node.Printed, StringComparison.Ordinal);
         _disks[0].MakeRoom();
         await node.UntilPrintedAsync("has free space again: this node rejoins", within: 30);

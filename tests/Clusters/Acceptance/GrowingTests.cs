@@ -11,7 +11,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Operator commands grow one node to three, then add and remove a fourth, while clients write.</summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
@@ -19,7 +19,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
 
     [Fact]
     [Trait("Length", "long")]
-    public async Task One_node_becomes_three_takes_a_fourth_in_and_nothing_is_lost()
+    public async Task One_node_grows_to_three_and_adds_a_fourth_without_losing_a_row()
     {
         var one = Add();
         one.Configure(MysqldOnThisMachine.Mysqld, [], "topology: standalone");
@@ -32,18 +32,18 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         var since = Stopwatch.GetTimestamp();
         await CrashAsync(one);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 60);
-        Say("mysqld crashed and leads again", since, probe);
+        Log("mysqld crashed and leads again", since, probe);
 
         // mysqld reads this setting only at startup.
-        await DoneAsync("config", "set", "innodb_read_io_threads=7");
+        await ExpectSuccessAsync("config", "set", "innodb_read_io_threads=7");
         await RefusedAsync("--interrupt-writes", "restart", "1");
         await RefusedAsync("--interrupt-writes", "restart", "--rolling", "--all");
         since = Stopwatch.GetTimestamp();
-        await DoneAsync("restart", "1", "--interrupt-writes", "--yes");
+        await ExpectSuccessAsync("restart", "1", "--interrupt-writes", "--yes");
         var (person, secret) = Account();
         Assert.Equal(["7"], await one.ReadAsync("SELECT CAST(@@global.innodb_read_io_threads AS CHAR)", person, secret));
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 60);
-        Say("mysqld was restarted and leads again", since, probe);
+        Log("mysqld was restarted and leads again", since, probe);
 
         since = Stopwatch.GetTimestamp();
         await one.StopAsync();
@@ -55,7 +55,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         three.Start();
         await UntilVotersAsync(one, two, three);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 20);
-        Say("one became three", since, probe);
+        Log("one became three", since, probe);
 
         await one.StopAsync();
         one.Configure(MysqldOnThisMachine.Mysqld, [], "topology: standalone");
@@ -71,16 +71,16 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         four.Start();
         var words = $"mysqlha add {four.Host}";
         await four.UntilAsync("it waits", async () => (await four.ReasonsAsync()).Contains(words, StringComparison.Ordinal), 60);
-        await DoneAsync("add", four.Host, "--follower", "--timeout", "120s");
+        await ExpectSuccessAsync("add", four.Host, "--follower", "--timeout", "120s");
         await UntilVotersAsync(one, two, three);
         await RefusedAsync("is a member already", "add", four.Host);
-        await DoneAsync("add", four.Host, "--voter", "--timeout", "120s");
+        await ExpectSuccessAsync("add", four.Host, "--voter", "--timeout", "120s");
         await one.UntilAsync(
             "it votes, as one of three, and the epoch with it is established",
             async () => await VotersAsync() is { Count: 3 } voters && voters.Contains(four.Host)
                 && (await one.ViewAsync()).GetProperty("established").GetBoolean(),
             within: 60);
-        await DoneAsync("remove", four.Host);
+        await ExpectSuccessAsync("remove", four.Host);
         await UntilVotersAsync(one, two, three);
         await RefusedAsync("empty its data directory", "add", four.Host);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 20);
@@ -97,7 +97,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         return node;
     }
 
-    private void Say(string what, long since, WritersProbe probe) => output.WriteLine(
+    private void Log(string what, long since, WritersProbe probe) => output.WriteLine(
         $"{what}: {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s, the longest time without a row "
         + $"{probe.LargestGap(since).TotalSeconds:0.0} s");
 
@@ -119,21 +119,21 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         .Where(m => m.GetProperty("standing").GetString() == "voter")
         .Select(m => m.GetProperty("address").GetProperty("host").GetString()!).Order(StringComparer.Ordinal)];
 
-    private async Task DoneAsync(params string[] words)
+    private async Task ExpectSuccessAsync(params string[] words)
     {
-        var run = await AskAsync(words);
+        var run = await RunCliAsync(words);
         output.WriteLine($"mysqlha {string.Join(' ', words)}:\n{run.Output}");
         Assert.True(run.Code == 0, $"{string.Join(' ', words)}: {run.Code}: {run.Error}");
     }
 
     private async Task RefusedAsync(string says, params string[] words)
     {
-        var run = await AskAsync(words);
+        var run = await RunCliAsync(words);
         Assert.True(run.Code == 4, $"{string.Join(' ', words)}: {run.Code}: {run.Output}{run.Error}");
         Assert.Contains(says, run.Error, StringComparison.Ordinal);
     }
 
-    private Task<CommandLineRun> AskAsync(string[] words) =>
+    private Task<CommandLineRun> RunCliAsync(string[] words) =>
         CommandLineRun.OfAsync([.. words, "--address", Nodes[0].Host, "--ring-key", Nodes[0].KeyFile]);
 
     private (string User, string Password) Account()

@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// The guard on real nodes: however a leader's agent fails, clients cannot read stale data there once another node leads.
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class GuardTests(SandboxCluster cluster)
 {
     [Theory]
@@ -28,12 +28,12 @@ public sealed class GuardTests(SandboxCluster cluster)
         await Assert.ThrowsAnyAsync<DbException>(() => cluster.ReadAsync(leader, "SELECT 1"));
         await UntilAsync("the killed mysqld is gone", () => Task.FromResult(LiveProcess.Read(mysqld) is null));
         await SandboxCluster.RunAsync("start", Text(leader));
-        var whole = await cluster.WholeAsync(within: 40);
+        var whole = await cluster.HealthyAsync(within: 40);
         Assert.NotEqual(leader, whole.LeaderNumber);
     }
 
     [Fact]
-    public async Task A_guard_that_is_killed_or_frozen_is_replaced_and_the_leader_leads_on()
+    public async Task A_killed_or_frozen_guard_is_replaced_without_a_leader_change()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var (epoch, before) = (await cluster.EpochAsync(leader), (await cluster.StatusAsync()).Nodes[leader - 1]);
@@ -49,7 +49,7 @@ public sealed class GuardTests(SandboxCluster cluster)
     }
 
     [Fact]
-    public async Task A_guard_outlives_its_agent_and_goes_on_with_the_next_one()
+    public async Task A_guard_outlives_its_agent_and_continues_with_the_next_one()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var follower = SandboxCluster.Numbers.First(n => n != leader);
@@ -58,7 +58,7 @@ public sealed class GuardTests(SandboxCluster cluster)
         await SandboxCluster.RunAsync("kill", Text(follower), "--agent");
         Assert.NotNull(LiveProcess.Read(guard));
         await SandboxCluster.RunAsync("start", Text(follower));
-        var whole = await cluster.WholeAsync(within: 40);
+        var whole = await cluster.HealthyAsync(within: 40);
         Assert.Equal(guard, await GuardAsync(follower, than: 0));
         // A follower's mysqld has no deadline.
         Assert.Equal(mysqld, whole.Nodes[follower - 1].MysqldPid);

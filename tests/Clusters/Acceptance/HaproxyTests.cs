@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Runs HAProxy in front of a real cluster, with the example from docs/ and only its addresses changed. Writers reach the current leader,
 /// and readers reach its followers.
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private const int WritePort = 6446;
@@ -40,7 +40,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
                     $"port {port} leads to node {leader}", async () => await NodeBehindAsync(port, nodes) == leader, within: 20);
             }
 
-            await OnlyAsync(followers, nodes, within: 20);
+            await ExpectReadersOnAsync(followers, nodes, within: 20);
             await DoAsync(WritePort, "CREATE DATABASE IF NOT EXISTS h");
             await DoAsync(WritePort, "CREATE TABLE IF NOT EXISTS h.rows_kept (id INT PRIMARY KEY)");
             await DoAsync(WritePort, "INSERT INTO h.rows_kept VALUES (1)");
@@ -61,11 +61,11 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
             _ = await Assert.ThrowsAnyAsync<Exception>(() => SandboxCluster.DoAsync(held, "SELECT 1", within: 10));
             SandboxCluster.Abandon(held);
             await UntilAsync("the bare check too", async () => await NodeBehindAsync(BarePort, nodes) == next, within: 20);
-            await OnlyAsync([.. followers.Except([next])], nodes, within: 20);
+            await ExpectReadersOnAsync([.. followers.Except([next])], nodes, within: 20);
             Assert.Equal([1, 3], await cluster.ReadAsync(next, "SELECT id FROM h.rows_kept ORDER BY id"));
 
             await SandboxCluster.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
-            await OnlyAsync([.. SandboxCluster.Numbers.Except([next])], nodes, within: 40);
+            await ExpectReadersOnAsync([.. SandboxCluster.Numbers.Except([next])], nodes, within: 40);
             Assert.Equal(next, await NodeBehindAsync(WritePort, nodes));
             await DoAsync(WritePort, "DROP DATABASE h");
         }
@@ -78,7 +78,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
     }
 
     /// <summary>Waits until eight consecutive reader sessions reach all of these nodes and no other.</summary>
-    private async Task OnlyAsync(int[] wanted, Dictionary<string, int> nodes, double within)
+    private async Task ExpectReadersOnAsync(int[] wanted, Dictionary<string, int> nodes, double within)
     {
         await UntilAsync($"readers reach {string.Join(" and ", wanted)}, all of them and no other", async () =>
         {
@@ -154,7 +154,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
             }
 
             var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < within;
-            await cluster.ShouldAsync(soon, $"not within {within} s: {what}; last client error: {last}");
+            await cluster.AssertAsync(soon, $"not within {within} s: {what}; last client error: {last}");
             await Task.Delay(100);
         }
     }

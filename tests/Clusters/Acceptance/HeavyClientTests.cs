@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Clients give the servers more work than they can do at once. The cluster gets slower, and keeps all of its servers.</summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper output) : IClassFixture<SandboxCluster>
 {
     /// <summary>Each statement holds the privilege lock for seconds, first on the leader and then on each follower.</summary>
@@ -24,7 +24,7 @@ public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper o
             output.WriteLine($"{numbers[^1]} accounts, the last statement in {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s");
         }
 
-        _ = await cluster.WholeAsync(within: 300);
+        _ = await cluster.HealthyAsync(within: 300);
         Repository.None(killed.All());
         Assert.Equal(epoch, await cluster.EpochAsync(leader));
 

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// Runs transactions under faults and checks the results that clients received. See tests/Clusters/Histories/README.md.
 /// </summary>
-[Collection(FaultRoom.Name)]
+[Collection(FaultCollection.Name)]
 public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputHelper output)
 {
     private const string Minutes = "MYSQLHA_HISTORIES_MINUTES";
@@ -21,31 +21,31 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     private static readonly string? Log = Environment.GetEnvironmentVariable("MYSQLHA_HISTORIES_LOG");
 
     /// <summary>The machine is heavily overloaded: a slow server must not be mistaken for a dead one.</summary>
-    private static readonly bool Busy = Wanted("MYSQLHA_HISTORIES_BUSY", "").Length > 0;
-    private static readonly string Kept = Path.Combine(FaultCluster.Home, "histories");
+    private static readonly bool Busy = GetEnv("MYSQLHA_HISTORIES_BUSY", "").Length > 0;
+    private static readonly string Folder = Path.Combine(FaultCluster.Home, "histories");
 
     [HistoriesFact]
     [Trait("Length", "benchmark")]
     public async Task Histories()
     {
-        var time = TimeSpan.FromMinutes(double.Parse(Wanted(Minutes, "20"), CultureInfo.InvariantCulture));
-        var seed = int.Parse(Wanted("MYSQLHA_HISTORIES_SEED", "1"), CultureInfo.InvariantCulture);
-        _ = Directory.CreateDirectory(Kept);
+        var time = TimeSpan.FromMinutes(double.Parse(GetEnv(Minutes, "20"), CultureInfo.InvariantCulture));
+        var seed = int.Parse(GetEnv("MYSQLHA_HISTORIES_SEED", "1"), CultureInfo.InvariantCulture);
+        _ = Directory.CreateDirectory(Folder);
         var killed = new KilledServers();
-        var alone = await AloneAsync(time / 10, seed);
+        var alone = await RunBaselineAsync(time / 10, seed);
 
         _ = await cluster.ReadyAsync();
         await using var clients = new ListClients(ThroughProxyAsync, seed);
         await clients.StartAsync(followers: true);
-        cluster.Held = "lists.list";
-        await MistreatAsync(clients, time, new Random(seed));
+        cluster.LockedTable = "lists.list";
+        await InjectFaultsAsync(clients, time, new Random(seed));
         _ = await cluster.ReadyAsync(within: 90);
         await clients.EndAsync();
 
         var wrong = new List<string>();
         foreach (var level in clients.Levels)
         {
-            var found = await JudgeAsync(clients, level, $"cluster-{level.Replace(' ', '-')}");
+            var found = await CheckAsync(clients, level, $"cluster-{level.Replace(' ', '-')}");
             wrong.AddRange(found.Where(a => !alone[level].Contains(a.Kind)).Take(5).Select(a => $"{level}: {a}"));
         }
 
@@ -56,10 +56,10 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
 
     [KeptFact]
     public void A_kept_history_is_judged_again() =>
-        Assert.Empty(HistoryCheck.Judge(HistoryFile.Read(Environment.GetEnvironmentVariable(KeptFactAttribute.File)!)));
+        Assert.Empty(HistoryCheck.Check(HistoryFile.Read(Environment.GetEnvironmentVariable(KeptFactAttribute.File)!)));
 
     /// <summary>The kinds of anomaly that one server alone shows, by isolation level.</summary>
-    private async Task<Dictionary<string, HashSet<string>>> AloneAsync(TimeSpan time, int seed)
+    private async Task<Dictionary<string, HashSet<string>>> RunBaselineAsync(TimeSpan time, int seed)
     {
         var home = Directory.CreateTempSubdirectory("mha-").FullName;
         var data = Path.Combine(home, "data");
@@ -76,7 +76,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
             var kinds = new Dictionary<string, HashSet<string>>();
             foreach (var level in clients.Levels)
             {
-                kinds[level] = [.. (await JudgeAsync(clients, level, $"alone-{level.Replace(' ', '-')}")).Select(a => a.Kind)];
+                kinds[level] = [.. (await CheckAsync(clients, level, $"alone-{level.Replace(' ', '-')}")).Select(a => a.Kind)];
             }
 
             return kinds;
@@ -109,22 +109,22 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         }
     }
 
-    private async Task<IReadOnlyList<Anomaly>> JudgeAsync(ListClients clients, string level, string file)
+    private async Task<IReadOnlyList<Anomaly>> CheckAsync(ListClients clients, string level, string file)
     {
         var history = clients.History(level);
-        HistoryFile.Write(Path.Combine(Kept, $"{file}.jsonl"), history);
-        var found = HistoryCheck.Judge(history);
+        HistoryFile.Write(Path.Combine(Folder, $"{file}.jsonl"), history);
+        var found = HistoryCheck.Check(history);
         var kinds = found.GroupBy(a => a.Kind).Select(g => $"{g.Count()} {g.Key}").ToList();
-        await TellAsync($"{file}: {history.Count(t => t.Outcome == Outcome.Committed)} transactions committed,"
+        await LogAsync($"{file}: {history.Count(t => t.Outcome == Outcome.Committed)} transactions committed,"
             + $" {history.Count(t => t.Outcome == Outcome.Unknown)} without an answer;"
             + $" {(kinds.Count > 0 ? string.Join(", ", kinds) : "no anomaly")}");
         return found;
     }
 
-    private async Task MistreatAsync(ListClients clients, TimeSpan time, Random random)
+    private async Task InjectFaultsAsync(ListClients clients, TimeSpan time, Random random)
     {
         // A frozen server, or one with a stalled disk, is really unhealthy, so busy runs omit these faults.
-        var able = Blow.All.Where(b => b.Refusal is null && !(Busy && (Frozen().IsMatch(b.Name) || b.Ends))).ToList();
+        var faults = InjectedFault.All.Where(b => b.SkipReason is null && !(Busy && (Frozen().IsMatch(b.Name) || b.NeedsRepair))).ToList();
         var began = Stopwatch.GetTimestamp();
         for (var round = 0; Stopwatch.GetElapsedTime(began) < time; round++)
         {
@@ -132,17 +132,17 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
             var before = clients.Committed;
             // Clients still reach an isolated leader, so it exposes false acknowledgements. Random selection picks this fault too rarely.
             var isolates = round % IsolateEvery == 1;
-            var blow = isolates ? Blow.All.Single(b => b.Name == "the leader is cut off")
-                : random.Next(5) > 0 ? able[random.Next(able.Count)] : null;
-            await TellAsync($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  {before} committed;"
-                + $" next: {blow?.Name ?? "all processors are busy"}");
-            if (blow is null)
+            var fault = isolates ? InjectedFault.All.Single(b => b.Name == "the leader is cut off")
+                : random.Next(5) > 0 ? faults[random.Next(faults.Count)] : null;
+            await LogAsync($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  {before} committed;"
+                + $" next: {fault?.Name ?? "all processors are busy"}");
+            if (fault is null)
             {
-                await BusyAsync();
+                await LoadProcessorsAsync();
             }
             else
             {
-                await blow.Strike(cluster, leader, [.. SandboxCluster.Numbers.Where(n => n != leader).OrderBy(_ => random.Next())]);
+                await fault.Inject(cluster, leader, [.. SandboxCluster.Numbers.Where(n => n != leader).OrderBy(_ => random.Next())]);
             }
 
             if (isolates)
@@ -155,7 +155,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         }
     }
 
-    private static async Task BusyAsync()
+    private static async Task LoadProcessorsAsync()
     {
         var busy = Enumerable.Range(0, Environment.ProcessorCount * 4)
             .Select(_ => Process.Start("/bin/sh", ["-c", "while :; do :; done"])).ToList();
@@ -172,7 +172,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         cluster.ConnectThroughAsync(
             SandboxCluster.Numbers[Random.Shared.Next(SandboxCluster.Numbers.Count)], follower ? 6447 : 6446, within: 5);
 
-    private async Task TellAsync(string line)
+    private async Task LogAsync(string line)
     {
         output.WriteLine(line);
         if (Log is not null)
@@ -184,7 +184,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     [GeneratedRegex("frozen|disk")]
     private static partial Regex Frozen();
 
-    private static string Wanted(string name, string otherwise) =>
+    private static string GetEnv(string name, string otherwise) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : otherwise;
 
     [AttributeUsage(AttributeTargets.Method)]
@@ -192,7 +192,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     {
         public HistoriesFactAttribute() =>
             Skip = PartitionFactAttribute.Refusal
-                ?? (Wanted(Minutes, "") is "" ? "needs a duration: run tests/histories MINUTES" : null);
+                ?? (GetEnv(Minutes, "") is "" ? "needs a duration: run tests/histories MINUTES" : null);
     }
 
     [AttributeUsage(AttributeTargets.Method)]
@@ -200,6 +200,6 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     {
         public const string File = "HISTORY";
 
-        public KeptFactAttribute() => Skip = Wanted(File, "") is "" ? "needs a history to check: set HISTORY=FILE" : null;
+        public KeptFactAttribute() => Skip = GetEnv(File, "") is "" ? "needs a history to check: set HISTORY=FILE" : null;
     }
 }

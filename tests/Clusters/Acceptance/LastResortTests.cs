@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The commands of docs/operations.md after which no other test could use the cluster.</summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class LastResortTests : IAsyncLifetime
 {
     private const string Password = "a new one";
@@ -86,7 +86,7 @@ public sealed class LastResortTests : IAsyncLifetime
     {
         Assert.Contains(LiveProcess.All(), p => p.IsMysqldBelow(node.Data));
         await MysqlhaAsync(node, "stop", "--yes");
-        _ = await node.EndAsync(within: 5);
+        _ = await node.WaitForExitAsync(within: 5);
         Assert.DoesNotContain(LiveProcess.All(), p => p.IsMysqldBelow(node.Data));
     }
 

@@ -6,11 +6,11 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>If an agent's loop hangs in a write, its API keeps responding and reports the hang.</summary>
 [Trait("Length", "long")]
-[Collection(FaultRoom.Name)]
+[Collection(FaultCollection.Name)]
 public sealed class LivenessTests(FaultCluster cluster)
 {
     [MountFact]
-    public async Task A_loop_that_hangs_in_a_write_is_not_alive_and_is_again_when_it_goes_on()
+    public async Task Liveness_fails_while_the_loop_hangs_in_a_write_and_recovers_afterwards()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var follower = SandboxCluster.Numbers.First(n => n != leader);
@@ -18,7 +18,7 @@ public sealed class LivenessTests(FaultCluster cluster)
         cluster.Disk(follower).Stall();
         await UntilAsync(follower, HttpStatusCode.ServiceUnavailable);
         await UntilAsync(leader, HttpStatusCode.OK);
-        cluster.Disk(follower).Mend();
+        cluster.Disk(follower).ClearFaults();
         await UntilAsync(follower, HttpStatusCode.OK);
         _ = await cluster.ReadyAsync();
     }
@@ -37,7 +37,7 @@ public sealed class LivenessTests(FaultCluster cluster)
 
             var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < 40;
             var said = await answer.Content.ReadAsStringAsync();
-            await cluster.ShouldAsync(soon, $"node {node}: /liveness is {answer.StatusCode}, not {wanted}: {said}");
+            await cluster.AssertAsync(soon, $"node {node}: /liveness is {answer.StatusCode}, not {wanted}: {said}");
             await Task.Delay(100);
         }
     }

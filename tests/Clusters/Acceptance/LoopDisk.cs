@@ -36,16 +36,16 @@ internal sealed partial class LoopDisk : IDisposable
     }
 
     /// <summary>Why this machine cannot create such a disk, or null if it can.</summary>
-    public static string? Refusal { get; } =
+    public static string? SkipReason { get; } =
         !Environment.IsPrivilegedProcess ? "a separate disk needs root"
-        : new[] { "mkfs.ext4", "e2fsck", "mount", "fallocate", "fsfreeze" }.FirstOrDefault(p => !IsThere(p)) is { } missing
+        : new[] { "mkfs.ext4", "e2fsck", "mount", "fallocate", "fsfreeze" }.FirstOrDefault(p => !IsInstalled(p)) is { } missing
             ? $"a separate disk needs the program {missing}"
         : !File.Exists("/dev/loop-control") ? "a separate disk needs loop devices"
         : null;
 
     /// <summary>Why this machine cannot throttle a disk, or null if it can.</summary>
-    public static string? RefusalToSlow { get; } =
-        Refusal ?? (File.Exists(Throttle) ? null : "a slow disk needs the throttle of block devices of cgroup v1 (blkio)");
+    public static string? SlowSkipReason { get; } =
+        SkipReason ?? (File.Exists(Throttle) ? null : "a slow disk needs the throttle of block devices of cgroup v1 (blkio)");
 
     /// <summary>The disk is read-only until <see cref="Repair"/>.</summary>
     public bool Broken { get; private set; }
@@ -84,7 +84,7 @@ internal sealed partial class LoopDisk : IDisposable
         Broken = true;
     }
 
-    /// <summary>Every write waits, until <see cref="Mend"/>.</summary>
+    /// <summary>Every write waits, until <see cref="ClearFaults"/>.</summary>
     public void Stall()
     {
         _ = Run("fsfreeze", "-f", _directory);
@@ -99,7 +99,7 @@ internal sealed partial class LoopDisk : IDisposable
     }
 
     /// <summary>Undoes all but <see cref="Break"/>.</summary>
-    public void Mend()
+    public void ClearFaults()
     {
         if (_stalled)
         {
@@ -120,7 +120,7 @@ internal sealed partial class LoopDisk : IDisposable
     }
 
     /// <summary>Returns false if a process still uses the disk.</summary>
-    public bool TakeOut() => Try("umount", _directory) == 0;
+    public bool TryUnmount() => Try("umount", _directory) == 0;
 
     /// <summary>Checks and remounts the file system, as an operator would. The disk must be unmounted.</summary>
     public void Repair()
@@ -146,12 +146,12 @@ internal sealed partial class LoopDisk : IDisposable
 
         Mount();
         Broken = false;
-        Mend();
+        ClearFaults();
     }
 
     public void Dispose()
     {
-        Mend();
+        ClearFaults();
         _ = Run("umount", "--lazy", _directory);
         File.Delete(_image);
     }
@@ -203,7 +203,7 @@ internal sealed partial class LoopDisk : IDisposable
         return process.ExitCode;
     }
 
-    private static bool IsThere(string program)
+    private static bool IsInstalled(string program)
     {
         try
         {

@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// A cluster with the LAN lease keeps its leader under write load while packets are lost between all nodes, in both directions.
 /// </summary>
-[Collection(LossyRoom.Name)]
+[Collection(LossyCollection.Name)]
 public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelper output) : IAsyncLifetime
 {
     /// <summary>Overrides the duration of the long tests.</summary>
@@ -22,17 +22,17 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
     public Task DisposeAsync() => PartitionFactAttribute.Refusal is null ? _packets.ClearAsync() : Task.CompletedTask;
 
     [PartitionFact]
-    public Task One_packet_in_ten_changes_no_leader() => LoseAsync(10, minutes: 0.5, written: 0.5);
+    public Task Ten_percent_packet_loss_changes_no_leader() => LoseAsync(10, minutes: 0.5, written: 0.5);
 
     [PartitionFact]
     [Trait("Length", "long")]
-    public Task One_packet_in_ten_changes_no_leader_for_half_an_hour() => LoseAsync(10, minutes: Wanted(30), written: 0.9);
+    public Task Ten_percent_loss_changes_no_leader_for_half_an_hour() => LoseAsync(10, minutes: MinutesOr(30), written: 0.9);
 
     [PartitionFact]
     [Trait("Length", "long")]
-    public Task One_packet_in_four_leaves_most_writes() => LoseAsync(25, minutes: Wanted(10), written: 0.5, mayChange: true);
+    public Task Most_writes_succeed_at_25_percent_loss() => LoseAsync(25, minutes: MinutesOr(10), written: 0.5, mayChange: true);
 
-    private static double Wanted(double otherwise) =>
+    private static double MinutesOr(double otherwise) =>
         double.TryParse(Environment.GetEnvironmentVariable(Minutes), CultureInfo.InvariantCulture, out var minutes) ? minutes : otherwise;
 
     /// <param name="written">The minimum share of seconds in which a row must be acknowledged.</param>
@@ -70,7 +70,7 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
 
 /// <summary>Runs alone, because a short lease is unreliable on a machine shared by many tests.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class LossyRoom : ICollectionFixture<ShortLeaseCluster>
+public sealed class LossyCollection : ICollectionFixture<ShortLeaseCluster>
 {
     public const string Name = "cluster in a lossy network";
 }

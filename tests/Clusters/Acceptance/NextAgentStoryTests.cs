@@ -8,7 +8,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A restarted agent adopts its mysqld at a bad moment.</summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 [Trait("Length", "long")]
 public sealed class NextAgentStoryTests : OwnAgents
 {
@@ -36,7 +36,7 @@ public sealed class NextAgentStoryTests : OwnAgents
             agent.Kill();
         }
 
-        _ = await node.EndAsync(Timeout);
+        _ = await node.WaitForExitAsync(Timeout);
         var folder = Directory.CreateDirectory(Path.Combine(node.MysqlDirectory, "late")).FullName;
         var mysqld = await MysqldOfAsync();
         node.Start();

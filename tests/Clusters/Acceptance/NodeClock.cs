@@ -22,7 +22,7 @@ internal sealed class NodeClock : IDisposable
     }
 
     /// <summary>Why this machine cannot shift a node's clock, or null if it can.</summary>
-    public static string? Refusal { get; } = Compiler is null ? "another wall clock needs a C compiler (cc)" : null;
+    public static string? SkipReason { get; } = Compiler is null ? "another wall clock needs a C compiler (cc)" : null;
 
     private static string? Compiler =>
         (System.Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Select(d => Path.Combine(d, "cc")).FirstOrDefault(File.Exists);

@@ -5,7 +5,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Operator commands against a real cluster: a scheduled switchover, its cancellation, and a drill.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class OperatorVerbTests(SandboxCluster cluster)
 {
     [Fact]
@@ -15,23 +15,23 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         var epoch = await cluster.EpochAsync(leader);
         var target = SandboxCluster.Numbers.First(n => n != leader);
 
-        await cluster.ShouldAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 4, "--cancel succeeded without a plan");
+        await cluster.AssertAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 4, "--cancel succeeded without a plan");
         var planned = await MysqlhaAsync("switchover", "--at", "+1h");
-        await cluster.ShouldAsync(
+        await cluster.AssertAsync(
             planned.Exit == 0 && planned.Output.Contains("is planned", StringComparison.Ordinal), $"not planned: {planned}");
         var headline = (await MysqlhaAsync("status")).Output.Split('\n')[0];
         Assert.Contains("is planned", headline, StringComparison.Ordinal);
         var group = (await cluster.CensusAsync(leader)).GetProperty("census_groups").EnumerateObject().Single().Value;
         Assert.Equal(JsonValueKind.Null, group.GetProperty("planned_switchover").GetProperty("to").ValueKind);
-        await cluster.ShouldAsync((await MysqlhaAsync("switchover", "--at", "+1m")).Exit == 4, "two were planned");
-        await cluster.ShouldAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 0, "the plan was not cancelled");
+        await cluster.AssertAsync((await MysqlhaAsync("switchover", "--at", "+1m")).Exit == 4, "two were planned");
+        await cluster.AssertAsync((await MysqlhaAsync("switchover", "--cancel")).Exit == 0, "the plan was not cancelled");
 
         var asked = Stopwatch.GetTimestamp();
         var soon = await MysqlhaAsync("switchover", "--at", "+3s", "--to", SandboxCluster.AddressOf(target));
-        await cluster.ShouldAsync(soon.Exit == 0, $"not planned: {soon}");
+        await cluster.AssertAsync(soon.Exit == 0, $"not planned: {soon}");
         _ = await cluster.ExpectAsync("the target leads", 30, s => s.LeaderNumber == target);
         Assert.True(Stopwatch.GetElapsedTime(asked).TotalSeconds >= 3, "it began before its time");
-        await cluster.WholeAsync(within: 30);
+        await cluster.HealthyAsync(within: 30);
         Assert.Equal(epoch + 1, await cluster.EpochAsync(target));
         var history = (await MysqlhaAsync("history")).Output;
         Assert.Contains("was cancelled", history, StringComparison.Ordinal);
@@ -41,17 +41,17 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
     [Theory]
     [InlineData("mysqld", "mysqldEnd")]
     [InlineData("switchover", "asked")]
-    public async Task A_drill_says_what_the_loss_of_the_leader_cost_and_leaves_nothing_behind(string kind, string zero)
+    public async Task A_drill_reports_the_cost_of_losing_the_leader_and_cleans_up(string kind, string zero)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         // Right after a failover, the drill would be refused because the followers have only just attached.
         _ = await UntilAsync(async () => (await MysqlhaAsync("explain")).Output.Contains("would lead next", StringComparison.Ordinal));
         var refused = await SandboxCluster.TryAsync("drill", "--kind", kind);
-        await cluster.ShouldAsync(
+        await cluster.AssertAsync(
             refused.Exit == 4 && refused.Errors.Contains("pass --yes", StringComparison.Ordinal), $"began without --yes: {refused}");
 
         var (exit, output, errors) = await SandboxCluster.TryAsync("drill", "--yes", "--json", "--kind", kind);
-        await cluster.ShouldAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
+        await cluster.AssertAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
         var report = JsonDocument.Parse(output).RootElement;
         Assert.Equal(0, report.GetProperty("lost").GetInt32());
         Assert.Equal(0, report.GetProperty("twice").GetInt32());
@@ -59,7 +59,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
         Assert.Contains(SandboxCluster.AddressOf(leader), report.GetProperty("oldLeader").GetString(), StringComparison.Ordinal);
         Assert.True(report.GetProperty("outage").GetDouble() <= report.GetProperty("longestWait").GetDouble());
         Assert.True(report.GetProperty("oldLeaderBack").GetDouble() > 0);
-        Assert.NotEqual(leader, (await cluster.WholeAsync(within: 30)).LeaderNumber);
+        Assert.NotEqual(leader, (await cluster.HealthyAsync(within: 30)).LeaderNumber);
         var phases = report.GetProperty("phases");
         if (phases.ValueKind != JsonValueKind.Null)
         {
@@ -77,10 +77,10 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
     }
 
     [Fact]
-    public async Task A_drill_is_refused_with_all_reasons_where_the_cluster_could_not_bear_it()
+    public async Task A_drill_is_refused_with_all_reasons_if_the_cluster_would_not_survive_it()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        await cluster.ShouldAsync((await MysqlhaAsync("pause")).Exit == 0, "not paused");
+        await cluster.AssertAsync((await MysqlhaAsync("pause")).Exit == 0, "not paused");
         var follower = SandboxCluster.Numbers.First(n => n != leader);
         await SandboxCluster.RunAsync("kill", $"{follower}");
         try
@@ -99,7 +99,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
             await SandboxCluster.RunAsync("start", $"{follower}");
         }
 
-        _ = await cluster.WholeAsync(within: 40);
+        _ = await cluster.HealthyAsync(within: 40);
     }
 
     private static async Task<string> UntilAsync(Func<Task<string?>> ask)

@@ -7,11 +7,11 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// The sandbox under a login with a soft limit of 1,024 open files (see <see cref="SandboxCluster"/>).
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class OrdinaryLoginTests(SandboxCluster cluster)
 {
     [Fact]
-    public async Task Agents_their_guards_and_mysqlds_may_open_as_many_files_as_the_login_can_get()
+    public async Task Agents_guards_and_mysqlds_may_open_files_up_to_the_hard_limit()
     {
         _ = await cluster.ReadyAsync();
         var home = FaultCluster.Home;
@@ -37,7 +37,7 @@ public sealed class OrdinaryLoginTests(SandboxCluster cluster)
                 clients.Add(await cluster.ConnectThroughAsync(1, 6446, within: 10));
             }
 
-            Assert.Single(await Task.WhenAll(clients.Select(SandboxCluster.WhoseAsync)).ContinueWith(t => t.Result.Distinct()));
+            Assert.Single(await Task.WhenAll(clients.Select(SandboxCluster.NodeOfAsync)).ContinueWith(t => t.Result.Distinct()));
         }
         finally
         {

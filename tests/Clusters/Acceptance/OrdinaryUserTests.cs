@@ -10,17 +10,17 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 public sealed class OrdinaryUserTests
 {
     [RootFact]
-    public async Task The_sandbox_and_the_tests_run_for_who_is_not_root_from_an_unpacked_archive()
+    public async Task The_sandbox_and_the_tests_run_without_root_from_an_unpacked_archive()
     {
         var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = Repository.Root };
         string[] words = ["-c", "./sandbox --help >/dev/null && exec tests/as-user --quick 2>&1"];
         Array.ForEach(words, start.ArgumentList.Add);
         start.RedirectStandardOutput = true;
         using var run = Process.Start(start)!;
-        var told = await run.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(10));
+        var output = await run.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(10));
         await run.WaitForExitAsync();
-        Assert.True(run.ExitCode == 0, told);
-        Assert.Matches(@"[1-9]\d* passed, 0 failed\n$", told);
+        Assert.True(run.ExitCode == 0, output);
+        Assert.Matches(@"[1-9]\d* passed, 0 failed\n$", output);
     }
 
     [AttributeUsage(AttributeTargets.Method)]

@@ -8,12 +8,12 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// mysqld killed.
 /// </summary>
 [Trait("Length", "long")]
-[Collection(FaultRoom.Name)]
+[Collection(FaultCollection.Name)]
 public sealed class OverloadTests(FaultCluster cluster)
 {
     private const double Within = 240;
 
-    private static readonly string[] MakeTheLeaderIll =
+    private static readonly string[] UnhealthyLeader =
         ["the leader's mysqld is frozen", "the leader's disk is full", "the leader's disk is read-only", "the leader's disk stands still"];
 
     private static readonly string[] Others =
@@ -24,7 +24,7 @@ public sealed class OverloadTests(FaultCluster cluster)
         "the leader's clock jumps an hour ahead", "the leader is killed when a follower is 30 s behind",
     ];
 
-    public static TheoryData<string> Kinds => [.. Others.Concat(MakeTheLeaderIll).Where(name => Named(name).Refusal is null)];
+    public static TheoryData<string> Kinds => [.. Others.Concat(UnhealthyLeader).Where(name => Named(name).SkipReason is null)];
 
     [Theory]
     [MemberData(nameof(Kinds))]
@@ -35,15 +35,15 @@ public sealed class OverloadTests(FaultCluster cluster)
         var followers = SandboxCluster.Numbers.Where(n => n != leader).ToArray();
         await using var probe = await WritersProbe.StartAsync(
             cluster.ConnectAsync, SandboxCluster.Numbers, leader, pause: TimeSpan.FromMilliseconds(40), timeout: 5);
-        await Named(name).Strike(cluster, leader, followers);
+        await Named(name).Inject(cluster, leader, followers);
         // A frozen or silent leader keeps its lease for some seconds.
         await probe.ProgressAsync(Stopwatch.GetTimestamp() + (4 * Stopwatch.Frequency), Within);
 
         _ = await cluster.ReadyAsync(Within);
         await probe.EveryRowIsEverywhereAsync(cluster, Within);
-        var needless = killed.Needless(MakeTheLeaderIll.Contains(name) ? followers : null);
-        await cluster.ShouldAsync(needless.Count == 0, string.Join('\n', needless));
+        var needless = killed.Needless(UnhealthyLeader.Contains(name) ? followers : null);
+        await cluster.AssertAsync(needless.Count == 0, string.Join('\n', needless));
     }
 
-    private static Blow Named(string name) => Blow.All.Single(blow => blow.Name == name);
+    private static InjectedFault Named(string name) => InjectedFault.All.Single(fault => fault.Name == name);
 }

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The page of a node of a real cluster, in a real browser, while the cluster changes its leader.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) : IAsyncLifetime
 {
     private readonly Chromium _browser = new();
@@ -18,18 +18,18 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
     public Task DisposeAsync() => _browser.DisposeAsync();
 
     [ChromiumFact]
-    public async Task A_person_who_looks_on_sees_the_failover_and_then_how_long_each_phase_took()
+    public async Task The_page_shows_the_failover_and_then_the_duration_of_each_phase()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var looking = SandboxCluster.Numbers.First(n => n != leader);
-        var address = new Uri($"http://{SandboxCluster.AddressOf(looking)}:9631");
-        var epoch = await cluster.EpochAsync(looking);
+        var viewed = SandboxCluster.Numbers.First(n => n != leader);
+        var address = new Uri($"http://{SandboxCluster.AddressOf(viewed)}:9631");
+        var epoch = await cluster.EpochAsync(viewed);
         await using var tab = await _browser.OpenAsync();
         await tab.SizeAsync(1280, 1000);
         await tab.GoAsync(address);
         await tab.ShowsAsync("#verdict-text", $"node{leader} leads and takes writes", within: 20);
         await tab.UntilAsync("both followers receive", "document.querySelectorAll('#topology .link.flows').length === 2", within: 20);
-        await PageMeasures.FineAsync(tab, "a real cluster");
+        await PageMeasures.AssertReadableAsync(tab, "a real cluster");
         await tab.ShootAsync("real-before");
 
         await SandboxCluster.RunAsync("kill", leader.ToString(System.Globalization.CultureInfo.InvariantCulture), "--mysqld");
@@ -44,24 +44,24 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         output.WriteLine(await tab.TextAsync("#phases"));
 
         // The page matches the cluster's history.
-        var phases = (await cluster.ViewAsync(looking)).GetProperty("history").EnumerateArray()
+        var phases = (await cluster.ViewAsync(viewed)).GetProperty("history").EnumerateArray()
             .Single(e => e.GetProperty("number").GetInt64() == epoch + 1).GetProperty("phases");
-        var told = await tab.TextsAsync("#phases .bar:not(.none) .phase");
-        Assert.All(told, name => Assert.Equal(JsonValueKind.Number, phases.GetProperty(name).ValueKind));
-        Assert.Contains("established", told);
+        var shown = await tab.TextsAsync("#phases .bar:not(.none) .phase");
+        Assert.All(shown, name => Assert.Equal(JsonValueKind.Number, phases.GetProperty(name).ValueKind));
+        Assert.Contains("established", shown);
         await tab.UntilAsync("the old leader follows again", "document.querySelectorAll('#topology .link.flows').length === 2", within: 40);
         await tab.ShowsAsync("#verdict.ok", "A failover would work now", within: 20);
         Assert.True(await tab.HoldsAsync("document.querySelectorAll('#events li').length > 2"));
         await tab.ShowsAsync("#events-state", "as they happen");
-        PageMeasures.Quiet(tab, address);
+        PageMeasures.AssertClean(tab, address);
     }
 
     [ChromiumFact]
-    public async Task A_switchover_asked_for_in_the_pages_dialog_is_done_and_its_answer_read_there()
+    public async Task A_switchover_requested_in_the_dialog_runs_and_shows_its_result_there()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var (looking, next) = (SandboxCluster.Numbers.First(n => n != leader), SandboxCluster.Numbers.Last(n => n != leader));
-        var address = new Uri($"http://{SandboxCluster.AddressOf(looking)}:9631");
+        var (viewed, next) = (SandboxCluster.Numbers.First(n => n != leader), SandboxCluster.Numbers.Last(n => n != leader));
+        var address = new Uri($"http://{SandboxCluster.AddressOf(viewed)}:9631");
         await using var tab = await _browser.OpenAsync();
         await tab.SizeAsync(1280, 1000);
         await tab.GoAsync(address);
@@ -83,7 +83,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         await tab.ShowsAsync("#phases", "from when it was asked for until a commit was acknowledged", within: 20);
         output.WriteLine(await tab.TextAsync("#phases"));
         _ = await cluster.OtherLeaderAsync(leader, within: 40);
-        PageMeasures.Quiet(tab, address);
+        PageMeasures.AssertClean(tab, address);
     }
 
 }

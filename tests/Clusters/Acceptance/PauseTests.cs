@@ -8,13 +8,13 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Injects thirty faults of the matrix into a paused cluster. None may close the leader's epoch. After the repair and the end of the pause,
 /// the cluster must be healthy and have every row.
 /// </summary>
-[Collection(FaultRoom.Name)]
+[Collection(FaultCollection.Name)]
 public sealed class PauseTests(FaultCluster cluster)
 {
     /// <summary>Longer than a lease, and than any failover in a cluster that is not paused.</summary>
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(8);
 
-    private static readonly string[] Dealt =
+    private static readonly string[] Faults =
     [
         "the leader's mysqld is killed", "the leader's agent is killed", "the leader's guard is killed", "the leader's node is killed",
         "the leader's agent and guard are killed together", "the leader's mysqld is frozen", "the leader's agent is frozen",
@@ -28,22 +28,22 @@ public sealed class PauseTests(FaultCluster cluster)
         "all agents are cut off from each other for six seconds", "the leader's links flap",
     ];
 
-    public static TheoryData<string> Names => [.. Dealt.Where(n => Blow.All.Single(b => b.Name == n).Refusal is null)];
+    public static TheoryData<string> Names => [.. Faults.Where(n => InjectedFault.All.Single(b => b.Name == n).SkipReason is null)];
 
     [Theory]
     [Trait("Length", "long")]
     [MemberData(nameof(Names))]
-    public async Task Nobody_is_replaced_in_a_pause_and_all_is_whole_behind_it(string name)
+    public async Task A_paused_cluster_keeps_its_leader_and_is_healthy_after_resuming(string name)
     {
-        var blow = Blow.All.Single(b => b.Name == name);
+        var fault = InjectedFault.All.Single(b => b.Name == name);
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var epoch = await cluster.EpochAsync(leader);
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
-        await AskAsync("pause");
-        await blow.Strike(cluster, leader, [.. SandboxCluster.Numbers.Where(n => n != leader)]);
+        await RunCliAsync("pause");
+        await fault.Inject(cluster, leader, [.. SandboxCluster.Numbers.Where(n => n != leader)]);
         await Task.Delay(Watched); // only waiting can show that no failover happens
         await SameEpochAsync(epoch);
-        await cluster.MendAsync();
+        await cluster.HealAsync();
         foreach (var node in SandboxCluster.Numbers)
         {
             await cluster.StartAsync(node);
@@ -51,7 +51,7 @@ public sealed class PauseTests(FaultCluster cluster)
 
         await Task.Delay(Watched / 2);
         await SameEpochAsync(epoch);
-        await AskAsync("resume");
+        await RunCliAsync("resume");
         probe.Slow(TimeSpan.FromMilliseconds(40));
         _ = await cluster.ReadyAsync(within: 90);
         await probe.EveryRowIsEverywhereAsync(cluster, within: 60);
@@ -83,7 +83,7 @@ public sealed class PauseTests(FaultCluster cluster)
     }
 
     /// <summary>Retries, because the cluster may briefly have no controller after a fault.</summary>
-    private static async Task AskAsync(string verb)
+    private static async Task RunCliAsync(string verb)
     {
         var asked = Stopwatch.GetTimestamp();
         while (await MysqlhaProgram.RunAsync(verb) is { Exit: not 0 } refused)

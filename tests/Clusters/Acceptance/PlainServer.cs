@@ -22,7 +22,7 @@ internal static class PlainServer
     {
         _ = Directory.CreateDirectory(Path.GetDirectoryName(directory)!);
         using var making = Run(home, $"--datadir={directory}", "--initialize-insecure");
-        await EndAsync(making, home);
+        await WaitForExitAsync(making, home);
     }
 
     public static async Task ServeAsync(string directory, string home, string[] flags, bool kill, params string[] statements)
@@ -99,7 +99,7 @@ internal static class PlainServer
         }
     }
 
-    private static async Task EndAsync(Process server, string home)
+    private static async Task WaitForExitAsync(Process server, string home)
     {
         await server.WaitForExitAsync(TestNode.Within(60));
         Assert.True(server.ExitCode == 0, await File.ReadAllTextAsync($"{home}/plain.err"));

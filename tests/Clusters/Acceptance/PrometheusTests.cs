@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Runs Prometheus against a real cluster, with the rules and dashboard from docs/, and checks the alerts when nodes are lost. The scrape
 /// interval and every alert's "for" are one second; the promtool test covers the real durations.
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 [Trait("Length", "long")]
 public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper output)
 {
@@ -96,7 +96,7 @@ public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper ou
             }
 
             var soon = Stopwatch.GetElapsedTime(since).TotalSeconds < within;
-            await cluster.ShouldAsync(soon, $"{when}: not within {within} s: {what}; firing: {string.Join(", ", firing)}");
+            await cluster.AssertAsync(soon, $"{when}: not within {within} s: {what}; firing: {string.Join(", ", firing)}");
             await Task.Delay(200);
         }
     }

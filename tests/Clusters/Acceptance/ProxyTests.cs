@@ -5,18 +5,18 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Applications that know one address: a node's ports 6446 and 6447, with MySQL's own protocol and TLS through them.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private const int ReadWrite = 6446;
     private const int ReadOnly = 6447;
 
     [Fact]
-    public async Task Writers_that_know_one_port_write_on_through_switchovers_and_a_failover_and_lose_nothing()
+    public async Task Writers_on_one_port_continue_through_switchovers_and_a_failover_and_lose_nothing()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         await using var probe = await WritersProbe.StartAsync(
-            (node, within) => cluster.ConnectThroughAsync(node, ReadWrite, within), [1], 1, whose: SandboxCluster.WhoseAsync);
+            (node, within) => cluster.ConnectThroughAsync(node, ReadWrite, within), [1], 1, nodeOf: SandboxCluster.NodeOfAsync);
         var began = Stopwatch.GetTimestamp();
         for (var time = 0; time < 4; time++)
         {
@@ -24,36 +24,36 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
             await SandboxCluster.RunAsync("switchover", $"{next}");
             var switched = Stopwatch.GetTimestamp();
             await probe.ProgressAsync(switched, within: 15, notBy: leader);
-            leader = (await cluster.WholeAsync(within: 40)).LeaderNumber;
+            leader = (await cluster.HealthyAsync(within: 40)).LeaderNumber;
             output.WriteLine($"gap {probe.LargestGap(began).TotalSeconds:0.000} s, refused {probe.Refused(began)}, "
                 + $"unanswered {probe.Unanswered(began)}");
         }
 
         await SandboxCluster.RunAsync("kill", "leader", "--mysqld");
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30, notBy: leader);
-        _ = await cluster.WholeAsync(within: 40);
+        _ = await cluster.HealthyAsync(within: 40);
         await probe.EveryRowIsEverywhereAsync(cluster);
     }
 
     [Fact]
-    public async Task Each_node_leads_writers_to_the_leader_and_readers_to_the_followers()
+    public async Task Each_node_routes_writers_to_the_leader_and_readers_to_the_followers()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var followers = SandboxCluster.Numbers.Where(n => n != leader).ToList();
         foreach (var node in SandboxCluster.Numbers)
         {
             await using var writer = await cluster.ConnectThroughAsync(node, ReadWrite, within: 5);
-            Assert.Equal(leader, await SandboxCluster.WhoseAsync(writer));
+            Assert.Equal(leader, await SandboxCluster.NodeOfAsync(writer));
             await using var first = await cluster.ConnectThroughAsync(node, ReadOnly, within: 5);
             await using var second = await cluster.ConnectThroughAsync(node, ReadOnly, within: 5);
-            int[] read = [await SandboxCluster.WhoseAsync(first), await SandboxCluster.WhoseAsync(second)];
+            int[] read = [await SandboxCluster.NodeOfAsync(first), await SandboxCluster.NodeOfAsync(second)];
             Assert.Equal(followers, read.Order());
         }
     }
 
     [Fact]
     [Trait("Length", "long")]
-    public async Task A_client_for_which_there_is_no_leader_is_told_so_by_its_own_program()
+    public async Task The_mysql_client_prints_an_error_if_there_is_no_leader()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         foreach (var follower in SandboxCluster.Numbers.Where(n => n != leader))
@@ -62,10 +62,10 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
         }
 
         // The remaining node is fenced when its lease expires.
-        var (since, told) = (Stopwatch.GetTimestamp(), "");
-        while (!told.Contains("no writable leader for 2 s", StringComparison.Ordinal))
+        var (since, error) = (Stopwatch.GetTimestamp(), "");
+        while (!error.Contains("no writable leader for 2 s", StringComparison.Ordinal))
         {
-            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 60, $"last error: {told}");
+            Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds < 60, $"last error: {error}");
             try
             {
                 _ = await MysqlClient.LinesAsync(
@@ -73,11 +73,11 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
             }
             catch (IOException e)
             {
-                told = e.Message;
+                error = e.Message;
             }
         }
 
-        Assert.Contains("ERROR 1053", told, StringComparison.Ordinal);
+        Assert.Contains("ERROR 1053", error, StringComparison.Ordinal);
         _ = await cluster.ReadyAsync(within: 60);
     }
 }

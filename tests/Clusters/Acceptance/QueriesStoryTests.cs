@@ -7,11 +7,11 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The commands that show a server's load and its blocking sessions, on a real cluster.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class QueriesStoryTests(SandboxCluster cluster)
 {
     [Fact]
-    public async Task It_tells_the_costliest_statements_and_who_blocks_whom_and_ends_the_one_in_the_way()
+    public async Task Queries_shows_the_costliest_statements_and_the_blocking_session_and_kill_ends_it()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         foreach (var sql in (string[])["CREATE DATABASE IF NOT EXISTS load_story",
@@ -30,7 +30,7 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
             _ = await SandboxCluster.DoAsync(holder, "UPDATE load_story.stock SET n = 4712 WHERE id = 1", within: 10);
             var waits = SandboxCluster.DoAsync(waiter, "UPDATE stock SET n = 4713 WHERE id = 1", within: 60);
 
-            var load = await AskAsync(seen => seen.GetProperty("blocked").GetArrayLength() > 0, "--by", "mean");
+            var load = await WaitForLoadAsync(seen => seen.GetProperty("blocked").GetArrayLength() > 0, "--by", "mean");
             var all = load.GetProperty("statements").EnumerateArray().ToList();
             Assert.Equal(all.OrderByDescending(s => s.GetProperty("meanMilliseconds").GetDouble()), all);
             var slowest = all.Single(s => s.GetProperty("text").GetString()!.Contains("SLEEP", StringComparison.OrdinalIgnoreCase));
@@ -38,13 +38,13 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
             Assert.True(slowest.GetProperty("meanMilliseconds").GetDouble() > 2000, slowest.ToString());
             Assert.All(all, s => Assert.DoesNotContain("471", s.GetProperty("text").GetString(), StringComparison.Ordinal));
             var blocked = load.GetProperty("blocked").EnumerateArray().Single(b => b.GetProperty("on").GetString() == "load_story.stock");
-            var inTheWay = blocked.GetProperty("blocks").GetProperty("id").GetInt64();
-            Assert.Equal(await IdOfAsync(holder), inTheWay);
+            var blocker = blocked.GetProperty("blocks").GetProperty("id").GetInt64();
+            Assert.Equal(await IdOfAsync(holder), blocker);
 
             var shown = await MysqlhaProgram.RunAsync("queries");
             Assert.Equal(0, shown.Exit);
-            Assert.Contains(string.Create(CultureInfo.InvariantCulture, $"session {inTheWay} "), shown.Output, StringComparison.Ordinal);
-            var killed = await MysqlhaProgram.RunAsync("kill", inTheWay.ToString(CultureInfo.InvariantCulture));
+            Assert.Contains(string.Create(CultureInfo.InvariantCulture, $"session {blocker} "), shown.Output, StringComparison.Ordinal);
+            var killed = await MysqlhaProgram.RunAsync("kill", blocker.ToString(CultureInfo.InvariantCulture));
             Assert.True(killed.Exit == 0, killed.Errors);
             _ = await waits;
             Assert.Equal([4713], await cluster.ReadAsync(leader, "SELECT n FROM load_story.stock WHERE id = 1"));
@@ -58,7 +58,7 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    public async Task It_leaves_the_clusters_own_sessions_and_statements_out_of_it()
+    public async Task The_clusters_own_sessions_and_statements_are_excluded()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var own = (await cluster.ReadAsync(
@@ -78,7 +78,7 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
         }
     }
 
-    private static async Task<JsonElement> AskAsync(Func<JsonElement, bool> wanted, params string[] options)
+    private static async Task<JsonElement> WaitForLoadAsync(Func<JsonElement, bool> wanted, params string[] options)
     {
         var last = default(JsonElement);
         await Eventually.HoldsAsync("the server reports the expected load", async () =>
@@ -89,10 +89,10 @@ public sealed class QueriesStoryTests(SandboxCluster cluster)
         return last;
     }
 
-    private static JsonElement Read((int Exit, string Output, string Errors) told)
+    private static JsonElement Read((int Exit, string Output, string Errors) run)
     {
-        Assert.True(told.Exit == 0, told.Errors);
-        return JsonDocument.Parse(told.Output).RootElement.GetProperty("load");
+        Assert.True(run.Exit == 0, run.Errors);
+        return JsonDocument.Parse(run.Output).RootElement.GetProperty("load");
     }
 
     private static async Task<long> IdOfAsync(DbConnection connection) =>

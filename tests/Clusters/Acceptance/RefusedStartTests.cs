@@ -16,7 +16,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// Starts that must fail: the agent exits with one sentence that names the problem, and changes no file.
 /// </summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 #pragma warning disable CA1001 // xunit disposes of it by IAsyncLifetime
 public sealed class RefusedStartTests : IAsyncLifetime
 #pragma warning restore CA1001
@@ -39,7 +39,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Everything_that_is_wrong_in_a_configuration_is_named_at_once()
+    public async Task All_configuration_errors_are_reported_together()
     {
         _node.Configure("/no/such/mysqld", [65], "voters: 4", "timing: hasty", "colour: red", "durability: maybe");
         var (code, printed) = await _node.RefusedAsync("--listen", "here");
@@ -65,18 +65,18 @@ public sealed class RefusedStartTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_taken_port_is_named_with_who_has_it()
+    public async Task Every_occupied_port_is_reported_with_its_process()
     {
         var address = IPAddress.Parse(_node.Host);
-        using var http = Taken(address, 9631, ProtocolType.Tcp);
+        using var http = Occupy(address, 9631, ProtocolType.Tcp);
         var printed = await RefusesAsync();
         Assert.Contains(
             $"ports.http: {_node.Host}:9631/tcp is taken by process {Environment.ProcessId} (", printed, StringComparison.Ordinal);
         Assert.DoesNotContain("ports.ring", printed, StringComparison.Ordinal);
 
-        using var ring = Taken(address, 9638, ProtocolType.Tcp);
-        using var gossip = Taken(address, 9638, ProtocolType.Udp);
-        using var mysql = Taken(address, 3306, ProtocolType.Tcp);
+        using var ring = Occupy(address, 9638, ProtocolType.Tcp);
+        using var gossip = Occupy(address, 9638, ProtocolType.Udp);
+        using var mysql = Occupy(address, 3306, ProtocolType.Tcp);
         printed = await RefusesAsync();
         foreach (var port in (string[])["9631/tcp", "9638/tcp", "9638/udp", "3306/tcp"])
         {
@@ -106,7 +106,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_agent_that_went_back_to_an_earlier_version_says_so_in_one_sentence()
+    public async Task A_downgraded_agent_refuses_a_later_log_in_one_sentence()
     {
         using (var file = RaftLogFile.Open(Path.Combine(State, "raft")))
         {
@@ -119,7 +119,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_log_with_a_torn_end_is_cut_and_says_so_and_one_that_is_damaged_before_is_refused()
+    public async Task A_torn_log_end_is_truncated_and_reported_but_earlier_damage_is_refused()
     {
         var log = Path.Combine(State, "raft", "raft.log");
         using (var file = RaftLogFile.Open(Path.GetDirectoryName(log)!))
@@ -150,13 +150,13 @@ public sealed class RefusedStartTests : IAsyncLifetime
         var (code, printed) = await twin.RefusedAsync();
         Assert.Equal(Refused, code);
         Assert.Contains($"another process uses {State}/raft", printed, StringComparison.Ordinal);
-        Assert.True(_node.Runs);
+        Assert.True(_node.IsRunning);
     }
 
     [Theory]
     [InlineData("local.json", "local.json is damaged at offset 0: its first line is not a checksum")]
     [InlineData("node-id", "'{\"life\":1}' is not a node id")]
-    public async Task What_a_node_remembers_is_not_guessed_where_it_is_damaged(string name, string sentence)
+    public async Task A_damaged_state_file_is_refused_and_left_unchanged(string name, string sentence)
     {
         var file = Path.Combine(State, name);
         _ = Directory.CreateDirectory(State);
@@ -206,7 +206,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task To_adopt_needs_data_that_can_be_adopted()
+    public async Task Adoption_is_refused_without_a_MySQL_data_directory()
     {
         Assert.Contains(
             $"adopt: there is no data to take over in '{_node.MysqlDirectory}'", await RefusesAsync("--adopt"), StringComparison.Ordinal);
@@ -229,7 +229,7 @@ public sealed class RefusedStartTests : IAsyncLifetime
         return printed;
     }
 
-    private static Socket Taken(IPAddress address, int port, ProtocolType protocol)
+    private static Socket Occupy(IPAddress address, int port, ProtocolType protocol)
     {
         var socket = new Socket(address.AddressFamily, protocol == ProtocolType.Udp ? SocketType.Dgram : SocketType.Stream, protocol);
         socket.Bind(new IPEndPoint(address, port));

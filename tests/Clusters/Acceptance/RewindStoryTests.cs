@@ -16,15 +16,15 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A leader crashes with an unacknowledged commit and rejoins, on real nodes under write load.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper output)
 {
-    private readonly string _unheard = $"never acknowledged {Guid.NewGuid():N}";
+    private readonly string _unacknowledged = $"never acknowledged {Guid.NewGuid():N}";
 
     [Theory]
     [InlineData("--mysqld")]
     [InlineData("--machine")]
-    public async Task The_unacknowledged_commit_is_archived_and_cut_and_the_node_follows_with_its_own_data(string blow)
+    public async Task The_unacknowledged_commit_is_archived_and_cut_and_the_node_follows_with_its_own_data(string fault)
     {
         var before = await cluster.ReadyAsync();
         var leader = before.LeaderNumber;
@@ -43,7 +43,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
             var (agent, accounts) = await ConnectAsAgentAsync(data);
             await using var connection = agent;
             _ = await Leading.LockOutAsync(agent, [.. before.Nodes.Select(n => accounts.Replication(NodeId.Parse(n.Id!)).User)]);
-            commit = SandboxCluster.DoAsync(client, $"INSERT INTO t.tail (word) VALUES ('{_unheard}')", within: 60);
+            commit = SandboxCluster.DoAsync(client, $"INSERT INTO t.tail (word) VALUES ('{_unacknowledged}')", within: 60);
             var since = Stopwatch.GetTimestamp();
             while (!IsLogged(data))
             {
@@ -55,32 +55,32 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         {
             // Kill the leader in any case: the next test cannot use one that locks out its followers.
             killed = Stopwatch.GetTimestamp();
-            await SandboxCluster.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture), blow);
+            await SandboxCluster.RunAsync("kill", leader.ToString(CultureInfo.InvariantCulture), fault);
         }
 
         _ = await Assert.ThrowsAnyAsync<DbException>(() => commit);
         _ = await cluster.OtherLeaderAsync(leader, within: 40);
         var started = Stopwatch.GetTimestamp();
-        if (blow == "--machine")
+        if (fault == "--machine")
         {
             await SandboxCluster.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
         }
 
-        var whole = await cluster.WholeAsync(within: 60);
+        var whole = await cluster.HealthyAsync(within: 60);
         output.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{blow}: whole {Stopwatch.GetElapsedTime(killed).TotalSeconds:0.0} s after the kill,"
+            $"{fault}: whole {Stopwatch.GetElapsedTime(killed).TotalSeconds:0.0} s after the kill,"
             + $" {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s after another led;"
             + $" the longest gap in acknowledged writes was {probe.LargestGap(killed).TotalSeconds:0.00} s"));
-        await cluster.ShouldAsync(whole.LeaderNumber != leader, $"node {leader} follows when it is back");
-        await cluster.ShouldAsync(own == FileNumber(data), $"node {leader} has its own data, and no clone");
+        await cluster.AssertAsync(whole.LeaderNumber != leader, $"node {leader} follows when it is back");
+        await cluster.AssertAsync(own == FileNumber(data), $"node {leader} has its own data, and no clone");
         Assert.Equal([0], await cluster.ReadAsync(leader, "SELECT COUNT(*) FROM t.tail"));
-        await NamedAsync(whole, before.Nodes[leader - 1].Id!);
+        await AssertArchiveAsync(whole, before.Nodes[leader - 1].Id!);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 30);
         await probe.EveryRowIsEverywhereAsync(cluster);
     }
 
     /// <summary>The history and the census name the archive, and mysqlbinlog reads it.</summary>
-    private async Task NamedAsync(SandboxStatus whole, string node)
+    private async Task AssertArchiveAsync(SandboxStatus whole, string node)
     {
         var view = await cluster.ViewAsync(whole.LeaderNumber);
         var tail = view.GetProperty("history").EnumerateArray().SelectMany(e => e.GetProperty("archived").EnumerateArray())
@@ -97,7 +97,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
         var read = reader.StandardOutput.ReadToEndAsync();
         await reader.WaitForExitAsync();
         Assert.Equal(0, reader.ExitCode);
-        Assert.Contains(_unheard, await read, StringComparison.Ordinal);
+        Assert.Contains(_unacknowledged, await read, StringComparison.Ordinal);
     }
 
     /// <summary>The inode of ibdata1. It changes with a clone, which replaces the files.</summary>
@@ -113,7 +113,7 @@ public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper o
 
     /// <summary>Whether our row is in the binary log, as text in a row's image. Other clients' commits wait there too.</summary>
     private bool IsLogged(string data) =>
-        File.ReadAllBytes(BinlogRewind.LastLog(data, out _)!).AsSpan().IndexOf(Encoding.UTF8.GetBytes(_unheard)) >= 0;
+        File.ReadAllBytes(BinlogRewind.LastLog(data, out _)!).AsSpan().IndexOf(Encoding.UTF8.GetBytes(_unacknowledged)) >= 0;
 
     internal static async Task<(DbConnection Connection, ClusterAccountNames Accounts)> ConnectAsAgentAsync(string data)
     {

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Two groups of real nodes in one ring: each has its own leader and epochs, and sees the other's.</summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly int[] ProductionLasts = [111, 112, 113];
@@ -44,7 +44,7 @@ public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLif
     }
 
     [Fact]
-    public async Task Groups_that_meet_by_one_address_lead_themselves_and_the_loss_of_a_leader_is_news_to_the_other_and_no_more()
+    public async Task Groups_in_one_ring_have_their_own_leaders_and_see_each_others_failovers_without_being_affected()
     {
         _production.ForEach(n => n.Start());
         _staging.ForEach(n => n.Start());

@@ -9,7 +9,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A peer without the ring key gets nothing from a running cluster; it is only counted.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class RingStrangerTests(SandboxCluster cluster)
 {
     private const string StrangersHost = "127.0.0.49";
@@ -72,7 +72,7 @@ public sealed class RingStrangerTests(SandboxCluster cluster)
         }
 
         await probe.ProgressAsync(System.Diagnostics.Stopwatch.GetTimestamp(), within: 30);
-        var after = await cluster.WholeAsync(within: 40);
+        var after = await cluster.HealthyAsync(within: 40);
         Assert.Equal(before.Leader, after.Leader);
         Assert.Equal(before.Nodes, after.Nodes);
         Assert.Equal(epoch, await cluster.EpochAsync(1));

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Rotates the ring key of three real nodes, each with its own key file, with the operator's command and under write load. Clients are
 /// unaffected, and a node that has only the old key is refused.
 /// </summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
@@ -47,7 +47,7 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
         var (leader, host) = (0, "");
         await Nodes[0].UntilAsync("there is a leader", async () => (host = await Nodes[0].LeaderAsync()).Length > 0, within: 120);
         leader = Nodes.FindIndex(n => n.Host == host);
-        await UntilWholeAsync();
+        await UntilHealthyAsync();
         await using var held = await ConnectAsync(leader, 10);
         var session = await SessionAsync(held);
         var before = await Nodes[leader].ViewAsync();
@@ -111,7 +111,7 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
         Assert.Contains($"{behind.Host} cannot be reached", refused.Errors, StringComparison.Ordinal);
     }
 
-    private async Task UntilWholeAsync() => await Nodes[0].UntilAsync("two followers acknowledge", async () =>
+    private async Task UntilHealthyAsync() => await Nodes[0].UntilAsync("two followers acknowledge", async () =>
     {
         var view = await Nodes[0].ViewAsync();
         return view.GetProperty("members").EnumerateArray().Count(m => m.GetProperty("acker").GetBoolean()

@@ -10,34 +10,34 @@ internal static class RowCheck
     public static IReadOnlyList<string> Violations(IReadOnlyCollection<Write> writes, IReadOnlyList<HeldRows> nodes) =>
     [
         .. nodes.SelectMany(node => Rows(writes, node)),
-        .. Twins(writes),
+        .. ConcurrentLeaders(writes),
         .. nodes.Take(1).SelectMany(node => Order(writes, node)),
-        .. Equal(nodes),
+        .. Differences(nodes),
     ];
 
     /// <summary>Every acknowledged row is there exactly once, and none that was refused.</summary>
     private static IEnumerable<string> Rows(IReadOnlyCollection<Write> writes, HeldRows node)
     {
         var times = node.Rows.CountBy(r => r.Id).ToDictionary();
-        List<string> Of(Told told, bool there) =>
-            [.. writes.Where(w => w.Told == told && times.ContainsKey(w.Id) == there).Select(w => $"{w.Id} (by node {w.Node})")];
-        var lost = Of(Told.Done, there: false);
-        var refused = Of(Told.Refused, there: true);
+        List<string> Of(WriteStatus status, bool there) =>
+            [.. writes.Where(w => w.WriteStatus == status && times.ContainsKey(w.Id) == there).Select(w => $"{w.Id} (by node {w.Node})")];
+        var lost = Of(WriteStatus.Done, there: false);
+        var refused = Of(WriteStatus.Refused, there: true);
         var doubled = times.Where(t => t.Value > 1).Select(t => $"{t.Key} ({t.Value} times)").ToList();
         var foreign = times.Keys.Except(writes.Select(w => w.Id)).Select(id => $"{id}").ToList();
-        return Some($"node {node.Node} lost acknowledged rows", lost)
-            .Concat(Some($"node {node.Node} has rows whose write was refused", refused))
-            .Concat(Some($"node {node.Node} has rows more than once", doubled))
-            .Concat(Some($"node {node.Node} has rows that nobody wrote", foreign));
+        return Summarise($"node {node.Node} lost acknowledged rows", lost)
+            .Concat(Summarise($"node {node.Node} has rows whose write was refused", refused))
+            .Concat(Summarise($"node {node.Node} has rows more than once", doubled))
+            .Concat(Summarise($"node {node.Node} has rows that nobody wrote", foreign));
     }
 
     /// <summary>
     /// Two nodes must never acknowledge concurrently. A replaced leader ends its clients' sessions. So if a session gets acknowledgements
     /// both before and after another node acknowledged a write, there were two leaders.
     /// </summary>
-    private static IEnumerable<string> Twins(IReadOnlyCollection<Write> writes)
+    private static IEnumerable<string> ConcurrentLeaders(IReadOnlyCollection<Write> writes)
     {
-        var done = writes.Where(w => w.Told == Told.Done).OrderBy(w => w.Sent).ToList();
+        var done = writes.Where(w => w.WriteStatus == WriteStatus.Done).OrderBy(w => w.Sent).ToList();
         foreach (var session in done.GroupBy(w => w.Session))
         {
             // Use the widest interval, so that a late reply within it hides nothing.
@@ -75,7 +75,7 @@ internal static class RowCheck
     /// </summary>
     private static IEnumerable<string> Order(IReadOnlyCollection<Write> writes, HeldRows node)
     {
-        var done = writes.Where(w => w.Told == Told.Done).ToDictionary(w => w.Id);
+        var done = writes.Where(w => w.WriteStatus == WriteStatus.Done).ToDictionary(w => w.Id);
         Write? earliest = null; // among all later rows
         foreach (var (_, id) in node.Rows.OrderByDescending(r => r.Count))
         {
@@ -96,12 +96,12 @@ internal static class RowCheck
         return [];
     }
 
-    private static IEnumerable<string> Equal(IReadOnlyList<HeldRows> nodes) =>
+    private static IEnumerable<string> Differences(IReadOnlyList<HeldRows> nodes) =>
         from node in nodes
         where !node.Rows.SequenceEqual(nodes[0].Rows) || node.Checksum != nodes[0].Checksum || node.Checksum is "" or "NULL"
         select $"nodes {nodes[0].Node} and {node.Node} differ: {nodes[0].Rows.Count} rows with checksum {nodes[0].Checksum},"
             + $" {node.Rows.Count} with {node.Checksum}";
 
-    private static IEnumerable<string> Some(string what, List<string> which) =>
+    private static IEnumerable<string> Summarise(string what, List<string> which) =>
         which.Count == 0 ? [] : [$"{what}: {which.Count}, as {string.Join(", ", which.Take(10))}"];
 }

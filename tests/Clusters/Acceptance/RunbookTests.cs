@@ -6,11 +6,11 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The commands of docs/operations.md on a real cluster, one after the other.</summary>
 [Trait("Length", "long")]
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class RunbookTests(SandboxCluster cluster)
 {
     [Fact]
-    public async Task Each_does_what_is_said_there()
+    public async Task Each_command_behaves_as_documented()
     {
         try
         {

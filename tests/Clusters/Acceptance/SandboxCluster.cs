@@ -42,7 +42,7 @@ public class SandboxCluster : IAsyncLifetime
         await RunAsync("down");
         await LeaveCutAsync();
         await RunAsync(["up", "--timing", Timing]);
-        await WholeAsync(within: 60);
+        await HealthyAsync(within: 60);
     }
 
     /// <summary>Leaves a partition behind, as a killed run would. The next sandbox at these addresses must remove it.</summary>
@@ -79,7 +79,7 @@ public class SandboxCluster : IAsyncLifetime
     protected virtual string Timing => "balanced";
 
     /// <summary>Whether "down" and "up" are enough to recreate the cluster.</summary>
-    protected virtual bool CanBeMadeAnew => true;
+    protected virtual bool CanBeRecreated => true;
 
     /// <summary>Runs <c>./sandbox</c> with these arguments. Throws with its error output if it fails.</summary>
     internal static async Task<string> RunAsync(params string[] words)
@@ -137,7 +137,7 @@ public class SandboxCluster : IAsyncLifetime
 
             if (Stopwatch.GetElapsedTime(since).TotalSeconds >= within)
             {
-                Assert.Fail($"not within {within} s: {what}\n{status}\n{await LastWordsAsync()}");
+                Assert.Fail($"not within {within} s: {what}\n{status}\n{await LogTailsAsync()}");
             }
 
             await Task.Delay(150); // each poll starts a process
@@ -145,16 +145,16 @@ public class SandboxCluster : IAsyncLifetime
     }
 
     /// <summary>Asserts a condition. A failure includes the tails of the agents' logs.</summary>
-    internal async Task ShouldAsync(bool holds, string what)
+    internal async Task AssertAsync(bool holds, string what)
     {
         if (!holds)
         {
-            Assert.Fail($"{what}\n{await LastWordsAsync()}");
+            Assert.Fail($"{what}\n{await LogTailsAsync()}");
         }
     }
 
     /// <summary>Waits for one leader and two healthy followers.</summary>
-    internal Task<SandboxStatus> WholeAsync(double within) => ExpectAsync("one leader, two healthy followers", within, s => s.Whole);
+    internal Task<SandboxStatus> HealthyAsync(double within) => ExpectAsync("one leader, two healthy followers", within, s => s.Whole);
 
     /// <summary>Waits for a leader other than this node. The status of a minority names no leader.</summary>
     internal Task<SandboxStatus> OtherLeaderAsync(int than, double within) =>
@@ -168,14 +168,14 @@ public class SandboxCluster : IAsyncLifetime
     /// </summary>
     internal async Task<SandboxStatus> ReadyAsync(double within = 40)
     {
-        if (CanBeMadeAnew && Failures.SinceLast(ClusterRoom.Name))
+        if (CanBeRecreated && Failures.SinceLast(ClusterCollection.Name))
         {
             await RunAsync("down");
             await RunAsync("up", "--timing", Timing);
             Client = null; // the new cluster has a new password
         }
 
-        await MendAsync();
+        await HealAsync();
         while (true)
         {
             foreach (var node in Numbers)
@@ -185,7 +185,7 @@ public class SandboxCluster : IAsyncLifetime
 
             try
             {
-                return await WholeAsync(Math.Min(within, Timeout));
+                return await HealthyAsync(Math.Min(within, Timeout));
             }
             catch (Xunit.Sdk.XunitException) when (within > Timeout)
             {
@@ -196,7 +196,7 @@ public class SandboxCluster : IAsyncLifetime
     }
 
     /// <summary>Removes the injected faults, but starts no dead process.</summary>
-    internal virtual Task MendAsync() => TryAsync("heal"); // fails without root, but then no partition exists
+    internal virtual Task HealAsync() => TryAsync("heal"); // fails without root, but then no partition exists
 
     /// <summary>Starts a dead node, thaws a frozen one.</summary>
     internal virtual Task StartAsync(int node) => RunAsync("start", node.ToString(CultureInfo.InvariantCulture));
@@ -237,10 +237,10 @@ public class SandboxCluster : IAsyncLifetime
     }
 
     /// <summary>Returns the node that serves a connection.</summary>
-    internal static Task<int> WhoseAsync(DbConnection connection) => WhoseAsync(connection, Numbers, AddressOf);
+    internal static Task<int> NodeOfAsync(DbConnection connection) => NodeOfAsync(connection, Numbers, AddressOf);
 
     /// <summary>Returns the node that serves a connection, among any nodes that listen on one address each.</summary>
-    internal static async Task<int> WhoseAsync(DbConnection connection, IEnumerable<int> nodes, Func<int, string> addressOf)
+    internal static async Task<int> NodeOfAsync(DbConnection connection, IEnumerable<int> nodes, Func<int, string> addressOf)
     {
         var address = (await Column.ReadAsync(connection, "SELECT @@bind_address", value => (string)value)).Single();
         return nodes.Single(n => addressOf(n) == address);
@@ -315,7 +315,7 @@ public class SandboxCluster : IAsyncLifetime
         return await Column.ReadAsync(connection, sql, value => Convert.ToInt64(value, CultureInfo.InvariantCulture));
     }
 
-    internal static async Task<string> LastWordsAsync()
+    internal static async Task<string> LogTailsAsync()
     {
         var words = new List<string>();
         foreach (var node in Numbers)

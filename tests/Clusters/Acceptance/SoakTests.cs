@@ -10,23 +10,23 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// A healthy cluster on a bad host: all cores are busy, packets are lost, and processes or nodes pause briefly in turn. With the preset
 /// <c>balanced</c>, none of this may change the leader.
 /// </summary>
-[Collection(FaultRoom.Name)]
+[Collection(FaultCollection.Name)]
 public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
 {
     private const string Minutes = "MYSQLHA_SOAK_MINUTES";
     private static readonly string? Log = Environment.GetEnvironmentVariable("MYSQLHA_SOAK_LOG");
 
     /// <summary>The timing preset of the soak test, or null if it does not run.</summary>
-    internal static string? Timing { get; } = Wanted(Minutes, "") is "" ? null : Wanted("MYSQLHA_SOAK_TIMING", "balanced");
+    internal static string? Timing { get; } = GetEnv(Minutes, "") is "" ? null : GetEnv("MYSQLHA_SOAK_TIMING", "balanced");
 
     [SoakFact]
     [Trait("Length", "benchmark")]
     public async Task Soak()
     {
-        var minutes = double.Parse(Wanted(Minutes, "10"), CultureInfo.InvariantCulture);
-        var pause = TimeSpan.FromSeconds(double.Parse(Wanted("MYSQLHA_SOAK_PAUSE", "1"), CultureInfo.InvariantCulture));
-        var loss = int.Parse(Wanted("MYSQLHA_SOAK_LOSS", "2"), CultureInfo.InvariantCulture);
-        var random = new Random(int.Parse(Wanted("MYSQLHA_SOAK_SEED", "1"), CultureInfo.InvariantCulture));
+        var minutes = double.Parse(GetEnv(Minutes, "10"), CultureInfo.InvariantCulture);
+        var pause = TimeSpan.FromSeconds(double.Parse(GetEnv("MYSQLHA_SOAK_PAUSE", "1"), CultureInfo.InvariantCulture));
+        var loss = int.Parse(GetEnv("MYSQLHA_SOAK_LOSS", "2"), CultureInfo.InvariantCulture);
+        var random = new Random(int.Parse(GetEnv("MYSQLHA_SOAK_SEED", "1"), CultureInfo.InvariantCulture));
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var epoch = await cluster.EpochAsync(leader);
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
@@ -43,11 +43,11 @@ public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
                 var node = 1 + random.Next(SandboxCluster.Numbers.Count);
                 var what = random.Next(3);
                 var (agent, mysqld, guard) = (what != 1, what != 0, what == 2);
-                cluster.Strike(node, Signal.Stop, agent, mysqld, guard);
+                cluster.SendSignal(node, Signal.Stop, agent, mysqld, guard);
                 await Task.Delay(pause);
-                cluster.Strike(node, Signal.Continue, agent, mysqld, guard);
+                cluster.SendSignal(node, Signal.Continue, agent, mysqld, guard);
                 pauses++;
-                await TellAsync($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  paused"
+                await LogAsync($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  paused"
                     + $" {(what == 0 ? "agent" : what == 1 ? "mysqld" : "all")} of node {node}{(node == leader ? ", the leader" : "")};"
                     + $" {probe.Count} rows, longest gap {probe.LargestGap(began).TotalSeconds:0.00} s");
                 if (probe.Leaders(began).Except([leader]).Any())
@@ -67,7 +67,7 @@ public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
         }
 
         var led = probe.Leaders(began);
-        await TellAsync($"{pauses} pauses of {pause.TotalSeconds} s, {loss} % of packets lost, timing {Timing}: {probe.Count} rows"
+        await LogAsync($"{pauses} pauses of {pause.TotalSeconds} s, {loss} % of packets lost, timing {Timing}: {probe.Count} rows"
             + $" acknowledged by node {string.Join(", ", led)}; longest gap {probe.LargestGap(began).TotalSeconds:0.00} s");
         _ = await cluster.ReadyAsync(within: 90);
         var after = await cluster.EpochAsync(leader);
@@ -76,7 +76,7 @@ public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
         Assert.Equal(epoch, after);
     }
 
-    private async Task TellAsync(string line)
+    private async Task LogAsync(string line)
     {
         output.WriteLine(line);
         if (Log is not null)
@@ -85,7 +85,7 @@ public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
         }
     }
 
-    private static string Wanted(string name, string otherwise) =>
+    private static string GetEnv(string name, string otherwise) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : otherwise;
 
     [AttributeUsage(AttributeTargets.Method)]

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The webhooks and the trace that a real failover produces.</summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 #pragma warning disable CA1001 // xunit disposes of it by IAsyncLifetime
 public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
 #pragma warning restore CA1001
@@ -40,7 +40,7 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
 
     /// <summary>The receiver rejects the first requests, and nothing is lost.</summary>
     [Fact]
-    public async Task A_failover_comes_to_the_webhook_and_to_the_collector_though_both_were_away_at_first()
+    public async Task A_failover_reaches_the_webhook_and_the_collector_although_both_fail_at_first()
     {
         _receiver.Answer = n => n < 5 ? 503 : 200;
         var leader = await AgentNode.StartAsync(Nodes);
@@ -54,9 +54,9 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
 
         foreach (var code in new[] { "epoch-closed", "epoch-opened", "epoch-established", "phases" })
         {
-            var told = Bodies(code).Where(b => b.Epoch == (code == "epoch-closed" ? 1 : 2)).ToList();
-            output.WriteLine($"{code}: {told.Count} times, {told[0].Text}");
-            _ = Assert.Single(told.Select(b => b.Id).Distinct());
+            var received = Bodies(code).Where(b => b.Epoch == (code == "epoch-closed" ? 1 : 2)).ToList();
+            output.WriteLine($"{code}: {received.Count} times, {received[0].Text}");
+            _ = Assert.Single(received.Select(b => b.Id).Distinct());
         }
 
         Assert.All(_receiver.Requests.Where(r => r.Path == "/hook"), r => Assert.True(WebhookTests.IsSigned(r, Secret, within: 300)));
@@ -71,7 +71,7 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
         Assert.InRange(root.End, root.Start, after);
         Assert.Equal(root.SpanId, Assert.Single(spans, s => s.Name == "writable").ParentId);
         Assert.Equal("hidden", _receiver.Requests.First(r => r.Path == "/v1/traces").Headers["x-key"]);
-        Assert.Contains(Nodes, n => n.Runs && Loaded(n).Contains("OpenTelemetry", StringComparison.Ordinal));
+        Assert.Contains(Nodes, n => n.IsRunning && Loaded(n).Contains("OpenTelemetry", StringComparison.Ordinal));
         Assert.All(Nodes, n => Assert.DoesNotContain("hidden", n.Printed, StringComparison.Ordinal));
         Assert.All(Nodes, n => Assert.DoesNotContain(Secret, n.Printed, StringComparison.Ordinal));
     }

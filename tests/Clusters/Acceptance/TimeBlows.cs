@@ -3,67 +3,67 @@ using MySqlHa.Sandbox;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Wrong clocks and lagging followers.</summary>
-internal static class TimeBlows
+internal static class TimeFaults
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     /// <summary>The followers' lag when the leader fails. They have received everything from this period, and applied none of it.</summary>
     private static readonly TimeSpan Behind = TimeSpan.FromSeconds(30);
 
-    public static IEnumerable<Blow> All =>
-        Clocks.Select(b => b with { Refusal = NodeClock.Refusal })
-            .Append(new("the leader is killed when a follower is 30 s behind", async (room, leader, followers) =>
+    public static IEnumerable<InjectedFault> All =>
+        Clocks.Select(b => b with { SkipReason = NodeClock.SkipReason })
+            .Append(new("the leader is killed when a follower is 30 s behind", async (cluster, leader, followers) =>
             {
-                await room.HoldAsync(followers[0]);
+                await cluster.BlockApplierAsync(followers[0]);
                 await Task.Delay(Behind);
-                room.Strike(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
+                cluster.SendSignal(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
             })
             { Unfit = 0 })
-            .Append(new("the leader's mysqld is killed when both followers are 30 s behind", async (room, leader, followers) =>
+            .Append(new("the leader's mysqld is killed when both followers are 30 s behind", async (cluster, leader, followers) =>
             {
-                await Task.WhenAll(followers.Select(room.HoldAsync));
+                await Task.WhenAll(followers.Select(cluster.BlockApplierAsync));
                 await Task.Delay(Behind);
-                room.Strike(leader, Signal.Kill, mysqld: true);
+                cluster.SendSignal(leader, Signal.Kill, mysqld: true);
                 await Task.Delay(TimeSpan.FromSeconds(2));
-                room.LetGo();
+                cluster.UnblockAppliers();
             }))
-            .Append(new("a switchover to a follower that is 30 s behind", async (room, leader, followers) =>
+            .Append(new("a switchover to a follower that is 30 s behind", async (cluster, leader, followers) =>
             {
-                await room.HoldAsync(followers[0]);
+                await cluster.BlockApplierAsync(followers[0]);
                 await Task.Delay(Behind);
                 _ = await SandboxCluster.TryAsync("switchover", $"{followers[0]}"); // is refused or times out
             })
             { Unfit = 0 });
 
-    private static IEnumerable<Blow> Clocks =>
+    private static IEnumerable<InjectedFault> Clocks =>
     [
-        new("the leader's clock jumps an hour ahead", (room, leader, _) => room.SetClockAsync(leader, Hour)) { Harmless = true },
-        new("the leader's clock jumps an hour back", (room, leader, _) => room.SetClockAsync(leader, -Hour)) { Harmless = true },
-        new("a follower's clock jumps an hour ahead", (room, _, followers) =>
-            room.SetClockAsync(followers[0], Hour)) { Harmless = true },
-        new("a follower's clock jumps an hour back", (room, _, followers) =>
-            room.SetClockAsync(followers[0], -Hour)) { Harmless = true },
-        new("the clocks jump to and fro", async (room, leader, followers) =>
+        new("the leader's clock jumps an hour ahead", (cluster, leader, _) => cluster.SetClockAsync(leader, Hour)) { Harmless = true },
+        new("the leader's clock jumps an hour back", (cluster, leader, _) => cluster.SetClockAsync(leader, -Hour)) { Harmless = true },
+        new("a follower's clock jumps an hour ahead", (cluster, _, followers) =>
+            cluster.SetClockAsync(followers[0], Hour)) { Harmless = true },
+        new("a follower's clock jumps an hour back", (cluster, _, followers) =>
+            cluster.SetClockAsync(followers[0], -Hour)) { Harmless = true },
+        new("the clocks jump to and fro", async (cluster, leader, followers) =>
         {
             foreach (var offset in (TimeSpan[])[Hour, -Hour, Hour])
             {
-                await Task.WhenAll(room.SetClockAsync(leader, offset), room.SetClockAsync(followers[0], -offset));
+                await Task.WhenAll(cluster.SetClockAsync(leader, offset), cluster.SetClockAsync(followers[0], -offset));
             }
         }) { Harmless = true },
-        new("the leader's mysqld is killed when the clocks are two hours apart", async (room, leader, followers) =>
+        new("the leader's mysqld is killed when the clocks are two hours apart", async (cluster, leader, followers) =>
         {
-            await ApartAsync(room, leader, followers);
-            room.Strike(leader, Signal.Kill, mysqld: true);
+            await SkewClocksAsync(cluster, leader, followers);
+            cluster.SendSignal(leader, Signal.Kill, mysqld: true);
         }),
-        new("the leader's node is killed when the clocks are two hours apart, and comes back", async (room, leader, followers) =>
+        new("the leader's node is killed when the clocks are two hours apart, and comes back", async (cluster, leader, followers) =>
         {
-            await ApartAsync(room, leader, followers);
-            room.Strike(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
+            await SkewClocksAsync(cluster, leader, followers);
+            cluster.SendSignal(leader, Signal.Kill, agent: true, mysqld: true, guard: true);
             await Task.Delay(TimeSpan.FromSeconds(1));
-            await room.StartAsync(leader);
+            await cluster.StartAsync(leader);
         }),
     ];
 
-    private static Task ApartAsync(FaultCluster room, int leader, int[] followers) =>
-        Task.WhenAll(room.SetClockAsync(leader, Hour), room.SetClockAsync(followers[0], -Hour));
+    private static Task SkewClocksAsync(FaultCluster cluster, int leader, int[] followers) =>
+        Task.WhenAll(cluster.SetClockAsync(leader, Hour), cluster.SetClockAsync(followers[0], -Hour));
 }

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Types the commands of docs/tutorial.md, in a folder that looks like a checkout and has a sandbox of its own.</summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
 {
     private const int NoLeader = 3;

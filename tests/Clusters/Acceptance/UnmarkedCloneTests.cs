@@ -4,7 +4,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A complete clone cannot be marked as complete, for example because the disk is full at that moment.</summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class UnmarkedCloneTests : OwnAgents
 {
     private static readonly int[] Lasts = [171, 172, 173];
@@ -16,7 +16,7 @@ public sealed class UnmarkedCloneTests : OwnAgents
     }
 
     [Fact]
-    public async Task It_is_made_anew_and_the_node_comes_back_by_itself()
+    public async Task The_clone_is_repeated_and_the_node_rejoins_by_itself()
     {
         var leader = await AgentNode.StartAsync(Nodes);
         var node = Nodes.First(n => n != leader);
@@ -27,17 +27,17 @@ public sealed class UnmarkedCloneTests : OwnAgents
         // The mark is written to a temporary path and then renamed. A directory at that path makes the write fail.
         var mark = Path.Combine(node.MysqlDirectory, "mysqlha.json");
         var inTheWay = Path.Combine(mark + ".new", "full");
-        await node.UntilAsync("it is cloned", () => Task.FromResult(IsHalf(mark)), within: 120);
+        await node.UntilAsync("it is cloned", () => Task.FromResult(IsIncomplete(mark)), within: 120);
         _ = Directory.CreateDirectory(inTheWay);
         await node.UntilPrintedAsync("cloning this node failed: ", within: 60);
-        await node.UntilAsync("there is room again", () => Task.FromResult(HasRoom(mark + ".new")), within: 10);
+        await node.UntilAsync("there is room again", () => Task.FromResult(RemoveObstacle(mark + ".new")), within: 10);
         await leader.UntilAsync("it follows again", async () => await leader.FollowersAsync() == 2, within: 90);
     }
 
-    private static bool IsHalf(string mark) =>
+    private static bool IsIncomplete(string mark) =>
         File.Exists(mark) && File.ReadAllText(mark).Contains("\"Complete\": false", StringComparison.Ordinal);
 
-    private static bool HasRoom(string directory)
+    private static bool RemoveObstacle(string directory)
     {
         if (Directory.Exists(directory))
         {

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Clients verify the certificate and host name, using the string from <c>mysqlha dsn</c>. They connect directly and through every proxy,
 /// across a switchover, a new member and a ring key rotation.
 /// </summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
@@ -24,7 +24,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
     private string Authority => Path.Combine(Home, "ca.pem");
 
     [Fact]
-    public async Task A_client_that_verifies_everything_goes_on_through_every_change()
+    public async Task A_fully_verifying_client_keeps_working_through_every_change()
     {
         Nodes.AddRange(
             Enumerable.Range(First, 3).Select(last => new AgentNode(Home, last, Enumerable.Range(First, 3).Where(l => l != last))));
@@ -35,7 +35,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
         await RefusedAsync(leader, Authority + ".other", RingKey.Create("other").AuthorityPem);
 
         var next = Nodes.First(n => n != leader);
-        await DoneAsync("switchover", next.Host);
+        await ExpectSuccessAsync("switchover", next.Host);
         await AllVerifyAsync(Authority);
 
         // The new member's proxy routes to the other servers, whose certificates must now include its address.
@@ -78,7 +78,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
         _dsn = run.Output.Trim();
     }
 
-    private Task<CommandLineRun> AskDsnAsync() => AskAsync("dsn", "--driver", "mysqlconnector", "--write-ca", Authority);
+    private Task<CommandLineRun> AskDsnAsync() => RunCliAsync("dsn", "--driver", "mysqlconnector", "--write-ca", Authority);
 
     private async Task AllVerifyAsync(string authority)
     {
@@ -138,7 +138,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
     /// <summary>All nodes read one file: each step is done once.</summary>
     private async Task RotateAsync(string key, string step)
     {
-        await DoneAsync("ring", "rotate", "--key", Nodes[0].KeyFile, "--new", key, "--step", step);
+        await ExpectSuccessAsync("ring", "rotate", "--key", Nodes[0].KeyFile, "--new", key, "--step", step);
         var fingerprints = RingKeys.Load(Nodes[0].KeyFile).Fingerprints;
         await Nodes[0].UntilAsync(
             $"all nodes have completed step {step}",
@@ -147,12 +147,12 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
             within: 30);
     }
 
-    private async Task DoneAsync(params string[] words)
+    private async Task ExpectSuccessAsync(params string[] words)
     {
-        var run = await AskAsync(words);
+        var run = await RunCliAsync(words);
         Assert.True(run.Code == 0, $"{string.Join(' ', words)}: {run.Code}: {run.Error}");
     }
 
-    private Task<CommandLineRun> AskAsync(params string[] words) => CommandLineRun.OfAsync(
+    private Task<CommandLineRun> RunCliAsync(params string[] words) => CommandLineRun.OfAsync(
         [.. words, "--address", Nodes[0].Host, .. words[0] == "ring" ? (string[])[] : ["--ring-key", Nodes[0].KeyFile]]);
 }

@@ -19,7 +19,7 @@ internal sealed class WritersProbe : IAsyncDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(4);
 
     // The delay between attempts to reconnect to a node, for writers that keep their connections.
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
     /// Errors that mysqld gives before it writes anything, or when it has rolled the statement back: read-only (1290, 1836), a read lock
@@ -32,22 +32,22 @@ internal sealed class WritersProbe : IAsyncDisposable
     private readonly ConcurrentQueue<Write> _writes = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly Func<int, double, Task<DbConnection>> _connect;
-    private readonly Func<DbConnection, Task<int>>? _whose;
+    private readonly Func<DbConnection, Task<int>>? _nodeOf;
     private readonly IReadOnlyList<int> _nodes;
     private readonly Task[] _writers;
-    private readonly double _patience;
+    private readonly double _timeout;
     private long _pauseTicks;
     private volatile bool _isScattered;
     private long _lastSession;
     private readonly ConcurrentQueue<string> _errors = [];
     private int _acknowledged;
-    private Func<Task<string>> _witness = () => Task.FromResult("");
+    private Func<Task<string>> _diagnostics = () => Task.FromResult("");
 
     private WritersProbe(
         Func<int, double, Task<DbConnection>> connect, IReadOnlyList<int> nodes, int leader, int writers, TimeSpan pause, bool standing,
-        Func<DbConnection, Task<int>>? whose, double timeout)
+        Func<DbConnection, Task<int>>? nodeOf, double timeout)
     {
-        (_connect, _nodes, _pauseTicks, _whose, _patience) = (connect, nodes, pause.Ticks, whose, timeout);
+        (_connect, _nodes, _pauseTicks, _nodeOf, _timeout) = (connect, nodes, pause.Ticks, nodeOf, timeout);
         _writers =
             [.. Enumerable.Range(0, writers).Select(_ => Task.Run(() => standing ? WriteStandingAsync(leader) : WriteAsync(leader)))];
     }
@@ -56,7 +56,7 @@ internal sealed class WritersProbe : IAsyncDisposable
     public static async Task<WritersProbe> StartAsync(SandboxCluster cluster, int leader)
     {
         var probe = await StartAsync(cluster.ConnectAsync, SandboxCluster.Numbers, leader);
-        probe._witness = SandboxCluster.LastWordsAsync;
+        probe._diagnostics = SandboxCluster.LogTailsAsync;
         return probe;
     }
 
@@ -64,11 +64,11 @@ internal sealed class WritersProbe : IAsyncDisposable
     /// <param name="connect">Opens a connection to a node within the given number of seconds.</param>
     /// <param name="pause">Each writer's delay after a row; a few milliseconds by default.</param>
     /// <param name="standing">Each writer keeps a connection to every node, as a pool for several hosts does.</param>
-    /// <param name="whose">Returns the node that serves a connection. Null if connections are direct, without a proxy.</param>
+    /// <param name="nodeOf">Returns the node that serves a connection. Null if connections are direct, without a proxy.</param>
     /// <param name="timeout">Seconds within which a node has to answer, before the next one is tried.</param>
     public static async Task<WritersProbe> StartAsync(
         Func<int, double, Task<DbConnection>> connect, IReadOnlyList<int> nodes, int leader, int writers = 4, TimeSpan? pause = null,
-        bool standing = false, Func<DbConnection, Task<int>>? whose = null, double timeout = 1)
+        bool standing = false, Func<DbConnection, Task<int>>? nodeOf = null, double timeout = 1)
     {
         await using (var connection = await connect(leader, 30))
         {
@@ -80,7 +80,7 @@ internal sealed class WritersProbe : IAsyncDisposable
             }
         }
 
-        var probe = new WritersProbe(connect, nodes, leader, writers, pause ?? Pause, standing, whose, timeout);
+        var probe = new WritersProbe(connect, nodes, leader, writers, pause ?? Pause, standing, nodeOf, timeout);
         await probe.ProgressAsync(after: 0, within: 30);
         return probe;
     }
@@ -91,7 +91,7 @@ internal sealed class WritersProbe : IAsyncDisposable
     /// <summary>When each row was acknowledged, and by which node.</summary>
     public IEnumerable<(long At, int Node)> Acknowledgements => Acknowledged.Select(w => (w.Ended, w.Node));
 
-    private IEnumerable<Write> Acknowledged => _writes.Where(w => w.Told == Told.Done);
+    private IEnumerable<Write> Acknowledged => _writes.Where(w => w.WriteStatus == WriteStatus.Done);
 
     /// <summary>Sets each writer's delay after a row.</summary>
     public void Slow(TimeSpan pause) => Interlocked.Exchange(ref _pauseTicks, pause.Ticks);
@@ -106,10 +106,10 @@ internal sealed class WritersProbe : IAsyncDisposable
     public int Writable => Acknowledged.Last().Node;
 
     /// <summary>Counts the statements refused since an instant. Through a proxy that routes to the leader, there are none.</summary>
-    public int Refused(long after) => _writes.Count(w => w.Told == Told.Refused && w.Ended > after);
+    public int Refused(long after) => _writes.Count(w => w.WriteStatus == WriteStatus.Refused && w.Ended > after);
 
     /// <summary>Statements since an instant that ended without an answer.</summary>
-    public int Unanswered(long after) => _writes.Count(w => w.Told == Told.Nothing && w.Ended > after);
+    public int Unanswered(long after) => _writes.Count(w => w.WriteStatus == WriteStatus.Unknown && w.Ended > after);
 
     /// <summary>Rows acknowledged between two instants.</summary>
     public int Between(long first, long last) => Acknowledged.Count(w => w.Ended > first && w.Ended <= last);
@@ -128,7 +128,7 @@ internal sealed class WritersProbe : IAsyncDisposable
             if (Stopwatch.GetElapsedTime(since).TotalSeconds >= within)
             {
                 Assert.Fail($"no writes acknowledged within {within} s; the last errors: {string.Join("; ", _errors.TakeLast(24))}; "
-                    + $"threads {ThreadPool.ThreadCount}, queued {ThreadPool.PendingWorkItemCount}\n{await _witness()}");
+                    + $"threads {ThreadPool.ThreadCount}, queued {ThreadPool.PendingWorkItemCount}\n{await _diagnostics()}");
             }
 
             await Task.Delay(10);
@@ -217,14 +217,14 @@ internal sealed class WritersProbe : IAsyncDisposable
             {
                 if (connection is null)
                 {
-                    connection = await _connect(node, _patience);
-                    (session, at) = (Interlocked.Increment(ref _lastSession), _whose is null ? node : Unknown);
+                    connection = await _connect(node, _timeout);
+                    (session, at) = (Interlocked.Increment(ref _lastSession), _nodeOf is null ? node : Unknown);
                 }
 
                 at = await InsertAsync(connection, at, session);
                 continue;
             }
-            catch (Exception e) when (IsOfTheServer(e))
+            catch (Exception e) when (IsServerFailure(e))
             {
                 // After any error, give up this row and try another node.
                 _errors.Enqueue($"node {node}: {e.GetType().Name} {e.Message}");
@@ -232,7 +232,7 @@ internal sealed class WritersProbe : IAsyncDisposable
                 {
                     SandboxCluster.Abandon(connection);
                     connection = null;
-                    if (_whose is not null)
+                    if (_nodeOf is not null)
                     {
                         continue; // with a proxy, a pool reconnects to the same address at once and waits there
                     }
@@ -264,7 +264,7 @@ internal sealed class WritersProbe : IAsyncDisposable
                     continue;
                 }
             }
-            catch (Exception e) when (IsOfTheServer(e))
+            catch (Exception e) when (IsServerFailure(e))
             {
                 var lost = link.Made.IsCompletedSuccessfully && !IsRefusal(e);
                 if (lost)
@@ -272,7 +272,7 @@ internal sealed class WritersProbe : IAsyncDisposable
                     SandboxCluster.Abandon(await link.Made);
                 }
 
-                if (lost || (!link.Made.IsCompletedSuccessfully && Stopwatch.GetElapsedTime(link.At) > Again))
+                if (lost || (!link.Made.IsCompletedSuccessfully && Stopwatch.GetElapsedTime(link.At) > ReconnectDelay))
                 {
                     links[node] = Link(node);
                 }
@@ -293,7 +293,7 @@ internal sealed class WritersProbe : IAsyncDisposable
     }
 
     private (Task<DbConnection> Made, long Session, long At) Link(int node) =>
-        (_connect(node, _patience), Interlocked.Increment(ref _lastSession), Stopwatch.GetTimestamp());
+        (_connect(node, _timeout), Interlocked.Increment(ref _lastSession), Stopwatch.GetTimestamp());
 
     private int Next(int node) => _nodes[(_nodes.ToList().IndexOf(node) + 1) % _nodes.Count];
 
@@ -302,26 +302,26 @@ internal sealed class WritersProbe : IAsyncDisposable
     /// <returns>The node that acknowledged it.</returns>
     private async Task<int> InsertAsync(DbConnection connection, int node, long session)
     {
-        var write = new Write(Interlocked.Increment(ref _lastId), node, session, Stopwatch.GetTimestamp(), 0, Told.Nothing);
-        var told = Told.Nothing;
+        var write = new Write(Interlocked.Increment(ref _lastId), node, session, Stopwatch.GetTimestamp(), 0, WriteStatus.Unknown);
+        var status = WriteStatus.Unknown;
         try
         {
             var sql = string.Create(CultureInfo.InvariantCulture, $"INSERT INTO t.probe (id) VALUES ({write.Id})");
-            _ = await SandboxCluster.DoAsync(connection, sql, _patience);
-            (told, write) = (Told.Done, write with { Ended = Stopwatch.GetTimestamp() });
+            _ = await SandboxCluster.DoAsync(connection, sql, _timeout);
+            (status, write) = (WriteStatus.Done, write with { Ended = Stopwatch.GetTimestamp() });
             if (node == Unknown)
             {
-                write = write with { Node = await _whose!(connection).WaitAsync(TimeSpan.FromSeconds(_patience)) };
+                write = write with { Node = await _nodeOf!(connection).WaitAsync(TimeSpan.FromSeconds(_timeout)) };
             }
         }
         catch (DbException e) when (IsRefusal(e))
         {
-            told = Told.Refused;
+            status = WriteStatus.Refused;
             throw;
         }
         finally
         {
-            Note(write, told);
+            RecordWrite(write, status);
         }
 
         if (Interlocked.Read(ref _pauseTicks) is > 0 and var pause)
@@ -332,10 +332,10 @@ internal sealed class WritersProbe : IAsyncDisposable
         return write.Node;
     }
 
-    private void Note(Write write, Told told)
+    private void RecordWrite(Write write, WriteStatus status)
     {
-        _writes.Enqueue(write with { Ended = told == Told.Done ? write.Ended : Stopwatch.GetTimestamp(), Told = told });
-        if (told == Told.Done)
+        _writes.Enqueue(write with { Ended = status == WriteStatus.Done ? write.Ended : Stopwatch.GetTimestamp(), WriteStatus = status });
+        if (status == WriteStatus.Done)
         {
             _ = Interlocked.Increment(ref _acknowledged);
         }
@@ -343,6 +343,6 @@ internal sealed class WritersProbe : IAsyncDisposable
 
     private static bool IsRefusal(Exception e) => e is DbException && e.Data["Server Error Code"] is int code && Refusals.Contains(code);
 
-    private static bool IsOfTheServer(Exception e) =>
+    private static bool IsServerFailure(Exception e) =>
         e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException;
 }

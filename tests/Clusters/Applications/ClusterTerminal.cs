@@ -46,10 +46,10 @@ internal static class ClusterTerminal
         [
             async () =>
             {
-                var leader = (await cluster.WholeAsync(within: 60)).LeaderNumber;
+                var leader = (await cluster.HealthyAsync(within: 60)).LeaderNumber;
                 next = SandboxCluster.Numbers.Last(n => n != leader);
                 await SandboxCluster.RunAsync("switchover", SandboxCluster.AddressOf(next));
-                _ = await cluster.WholeAsync(within: 60);
+                _ = await cluster.HealthyAsync(within: 60);
             },
             async () =>
             {
@@ -67,7 +67,7 @@ internal static class ClusterTerminal
         terminal.RunAsync($"mysql --defaults-file={options} --default-character-set=utf8mb4 --batch <<'SQL'\n{sql}\nSQL");
 
     /// <summary>Asserts a query's result on every node, after the node has applied all that the leader has committed so far.</summary>
-    public static async Task HoldAsync(this Terminal terminal, string query, string expected)
+    public static async Task ExpectAsync(this Terminal terminal, string query, string expected)
     {
         var all = (await terminal.SqlAsync("app.cnf", "SELECT REPLACE(@@gtid_executed, '\\n', '')")).Split('\n')[1];
         foreach (var node in SandboxCluster.Numbers)

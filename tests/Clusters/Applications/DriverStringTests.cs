@@ -6,7 +6,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>Drivers accept the output of <c>mysqlha dsn</c> unchanged, and encrypt the connection.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class DriverStringTests(SandboxCluster cluster)
 {
     /// <summary>For each driver, a program that connects, runs the query in <c>ASKED</c> and prints the result.</summary>
@@ -29,7 +29,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
-        foreach (var driver in Code.Keys.Where(d => d != "node" || Programs.Obstacle(Programs.NodePackages) is null))
+        foreach (var driver in Code.Keys.Where(d => d != "node" || Programs.SkipReason(Programs.NodePackages) is null))
         {
             await SetAsync(terminal, driver);
             Assert.Contains("TLS_", await terminal.RunAsync(Code[driver]), StringComparison.Ordinal);
@@ -39,7 +39,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
     /// <summary>Excludes the Node.js driver, which verifies host names but not IP addresses.</summary>
     [ProgramFact("php")]
     [Trait("Length", "long")]
-    public async Task Each_string_with_the_clusters_authority_opens_no_connection_to_a_server_of_another()
+    public async Task Each_string_with_a_CA_file_rejects_a_server_signed_by_another_CA()
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
@@ -78,7 +78,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
     /// <summary>The first error that most users get. docs/clients.md lists it by number.</summary>
     [ProgramFact("php")]
     [Trait("Length", "long")]
-    public async Task Drivers_that_do_not_encrypt_by_themselves_read_3159()
+    public async Task Drivers_that_do_not_encrypt_by_default_get_error_3159()
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);

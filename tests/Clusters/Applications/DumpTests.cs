@@ -6,7 +6,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>Data that moves into a cluster and out of it, by the commands of docs/own-data.md and docs/accounts.md.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class DumpTests(SandboxCluster cluster)
 {
     private const string Everything = ForeignServer.Contents + "\n" + ForeignServer.Code;
@@ -17,7 +17,7 @@ public sealed class DumpTests(SandboxCluster cluster)
     private const string OldEngines = "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'shop' AND engine <> 'InnoDB'";
 
     [Fact]
-    public async Task A_dump_of_another_server_as_mysqldump_makes_it_is_loaded_by_the_applications_account()
+    public async Task The_application_account_loads_a_mysqldump_of_another_server()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         using var terminal = ClusterTerminal.Of(cluster);
@@ -31,8 +31,8 @@ public sealed class DumpTests(SandboxCluster cluster)
         var (exit, _, errors) = await terminal.TryAsync("mysql --defaults-file=app.cnf shop <shop.sql");
         Assert.True(exit == 1 && errors.Contains("ERROR 1227", StringComparison.Ordinal), errors);
         _ = await terminal.RunAsync("sed -E -f dump.sed shop.sql | mysql --defaults-file=app.cnf shop");
-        await terminal.HoldAsync(ForeignServer.Contents, await terminal.SqlAsync("old.cnf", ForeignServer.Contents));
-        await terminal.HoldAsync(OldEngines, "COUNT(*)\n0\n");
+        await terminal.ExpectAsync(ForeignServer.Contents, await terminal.SqlAsync("old.cnf", ForeignServer.Contents));
+        await terminal.ExpectAsync(OldEngines, "COUNT(*)\n0\n");
         await Eventually.HoldsAsync(
             "the tables converted to InnoDB are listed",
             async () => string.Join(' ', await cluster.EventsAsync(leader, "engine-replaced"))
@@ -41,13 +41,13 @@ public sealed class DumpTests(SandboxCluster cluster)
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
         _ = await terminal.RunAsync("mysqldump --defaults-file=old.cnf --all-databases --routines --events >all.sql");
         _ = await terminal.RunAsync("sed -E -f dump.sed all.sql | mysql --defaults-file=app.cnf");
-        await terminal.HoldAsync(Everything, await terminal.SqlAsync("old.cnf", Everything));
+        await terminal.ExpectAsync(Everything, await terminal.SqlAsync("old.cnf", Everything));
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
     }
 
     [Fact]
     [Trait("Length", "long")]
-    public async Task A_loaded_dump_works_on_after_a_switchover_and_a_killed_leader()
+    public async Task A_loaded_dump_still_works_after_a_switchover_and_a_killed_leader()
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
@@ -61,7 +61,7 @@ public sealed class DumpTests(SandboxCluster cluster)
             await change();
             _ = await terminal.SqlAsync("old.cnf", "CALL shop.greet(' Eve ')");
             _ = await terminal.SqlAsync("app.cnf", "CALL shop.greet(' Eve ')");
-            await terminal.HoldAsync(Everything, await terminal.SqlAsync("old.cnf", Everything));
+            await terminal.ExpectAsync(Everything, await terminal.SqlAsync("old.cnf", Everything));
             await Eventually.HoldsAsync("the event is on", async () => await terminal.SqlAsync("app.cnf", Event) == "s\nENABLED\n");
         }
 
@@ -85,7 +85,7 @@ public sealed class DumpTests(SandboxCluster cluster)
 
     [ProgramFact("myloader")]
     [Trait("Length", "long")]
-    public async Task A_dump_of_another_server_as_mydumper_makes_it_is_loaded_by_the_applications_account()
+    public async Task The_application_account_loads_a_mydumper_dump_of_another_server()
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
@@ -101,12 +101,12 @@ public sealed class DumpTests(SandboxCluster cluster)
         _ = await terminal.RunAsync("sed -i -E -f dump.sed shop/*-schema*.sql");
         var (exit, output, errors) = await terminal.TryAsync($"{Load} --ssl --enable-binlog --overwrite-tables");
         Assert.True(exit == 0 && !(output + errors).Contains("CRITICAL", StringComparison.Ordinal), output + errors);
-        await terminal.HoldAsync(ForeignServer.Contents, await terminal.SqlAsync("old.cnf", ForeignServer.Contents));
-        await terminal.HoldAsync(OldEngines, "COUNT(*)\n0\n");
+        await terminal.ExpectAsync(ForeignServer.Contents, await terminal.SqlAsync("old.cnf", ForeignServer.Contents));
+        await terminal.ExpectAsync(OldEngines, "COUNT(*)\n0\n");
         foreach (var change in ClusterTerminal.ChangesOfLeader(cluster))
         {
             await change();
-            await terminal.HoldAsync(ForeignServer.Contents, await terminal.SqlAsync("old.cnf", ForeignServer.Contents));
+            await terminal.ExpectAsync(ForeignServer.Contents, await terminal.SqlAsync("old.cnf", ForeignServer.Contents));
         }
 
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
@@ -114,7 +114,7 @@ public sealed class DumpTests(SandboxCluster cluster)
 
     [ProgramFact("mydumper")]
     [Trait("Length", "long")]
-    public async Task Dumps_of_the_cluster_by_an_account_for_backups_are_whole_and_are_loaded_by_a_plain_server()
+    public async Task Dumps_made_with_a_backup_account_are_complete_and_load_into_a_plain_server()
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
@@ -123,7 +123,7 @@ public sealed class DumpTests(SandboxCluster cluster)
         _ = await terminal.RunAsync(
             "mysqldump --defaults-file=old.cnf --databases shop --routines --events | sed -E -f dump.sed | mysql --defaults-file=app.cnf");
         var expected = await terminal.SqlAsync("old.cnf", Everything);
-        await terminal.HoldAsync(Everything, expected);
+        await terminal.ExpectAsync(Everything, expected);
         // The account that loaded the objects is now their definer.
         var definer = $"'{cluster.Client!.User}'@'%'";
         _ = await terminal.SqlAsync("old.cnf", $"CREATE USER {definer}; GRANT ALL ON *.* TO {definer}");
@@ -146,7 +146,7 @@ public sealed class DumpTests(SandboxCluster cluster)
             }
 
             _ = await terminal.SqlAsync("app.cnf", NoColumnThatMydumperLeavesOut);
-            await terminal.HoldAsync(Everything, expected);
+            await terminal.ExpectAsync(Everything, expected);
             // mydumper counts a follower's appliers as long queries.
             _ = await terminal.RunAsync(
                 "mydumper --defaults-file=backup.cnf --ssl --long-query-guard=99999999 --database=shop --triggers --outputdir=parts");

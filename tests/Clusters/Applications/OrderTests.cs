@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Clusters.Applications;
 /// Small applications in several languages follow docs/clients.md: they reconnect and retry the transaction. They write through a
 /// switchover and a kill of the leader, and every confirmed order must be on every node.
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     [ProgramFact("php")]
@@ -28,7 +28,7 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
 
     [DotnetFact]
     [Trait("Length", "long")]
-    public Task MySqlConnector_and_EF_Core_behind_a_migration_lose_no_order() => WriteThroughAsync("dotnet", "efcore");
+    public Task MySqlConnector_and_EF_Core_after_a_migration_lose_no_order() => WriteThroughAsync("dotnet", "efcore");
 
     private async Task WriteThroughAsync(params string[] shops)
     {
@@ -37,12 +37,12 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
         var programs = shops.Select(shop => Shops.Open(terminal, shop)).ToList();
         try
         {
-            await GoOnAsync(programs);
+            await WaitForOrdersAsync(programs);
             var second = SandboxCluster.Numbers.First(n => n != first);
             await SandboxCluster.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
-            await GoOnAsync(programs);
+            await WaitForOrdersAsync(programs);
             await SandboxCluster.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
-            await GoOnAsync(programs);
+            await WaitForOrdersAsync(programs);
         }
         finally
         {
@@ -52,12 +52,12 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
             }
         }
 
-        Tell(programs);
+        LogResults(programs);
         _ = await cluster.ReadyAsync(within: 60);
         foreach (var program in programs)
         {
             // One more order may have been committed without a reply when the program was stopped.
-            await terminal.HoldAsync(
+            await terminal.ExpectAsync(
                 "SELECT COUNT(*) FROM orders.orders JOIN orders.items USING (shop, number)"
                     + $" WHERE shop = '{program.Shop}' AND number <= {program.Last}",
                 $"COUNT(*)\n{program.Last}\n");
@@ -72,10 +72,10 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
                 $"docs/clients.md has no row for an error that {e.Shop} received: {e.Error.Number} {e.Error.Text}"));
     }
 
-    private static Task GoOnAsync(IEnumerable<WritingProgram> programs) =>
-        Task.WhenAll(programs.Select(p => p.MoreAsync(orders: 50, within: 60)));
+    private static Task WaitForOrdersAsync(IEnumerable<WritingProgram> programs) =>
+        Task.WhenAll(programs.Select(p => p.WaitForMoreAsync(orders: 50, within: 60)));
 
-    private void Tell(IEnumerable<WritingProgram> programs)
+    private void LogResults(IEnumerable<WritingProgram> programs)
     {
         foreach (var program in programs)
         {
@@ -90,12 +90,12 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class NodeFactAttribute : FactAttribute
     {
-        public NodeFactAttribute() => Skip = Programs.Obstacle(Path.Combine(Programs.NodePackages, "mysql2"));
+        public NodeFactAttribute() => Skip = Programs.SkipReason(Path.Combine(Programs.NodePackages, "mysql2"));
     }
 
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class DotnetFactAttribute : FactAttribute
     {
-        public DotnetFactAttribute() => Skip = Programs.Obstacle(Programs.Dotnet);
+        public DotnetFactAttribute() => Skip = Programs.SkipReason(Programs.Dotnet);
     }
 }

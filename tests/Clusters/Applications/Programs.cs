@@ -16,7 +16,7 @@ internal static class Programs
 
     /// <summary>Why a test cannot run, or null if it can.</summary>
     /// <param name="needed">A file that the test needs.</param>
-    public static string? Obstacle(string needed) =>
+    public static string? SkipReason(string needed) =>
         Path.Exists(needed) ? null : $"{Path.GetFileNameWithoutExtension(needed)} is not installed: run tools/fetch-applications";
 }
 
@@ -25,5 +25,5 @@ internal static class Programs
 public sealed class ProgramFactAttribute : FactAttribute
 {
     /// <param name="program">The name of the executable.</param>
-    public ProgramFactAttribute(string program) => Skip = Programs.Obstacle(Path.Combine(Programs.Folder, program));
+    public ProgramFactAttribute(string program) => Skip = Programs.SkipReason(Path.Combine(Programs.Folder, program));
 }

@@ -8,7 +8,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>Administrators' programs, each with the account that <c>mysqlha user add</c> makes for its kind.</summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class ToolTests(SandboxCluster cluster)
 {
     private const string Sysbench =
@@ -18,7 +18,7 @@ public sealed class ToolTests(SandboxCluster cluster)
 
     /// <summary>sysbench can encrypt, but then needs a certificate with the host's name. See docs/accounts.md.</summary>
     [ProgramFact("sysbench")]
-    public Task Sysbench_prepares_and_runs_while_the_cluster_lets_clients_in_that_do_not_encrypt() => WithSysbenchAsync(
+    public Task Sysbench_prepares_and_runs_if_the_cluster_allows_unencrypted_clients() => WithSysbenchAsync(
         async terminal => Assert.Matches(@"transactions: +20\d ", await terminal.RunAsync($"{Sysbench} --events=200 run")));
 
     [ProgramFact("sysbench")]
@@ -41,7 +41,7 @@ public sealed class ToolTests(SandboxCluster cluster)
             }
 
             // Each transaction deletes a row and inserts it again.
-            await terminal.HoldAsync("SELECT COUNT(*) FROM sbtest.sbtest1 JOIN sbtest.sbtest2 USING (id)", "COUNT(*)\n1000\n");
+            await terminal.ExpectAsync("SELECT COUNT(*) FROM sbtest.sbtest1 JOIN sbtest.sbtest2 USING (id)", "COUNT(*)\n1000\n");
         }
 
         _ = await terminal.RunAsync($"{Sysbench} --events=200 run");
@@ -65,7 +65,7 @@ public sealed class ToolTests(SandboxCluster cluster)
         {
             _ = await terminal.RunAsync($"{Sysbench} prepare");
             await run(terminal);
-            await terminal.HoldAsync(Sums, await terminal.SqlAsync("app.cnf", Sums));
+            await terminal.ExpectAsync(Sums, await terminal.SqlAsync("app.cnf", Sums));
         }
         finally
         {
@@ -104,8 +104,8 @@ public sealed class ToolTests(SandboxCluster cluster)
 
         async Task ScrapeAsync()
         {
-            await terminal.HoldAsync($"SELECT 1 FROM mysql.user WHERE User = '{ClusterTerminal.Named("exporter")}'", "1\n1\n");
-            var leader = (await cluster.WholeAsync(within: 60)).LeaderNumber;
+            await terminal.ExpectAsync($"SELECT 1 FROM mysql.user WHERE User = '{ClusterTerminal.Named("exporter")}'", "1\n1\n");
+            var leader = (await cluster.HealthyAsync(within: 60)).LeaderNumber;
             foreach (var node in SandboxCluster.Numbers)
             {
                 var metrics = "";
@@ -140,18 +140,18 @@ public sealed class ToolTests(SandboxCluster cluster)
             long last;
             await using (var shop = Shops.Open(terminal, "pymysql"))
             {
-                await shop.MoreAsync(orders: 50, within: 60);
+                await shop.WaitForMoreAsync(orders: 50, within: 60);
                 _ = await terminal.RunAsync(
                     "pt-online-schema-change --defaults-file=schema-change.cnf --recursion-method=none --no-version-check --execute"
                     + " --alter 'ADD COLUMN note VARCHAR(20) DEFAULT \"new\"' D=orders,t=orders,s=1");
-                await shop.MoreAsync(orders: 50, within: 60);
+                await shop.WaitForMoreAsync(orders: 50, within: 60);
                 last = shop.Last;
             }
 
-            await terminal.HoldAsync(
+            await terminal.ExpectAsync(
                 $"SELECT COUNT(*), SUM(note = 'new') FROM orders.orders WHERE number <= {last}",
                 $"COUNT(*)\tSUM(note = 'new')\n{last}\t{last}\n");
-            await terminal.HoldAsync("SHOW TABLES FROM orders", "Tables_in_orders\nitems\norders\n");
+            await terminal.ExpectAsync("SHOW TABLES FROM orders", "Tables_in_orders\nitems\norders\n");
         }
         finally
         {
@@ -178,7 +178,7 @@ public sealed class ToolTests(SandboxCluster cluster)
             long last;
             await using (var shop = Shops.Open(terminal, "pymysql"))
             {
-                await shop.MoreAsync(orders: 300, within: 60);
+                await shop.WaitForMoreAsync(orders: 300, within: 60);
                 foreach (var change in ClusterTerminal.ChangesOfLeader(cluster))
                 {
                     // With the statistics of the empty table, the tool would copy it at once.
@@ -197,17 +197,17 @@ public sealed class ToolTests(SandboxCluster cluster)
                     }
 
                     Assert.NotEqual(0, tool.ExitCode);
-                    await terminal.HoldAsync(Triggers, "n\n3\n");
+                    await terminal.ExpectAsync(Triggers, "n\n3\n");
                     _ = await terminal.SqlAsync("clean.cnf", cleanUp);
-                    await terminal.HoldAsync($"{Triggers}; SHOW TABLES FROM orders", "n\n0\nTables_in_orders\nitems\norders\n");
-                    await shop.MoreAsync(orders: 50, within: 60);
+                    await terminal.ExpectAsync($"{Triggers}; SHOW TABLES FROM orders", "n\n0\nTables_in_orders\nitems\norders\n");
+                    await shop.WaitForMoreAsync(orders: 50, within: 60);
                 }
 
                 _ = await terminal.RunAsync(Change);
                 last = shop.Last;
             }
 
-            await terminal.HoldAsync($"SELECT SUM(note) AS n FROM orders.orders WHERE number <= {last}", $"n\n{last}\n");
+            await terminal.ExpectAsync($"SELECT SUM(note) AS n FROM orders.orders WHERE number <= {last}", $"n\n{last}\n");
         }
         finally
         {
@@ -218,7 +218,7 @@ public sealed class ToolTests(SandboxCluster cluster)
 
     [ProgramFact("python3")]
     [Trait("Length", "long")]
-    public async Task Mysqlbinlog_goes_on_by_GTID_on_another_node_and_reads_each_row_once()
+    public async Task Mysqlbinlog_resumes_by_GTID_on_another_node_and_reads_each_row_once()
     {
         var first = (await cluster.ReadyAsync()).LeaderNumber;
         using var terminal = await Shops.PrepareAsync(cluster);
@@ -244,9 +244,9 @@ public sealed class ToolTests(SandboxCluster cluster)
                 reading = reader.ReadAsync(second, enough.Token);
                 await UntilReadAsync(50);
                 await SandboxCluster.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
-                await shop.MoreAsync(orders: 50, within: 60);
+                await shop.WaitForMoreAsync(orders: 50, within: 60);
                 await SandboxCluster.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
-                await shop.MoreAsync(orders: 50, within: 60);
+                await shop.WaitForMoreAsync(orders: 50, within: 60);
                 _ = await reading.WaitAsync(TimeSpan.FromSeconds(30)); // its server is gone
                 reading = reader.ReadAsync(third, enough.Token);
                 last = shop.Last;

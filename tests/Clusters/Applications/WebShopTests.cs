@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Applications;
 /// The web application from docs/clients.md takes orders with MySqlConnector and EF Core while the leader changes. Customers see no error,
 /// every confirmed order is on every node, and none is written twice, which would be a duplicate key error.
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class WebShopTests(SandboxCluster cluster)
 {
     // As web servers do, each customer sends one order after the other.
@@ -30,12 +30,12 @@ public sealed class WebShopTests(SandboxCluster cluster)
         var taken = new long[2 * Customers];
         using var end = new CancellationTokenSource();
         var customers = Enumerable.Range(0, taken.Length).Select(customer => OrderAsync(app, customer, taken, end.Token)).ToList();
-        await GoOnAsync(taken, customers);
+        await WaitForOrdersAsync(taken, customers);
         var second = SandboxCluster.Numbers.First(n => n != first);
         await SandboxCluster.RunAsync("switchover", second.ToString(CultureInfo.InvariantCulture));
-        await GoOnAsync(taken, customers);
+        await WaitForOrdersAsync(taken, customers);
         await SandboxCluster.RunAsync("kill", second.ToString(CultureInfo.InvariantCulture));
-        await GoOnAsync(taken, customers);
+        await WaitForOrdersAsync(taken, customers);
         await end.CancelAsync();
         await Task.WhenAll(customers);
 
@@ -44,7 +44,7 @@ public sealed class WebShopTests(SandboxCluster cluster)
         await app.StopAsync();
         _ = await cluster.ReadyAsync(within: 60);
         var orders = taken.Sum();
-        await terminal.HoldAsync("SELECT COUNT(*) FROM shop.orders", $"COUNT(*)\n{orders}\n");
+        await terminal.ExpectAsync("SELECT COUNT(*) FROM shop.orders", $"COUNT(*)\n{orders}\n");
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
     }
 
@@ -64,7 +64,7 @@ public sealed class WebShopTests(SandboxCluster cluster)
     }
 
     /// <summary>Waits until each customer has ordered some more.</summary>
-    private static async Task GoOnAsync(long[] taken, List<Task> customers)
+    private static async Task WaitForOrdersAsync(long[] taken, List<Task> customers)
     {
         var until = taken.Select((_, customer) => Volatile.Read(ref taken[customer]) + 20).ToArray();
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(60));

@@ -33,15 +33,15 @@ internal sealed class WritingProgram : IAsyncDisposable
     public IEnumerable<(string Number, string Text)> Errors => _errors.Select(e => e.Split(' ', 3)).Select(e => (e[1], e[^1]));
 
     /// <summary>Waits until this many more orders are committed.</summary>
-    public async Task MoreAsync(int orders, double within)
+    public async Task WaitForMoreAsync(int orders, double within)
     {
         var (since, from) = (Stopwatch.GetTimestamp(), Last);
         while (Last < from + orders)
         {
-            Assert.False(_process.HasExited, $"{Shop} ended: {Told()}");
+            Assert.False(_process.HasExited, $"{Shop} ended: {RecentOutput()}");
             Assert.True(
                 Stopwatch.GetElapsedTime(since).TotalSeconds < within,
-                $"{Shop}: fewer than {orders} orders after {from} within {within} s: {Told()}");
+                $"{Shop}: fewer than {orders} orders after {from} within {within} s: {RecentOutput()}");
             await Task.Delay(20);
         }
     }
@@ -54,7 +54,7 @@ internal sealed class WritingProgram : IAsyncDisposable
         _process.Dispose();
     }
 
-    private string Told() => string.Join('\n', _errors.Concat(_others).TakeLast(20));
+    private string RecentOutput() => string.Join('\n', _errors.Concat(_others).TakeLast(20));
 
     private async Task ReadOutputAsync()
     {

@@ -35,9 +35,9 @@ internal sealed class AgentCluster(
     /// <param name="benchmark">The folder that has the homes of all clusters.</param>
     public static string BackupFolderOf(string benchmark) => Path.Combine("/dev/shm", Path.GetFileName(benchmark));
 
-    public override void Forget()
+    public override void DeleteData()
     {
-        base.Forget();
+        base.DeleteData();
         if (backsUp)
         {
             Directory.Delete(BackupFolder, recursive: true);
@@ -90,7 +90,7 @@ internal sealed class AgentCluster(
         return new DataCopying(new LocalServerAccess(socket, accounts.Agent.User, accounts.Agent.Password), accounts.Cloning);
     }
 
-    public override async Task<int> WholeAsync()
+    public override async Task<int> FindLeaderAsync()
     {
         foreach (var node in Nodes)
         {

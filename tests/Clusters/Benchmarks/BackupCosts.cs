@@ -30,7 +30,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(15);
 
     /// <summary>Polls are rare, because this process measures commits at the same time.</summary>
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
     /// clone, restore: MB of data per second.
@@ -43,7 +43,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var leader = await cluster.ReadyAsync(within: 60);
         var copied = cluster.Nodes.Last(n => n != leader);
         await using var storage = new FolderStorage(cluster.BackupFolder);
-        var vault = await FirstAsync(storage, copied);
+        var vault = await WaitForFirstCopyAsync(storage, copied);
         await FillAsync(leader, copied, "filled.texts", Fills);
         var agent = (await network.ProcessesAsync(copied)).Single(p => p.Arguments.Contains("agent"));
         var before = ProcessCost.Of(agent).Mebibytes;
@@ -83,7 +83,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
     /// <summary>
     /// Waits for the cluster's daily tasks, the first copy and its comparison, so that they do not disturb the measurement.
     /// </summary>
-    private async Task<BackupVault> FirstAsync(FolderStorage storage, int copied)
+    private async Task<BackupVault> WaitForFirstCopyAsync(FolderStorage storage, int copied)
     {
         IReadOnlyList<string> clusters = [];
         await BenchmarkedCluster.UntilAsync("a first base copy begins", within: 120, async () =>
@@ -133,7 +133,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
             }
 
             most = Math.Max(most, ProcessCost.Of(agent).Mebibytes);
-            await Task.Delay(Look);
+            await Task.Delay(PollInterval);
         }
 
         return most;
@@ -145,7 +145,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         await cluster.ProveAsync(node);
         await BenchmarkedCluster.UntilAsync("the backups are proved", within: 300, async () =>
         {
-            await Task.Delay(Look);
+            await Task.Delay(PollInterval);
             return await IsIdleAsync(node) && await ProofRecords.NewestAsync(vault, CancellationToken.None) is { Holds: true } proof
                 && proof.Begun >= asked;
         });

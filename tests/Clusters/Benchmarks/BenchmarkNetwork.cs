@@ -56,7 +56,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
 
     /// <summary>Opens something from an additional client address, then silently removes that address.</summary>
     /// <param name="open">Receives the address.</param>
-    public static async Task<T> GoneAsync<T>(Func<string, Task<T>> open)
+    public static async Task<T> FromLostHostAsync<T>(Func<string, Task<T>> open)
     {
         const string Address = $"{Prefix}.253";
         await IpAsync("address", "add", $"{Address}/24", "dev", Name);
@@ -115,7 +115,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
     }
 
     /// <summary>Kills all processes on a node, including newly started ones: an agent restarts its mysqld.</summary>
-    public async Task EmptyAsync(int node)
+    public async Task KillAllAsync(int node)
     {
         while ((await ProcessesAsync(node)).Any(p => p.Alive))
         {
@@ -127,7 +127,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
     {
         foreach (var node in Numbers.Where(n => File.Exists($"/run/netns/{Host(n)}")))
         {
-            await EmptyAsync(node);
+            await KillAllAsync(node);
             await IpAsync("netns", "delete", Host(node));
         }
 

@@ -33,7 +33,7 @@ internal static class BenchmarkPlan
     }
 
     /// <summary>Appends a line to the progress log, which has one for each number.</summary>
-    public static void Tell(string line)
+    public static void Log(string line)
     {
         if (Text("LOG") is { } log)
         {

@@ -38,7 +38,7 @@ internal static partial class BenchmarkReport
         Save(ReturnPlot, Plot(raw, "return", "Seconds until the old leader follows again", " s", Faults, logarithmic: true));
         Save(WritesPlot, Plot(raw, "writes", "Acknowledged inserts per second, one row a transaction", "", Writers, logarithmic: false));
         var ways = Plot(
-            raw, "queries", "Queries per second, one row by its primary key", "", Connections, logarithmic: false, whose: Contender.Ways);
+            raw, "queries", "Queries per second, one row by its primary key", "", Connections, logarithmic: false, whose: Contender.Routes);
         Save(ProxyPlot, ways);
         var template = File.ReadAllText(Path.Combine(Repository.Root, "tests/Clusters/Benchmarks/report.md"));
         var name = Path.GetFileName(folder);
@@ -48,7 +48,7 @@ internal static partial class BenchmarkReport
     /// <summary>Throws <see cref="FormatException"/> for an unknown placeholder.</summary>
     public static string Fill(
         string template, string folder, IReadOnlyList<(string Name, string Value)> machine, IReadOnlyList<RawNumber> raw) =>
-        Brace().Replace(Kept(template, raw), match => match.Groups[1].Value switch
+        Brace().Replace(Prune(template, raw), match => match.Groups[1].Value switch
         {
             "folder" => folder,
             "date" => machine.FirstOrDefault(f => f.Name == "date").Value ?? "",
@@ -69,16 +69,16 @@ internal static partial class BenchmarkReport
             "writes-table" => Contenders(raw, "writes", Writers, writers => writers == "1" ? "1 writer" : $"{writers} writers"),
             "rest-table" => Costs(raw, "rest"),
             "load-table" => Costs(raw, "load"),
-            "queries-table" => Contenders(raw, "queries", Connections, of => of, Contender.Ways),
-            "half-table" => Contenders(raw, "half", Connections, of => of, Contender.Ways),
-            "most-table" => Contenders(raw, "most", Connections, of => of, Contender.Ways),
-            "queue-table" => Contenders(raw, "queue", Connections, of => of, Contender.Ways),
-            "calm-half-table" => Contenders(raw, "calm-half", Connections, of => of, Contender.Ways),
-            "calm-most-table" => Contenders(raw, "calm-most", Connections, of => of, Contender.Ways),
-            "effort-table" => Contenders(raw, "effort", Connections, of => of, Contender.Ways),
-            "proxy-memory-table" => Contenders(raw, "memory", AtRest, of => of, Contender.Ways),
+            "queries-table" => Contenders(raw, "queries", Connections, of => of, Contender.Routes),
+            "half-table" => Contenders(raw, "half", Connections, of => of, Contender.Routes),
+            "most-table" => Contenders(raw, "most", Connections, of => of, Contender.Routes),
+            "queue-table" => Contenders(raw, "queue", Connections, of => of, Contender.Routes),
+            "calm-half-table" => Contenders(raw, "calm-half", Connections, of => of, Contender.Routes),
+            "calm-most-table" => Contenders(raw, "calm-most", Connections, of => of, Contender.Routes),
+            "effort-table" => Contenders(raw, "effort", Connections, of => of, Contender.Routes),
+            "proxy-memory-table" => Contenders(raw, "memory", AtRest, of => of, Contender.Routes),
             "beside-haproxy" => BesideHaproxy(raw),
-            "paced-beside-haproxy" => Longer(raw, "calm-most"),
+            "paced-beside-haproxy" => CompareP99(raw, "calm-most"),
             "lost" => Lost(raw),
             "failures" => Failures(raw),
             var words => Median(raw, words),
@@ -88,7 +88,7 @@ internal static partial class BenchmarkReport
         new(raw.Where(n => n.System == system && n.Kind == kind && n.Of == of && n.Value is not null).Select(n => n.Value!.Value));
 
     /// <summary>Removes the template's sections about numbers that were not measured.</summary>
-    private static string Kept(string template, IReadOnlyList<RawNumber> raw) => Part().Replace(
+    private static string Prune(string template, IReadOnlyList<RawNumber> raw) => Part().Replace(
         template, part => raw.Any(n => n.Kind == part.Groups[1].Value && n.Value is not null) ? part.Groups[2].Value : "");
 
     private static string Plot(
@@ -111,14 +111,14 @@ internal static partial class BenchmarkReport
         var shares = Connections.Select(of => (Of: of, Share: Of(raw, Contender.LanPlain.Id, "proxy", of)))
             .Where(s => !s.Share.Empty).ToList();
         var listed = string.Join(", ", shares.Select(s => FormattableString.Invariant($"{100 * s.Share.Median:0} % with {s.Of}")));
-        var longer = Longer(raw, "most");
+        var longer = CompareP99(raw, "most");
         var queries = shares.Count == 0 ? "The agent's proxy and HAProxy were not measured side by side."
             : $"Throughput of the agent's proxy in percent of HAProxy's: {listed}.";
         return longer.Length == 0 ? queries : $"{queries}\n{longer}";
     }
 
     /// <summary>Where the proxy's 99th percentile is higher than HAProxy's.</summary>
-    private static string Longer(IReadOnlyList<RawNumber> raw, string kind)
+    private static string CompareP99(IReadOnlyList<RawNumber> raw, string kind)
     {
         var pairs = Connections
             .Select(of => (Of: of, Own: Of(raw, Contender.OwnProxy.Id, kind, of), Other: Of(raw, Contender.Haproxy.Id, kind, of)))
@@ -208,7 +208,7 @@ internal static partial class BenchmarkReport
     private static string Median(IReadOnlyList<RawNumber> raw, string words)
     {
         var parts = words.Split(' ', 3);
-        if (parts.Length != 3 || Contender.All.Concat(Contender.Ways).All(c => c.Id != parts[1]))
+        if (parts.Length != 3 || Contender.All.Concat(Contender.Routes).All(c => c.Id != parts[1]))
         {
             throw new FormatException($"{{{words}}} names nothing that is measured");
         }

@@ -18,7 +18,7 @@ public sealed class BenchmarkReportTests
     ];
 
     [Fact]
-    public void A_table_has_a_line_for_each_that_was_measured_with_median_and_span() => Assert.Equal(
+    public void A_table_has_a_row_with_median_and_range_for_each_measured_system() => Assert.Equal(
         """
         |  | mysqld killed | node killed | node cut off | switchover | switchover, standing connections | switchover, through one port |
         | --- | --- | --- | --- | --- | --- | --- |
@@ -28,7 +28,7 @@ public sealed class BenchmarkReportTests
         BenchmarkReport.Fill("{gap-table}", "f", Machine, Raw));
 
     [Fact]
-    public void A_switchover_is_shown_with_its_floor_where_that_was_measured() => Assert.EndsWith(
+    public void A_switchover_is_shown_with_its_baseline_if_that_was_measured() => Assert.EndsWith(
         "| --- |\n| switchover: MySqlHaStack, lan | 0.030 | 0.019 | 0.024 | 0.500 |",
         BenchmarkReport.Fill(
             "{switchover-table}",
@@ -45,7 +45,7 @@ public sealed class BenchmarkReportTests
     [InlineData("{stall ours-lan switchover}", "–")]
     [InlineData("{lost}", "In none of 2 events did the new leader lack an acknowledged row.")]
     [InlineData("{failures}", "Some measurements failed: gr-default, gap switchover, run 2: no leader.")]
-    public void A_brace_is_filled(string template, string text) =>
+    public void A_placeholder_is_filled(string template, string text) =>
         Assert.Equal(text, BenchmarkReport.Fill(template, "f", Machine, Raw));
 
     [Fact]
@@ -60,12 +60,12 @@ public sealed class BenchmarkReportTests
     }
 
     [Fact]
-    public void What_failed_is_not_told_any_more_once_it_was_measured() => Assert.Equal(
+    public void A_failure_is_not_reported_after_a_successful_retry() => Assert.Equal(
         "All measurements were completed.",
         BenchmarkReport.Fill("{failures}", "f", Machine, [.. Raw, new(2, "gr-default", "gap", "switchover", 0.02)]));
 
     [Fact]
-    public void A_lost_row_is_told() => Assert.Equal(
+    public void A_lost_row_is_reported() => Assert.Equal(
         "Acknowledged rows that the new leader did not have: ours-lan, node killed, run 2: 3.",
         BenchmarkReport.Fill("{lost}", "f", Machine, [.. Raw, new(2, "ours-lan", "lost", "node killed", 3)]));
 
@@ -75,7 +75,7 @@ public sealed class BenchmarkReportTests
         new[] { 1, 1.204, 0.5 },
         "Throughput of the agent's proxy in percent of HAProxy's: "
         + "100 % with 1 connection, 120 % with 64 connections, 50 % with 1000 connections.")]
-    public void Its_throughput_is_compared_with_that_of_HAProxy(double[] shares, string text)
+    public void Proxy_throughput_is_compared_with_HAProxy(double[] shares, string text)
     {
         var raw = shares.Select((share, i) => new RawNumber(1, "ours-lan-plain", "proxy", ProxyRace.Of(ProxyRace.Connections[i]), share));
         Assert.Equal(text, BenchmarkReport.Fill("{beside-haproxy}", "f", Machine, [.. raw]));
@@ -84,7 +84,7 @@ public sealed class BenchmarkReportTests
     [Theory]
     [InlineData(20.5, 20, "\nThe proxy's 99th percentile is not higher than HAProxy's.")]
     [InlineData(21, 20, "\nThe proxy's 99th percentile is higher than HAProxy's with 64 connections (21.0 ms, HAProxy 20.0 ms).")]
-    public void Where_answers_take_longer_is_said_by_the_numbers(double own, double other, string text) => Assert.EndsWith(
+    public void Higher_latency_is_reported_with_its_numbers(double own, double other, string text) => Assert.EndsWith(
         text,
         BenchmarkReport.Fill(
             "{beside-haproxy}",
@@ -99,7 +99,7 @@ public sealed class BenchmarkReportTests
     [Theory]
     [InlineData(2, 2, "The proxy's 99th percentile is not higher than HAProxy's.")]
     [InlineData(3, 2, "The proxy's 99th percentile is higher than HAProxy's with 64 connections (3.00 ms, HAProxy 2.00 ms).")]
-    public void The_same_is_said_of_one_pace_for_all(double own, double other, string text) => Assert.Equal(
+    public void Latency_is_also_compared_at_a_fixed_rate(double own, double other, string text) => Assert.Equal(
         text,
         BenchmarkReport.Fill(
             "{paced-beside-haproxy}",
@@ -108,7 +108,7 @@ public sealed class BenchmarkReportTests
             [new(1, "own-proxy", "calm-most", "64 connections", own), new(1, "haproxy", "calm-most", "64 connections", other)]));
 
     [Fact]
-    public void The_ways_have_tables_of_their_own() => Assert.Equal(
+    public void Client_routes_have_their_own_tables() => Assert.Equal(
         """
         |  | 1 connection | 64 connections | 1000 connections |
         | --- | --- | --- | --- |
@@ -122,7 +122,7 @@ public sealed class BenchmarkReportTests
             [new(1, "direct", "queries", "64 connections", 12000), new(1, "haproxy", "queries", "64 connections", 9000)]));
 
     [Fact]
-    public void A_leader_lost_before_lagging_followers_has_a_table_of_its_own() => Assert.Equal(
+    public void A_failover_with_lagging_followers_has_its_own_table() => Assert.Equal(
         """
         |  | lag of the best follower | no write acknowledged | until the old leader is back |
         | --- | --- | --- | --- |
@@ -140,7 +140,7 @@ public sealed class BenchmarkReportTests
     [Theory]
     [InlineData("{gap ours mysqld killed}")]
     [InlineData("{gaps}")]
-    public void A_brace_that_names_nothing_is_an_error(string template) =>
+    public void An_unknown_placeholder_is_an_error(string template) =>
         Assert.Throws<FormatException>(() => BenchmarkReport.Fill(template, "f", Machine, Raw));
 
     [Theory]
@@ -158,7 +158,7 @@ public sealed class BenchmarkReportTests
     }
 
     [Fact]
-    public void Raw_numbers_are_read_again_as_they_were_written_and_a_failed_one_is_still_to_be_measured()
+    public void Raw_numbers_round_trip_and_a_failed_measurement_counts_as_missing()
     {
         var folder = Directory.CreateTempSubdirectory("mha-raw-");
         try

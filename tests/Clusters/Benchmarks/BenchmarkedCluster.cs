@@ -27,7 +27,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
     public abstract Task SwitchoverAsync(int from, int to);
 
     /// <summary>Returns the writable node that all others follow, or 0 if there is none.</summary>
-    public abstract Task<int> WholeAsync();
+    public abstract Task<int> FindLeaderAsync();
 
     /// <summary>Whether a node is a healthy follower again.</summary>
     public abstract Task<bool> FollowsAsync(int node, int leader);
@@ -42,7 +42,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
         throw new NotSupportedException("this cluster has no proxy of its own");
 
     /// <summary>Returns the node that serves a connection.</summary>
-    public Task<int> WhoseAsync(DbConnection connection) => SandboxCluster.WhoseAsync(connection, Nodes, BenchmarkNetwork.Address);
+    public Task<int> NodeOfAsync(DbConnection connection) => SandboxCluster.NodeOfAsync(connection, Nodes, BenchmarkNetwork.Address);
 
     public async Task KillMysqldAsync(int node)
     {
@@ -61,13 +61,13 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
     {
         foreach (var node in Nodes)
         {
-            await Network.EmptyAsync(node);
+            await Network.KillAllAsync(node);
             await Network.HealAsync(node);
         }
     }
 
     /// <summary>Deletes the cluster's files, so that the next start recreates it.</summary>
-    public virtual void Forget()
+    public virtual void DeleteData()
     {
         if (Directory.Exists(Home))
         {
@@ -79,7 +79,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
     public async Task<int> ReadyAsync(double within)
     {
         var leader = 0;
-        await UntilAsync("a leader that all others follow", within, async () => (leader = await WholeAsync()) > 0);
+        await UntilAsync("a leader that all others follow", within, async () => (leader = await FindLeaderAsync()) > 0);
         return leader;
     }
 

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 /// The four routes from a client to the leader: the agent's proxy, HAProxy and MySQL Router, all on the same follower's host, and a direct
 /// connection.
 /// </summary>
-internal sealed class ClientWays(BenchmarkNetwork network, AgentCluster cluster, int leader, string folder)
+internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluster, int leader, string folder)
 {
     private const int HaproxyPort = 6600;
     private const int RouterPort = 6700;
@@ -23,9 +23,9 @@ internal sealed class ClientWays(BenchmarkNetwork network, AgentCluster cluster,
     private string RouterFile => Path.Combine(folder, "mysqlrouter.conf");
 
     /// <summary>Restarts HAProxy and MySQL Router in front of the current leader.</summary>
-    public static async Task<ClientWays> OpenAsync(BenchmarkNetwork network, AgentCluster cluster, string folder)
+    public static async Task<LeaderRoutes> OpenAsync(BenchmarkNetwork network, AgentCluster cluster, string folder)
     {
-        var ways = new ClientWays(network, cluster, await cluster.ReadyAsync(within: 60), folder);
+        var ways = new LeaderRoutes(network, cluster, await cluster.ReadyAsync(within: 60), folder);
         _ = Directory.CreateDirectory(folder);
         foreach (var node in cluster.Nodes)
         {
@@ -36,7 +36,7 @@ internal sealed class ClientWays(BenchmarkNetwork network, AgentCluster cluster,
         await File.WriteAllTextAsync(ways.RouterFile, ways.Router);
         ways.Start("haproxy", BenchmarkPlan.Program("HAPROXY", "haproxy"), "-db", "-f", ways.HaproxyFile);
         ways.Start("mysqlrouter", BenchmarkPlan.Program("MYSQLROUTER", "mysql-router"), "-c", ways.RouterFile);
-        foreach (var way in Contender.Ways)
+        foreach (var way in Contender.Routes)
         {
             await BenchmarkedCluster.UntilAsync($"{way.Name} leads to the leader", within: 20, async () =>
             {

@@ -20,7 +20,7 @@ public sealed class ComparisonTests
             StringComparison.Ordinal);
 
     [Fact]
-    public void The_better_configuration_is_compared_with() => Assert.Equal(
+    public void The_comparison_uses_the_other_systems_better_configuration() => Assert.Equal(
         $"""
         {Heads}
         | switchover, clients reconnect | 0.030 s | Group Replication, defaults: 0.015 s | 2.00 | at most 1 | missed (one run) |
@@ -35,7 +35,7 @@ public sealed class ComparisonTests
         ]));
 
     [Fact]
-    public void A_killed_mysqld_is_judged_by_the_seconds_without_it() => Assert.Equal(
+    public void A_killed_mysqld_is_judged_by_the_absolute_outage() => Assert.Equal(
         $"{Heads}\n| mysqld killed | 0.140 s | Group Replication, tuned: 7.00 s | 0.020 (0.019–0.021) | at most 150 ms | met |",
         Table([.. Runs("ours-lan", "gap", "mysqld killed", 0.13, 0.15), .. Runs("gr-tuned", "gap", "mysqld killed", 7, 7)]));
 
@@ -45,11 +45,11 @@ public sealed class ComparisonTests
         Table([.. Runs("ours-lan", "gap", "mysqld killed", 0.13, 0.17)]));
 
     [Fact]
-    public void What_was_never_measured_in_the_same_run_is_left_out() => Assert.Equal(
+    public void Values_never_measured_in_the_same_run_are_left_out() => Assert.Equal(
         Heads, Table([new(1, "ours-lan", "writes", "8", 900), new(2, "gr-default", "writes", "8", 800)]));
 
     [Fact]
-    public void Backups_are_compared_with_what_they_are_made_of_and_with_a_cluster_that_makes_none() => Assert.Equal(
+    public void Backups_are_compared_with_CLONE_and_with_a_cluster_that_makes_none() => Assert.Equal(
         $"""
         {Heads}
         | base copy restored | 150 MB/s | CLONE: 200 MB/s | 0.750 | at least 0.7 | met (one run) |

@@ -42,7 +42,7 @@ internal sealed record Contender(string Id, string Name, string Colour)
     public static Contender Direct { get; } = new("direct", "direct to the leader", "alone");
 
     /// <summary>The routes from clients to the leader, measured side by side on one cluster.</summary>
-    public static IReadOnlyList<Contender> Ways { get; } = [OwnProxy, Haproxy, Router, Direct];
+    public static IReadOnlyList<Contender> Routes { get; } = [OwnProxy, Haproxy, Router, Direct];
 
     /// <summary>
     /// Settings known to shorten Group Replication's failover (no delay between suspicion and expulsion) and to make commits cheaper with

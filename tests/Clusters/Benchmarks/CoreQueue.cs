@@ -10,7 +10,7 @@ internal static class CoreQueue
     private static readonly TimeSpan Span = TimeSpan.FromSeconds(1);
 
     /// <summary>Waits a second for the load to ramp up, then measures for a second.</summary>
-    public static async Task<double> LookAsync(LiveProcess process)
+    public static async Task<double> MeasureAsync(LiveProcess process)
     {
         await Task.Delay(Span);
         var (began, before) = (Stopwatch.GetTimestamp(), Waits(process));

@@ -25,24 +25,24 @@ internal sealed class CrowdedProxy(BenchmarkNetwork network, AgentCluster cluste
     /// </summary>
     public async Task<IReadOnlyList<(string System, string Kind, string Of, double Value)>> MeasureAsync()
     {
-        var ways = await ClientWays.OpenAsync(network, cluster, folder);
+        var ways = await LeaderRoutes.OpenAsync(network, cluster, folder);
         var (host, port) = (ways.Address(Contender.OwnProxy), ways.Port(Contender.OwnProxy));
         await using var worker = await cluster.ConnectThroughAsync(ways.Host, within: 10);
         double Memory() => ways.Cost(Contender.OwnProxy).Mebibytes;
         async Task<long> ClientsAsync() => (await ViewAsync(ways)).ReadWrite.Clients;
 
         var room = Math.Min((await ViewAsync(ways)).MaxConnections - Spare, Crowd);
-        var (memory, alone) = (Memory(), Most(worker));
+        var (memory, alone) = (Memory(), MeasureP99(worker));
         var before = await ViewAsync(ways);
         double crowded, within, dead;
         long most;
-        using (await BenchmarkNetwork.GoneAsync(from => IdleClients.OpenAsync(host, port, Gone, from)))
+        using (await BenchmarkNetwork.FromLostHostAsync(from => IdleClients.OpenAsync(host, port, Gone, from)))
         {
             var since = Stopwatch.GetTimestamp();
             using (await IdleClients.OpenAsync(host, port, room - Gone - Readers))
             {
                 var readers = await Task.WhenAll(Enumerable.Range(0, Readers).Select(_ => StopReadingAsync(ways.Host)));
-                (within, crowded, most) = (Most(worker), Memory(), await ClientsAsync());
+                (within, crowded, most) = (MeasureP99(worker), Memory(), await ClientsAsync());
                 await Task.WhenAll(readers.Select(async reader => await reader.DisposeAsync()));
             }
 
@@ -64,11 +64,11 @@ internal sealed class CrowdedProxy(BenchmarkNetwork network, AgentCluster cluste
         return [.. numbers.Select(n => (Contender.LanPlain.Id, "crowd", n.Of, n.Value)), (Contender.LanPlain.Id, "proxy", "crowd", most)];
     }
 
-    private static async Task<ProxyView> ViewAsync(ClientWays ways) =>
+    private static async Task<ProxyView> ViewAsync(LeaderRoutes ways) =>
         (await AgentCluster.ViewAsync(ways.Host)).Proxy ?? throw new InvalidOperationException("the agent has no proxy");
 
     /// <summary>The 99th percentile latency of sequential queries, in milliseconds.</summary>
-    private static double Most(DbConnection worker)
+    private static double MeasureP99(DbConnection worker)
     {
         using var command = worker.CreateCommand();
         command.CommandText = "SELECT 1";

@@ -4,12 +4,12 @@ using MySqlHa.Tests.Clusters.Acceptance;
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>A fault of the leader, and its repair.</summary>
-/// <param name="Mend">Null if the node recovers by itself.</param>
+/// <param name="Repair">Null if the node recovers by itself.</param>
 internal sealed record Fault(
-    string Name, Func<BenchmarkedCluster, int, Task> Strike, Func<BenchmarkedCluster, int, Task>? Mend = null)
+    string Name, Func<BenchmarkedCluster, int, Task> Inject, Func<BenchmarkedCluster, int, Task>? Repair = null)
 {
     // Each writer's pause while the old leader rejoins. On one machine, writers at full speed would leave it no capacity to catch up.
-    private static readonly TimeSpan Slowly = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RejoinPause = TimeSpan.FromMilliseconds(100);
 
     public static Fault MysqldKilled { get; } = new("mysqld killed", (cluster, leader) => cluster.KillMysqldAsync(leader)) { Times = 3 };
 
@@ -111,15 +111,15 @@ internal sealed record Fault(
         var leader = await cluster.ReadyAsync(within: 60);
         await using var probe = Proxied
             ? await WritersProbe.StartAsync(
-                cluster.ConnectThroughAsync, [cluster.Nodes[0]], cluster.Nodes[0], whose: cluster.WhoseAsync, timeout: Timeout)
+                cluster.ConnectThroughAsync, [cluster.Nodes[0]], cluster.Nodes[0], nodeOf: cluster.NodeOfAsync, timeout: Timeout)
             : await WritersProbe.StartAsync(cluster.ConnectAsync, cluster.Nodes, leader, standing: Standing, timeout: Timeout);
         // Let the service reach a steady state. The random part keeps the fault from coinciding with periodic work in every run, or in
         // none.
         await Task.Delay(Planned ? Random.Shared.Next(1500, 2500) : 1000);
         await using var load = HasLag ? await SerialLoad.StartAsync(cluster, leader) : null;
         var lag = load is null ? 0 : await load.UntilBehindAsync(probe, cluster.Nodes.Where(n => n != leader));
-        var struck = Stopwatch.GetTimestamp();
-        await Strike(cluster, leader);
+        var injected = Stopwatch.GetTimestamp();
+        await Inject(cluster, leader);
         if (HasLag)
         {
             // Any node may lead next. Replies from before mysqld exited do not count.
@@ -127,25 +127,25 @@ internal sealed record Fault(
         }
         else
         {
-            await probe.ProgressAsync(struck, Longest, notBy: leader);
+            await probe.ProgressAsync(injected, Longest, notBy: leader);
         }
 
         var over = Stopwatch.GetTimestamp();
-        var gap = probe.LargestGap(struck);
-        probe.Slow(Slowly);
+        var gap = probe.LargestGap(injected);
+        probe.Slow(RejoinPause);
         var next = probe.Writable;
-        var given = struck;
-        if (Mend is not null)
+        var repaired = injected;
+        if (Repair is not null)
         {
-            given = Stopwatch.GetTimestamp();
-            await Mend(cluster, leader);
+            repaired = Stopwatch.GetTimestamp();
+            await Repair(cluster, leader);
         }
 
         await BenchmarkedCluster.UntilAsync(
             "the old leader is back in order",
             Longest,
-            async () => next == leader ? await cluster.WholeAsync() == leader : await cluster.FollowsAsync(leader, next));
-        var back = Stopwatch.GetElapsedTime(given);
+            async () => next == leader ? await cluster.FindLeaderAsync() == leader : await cluster.FollowsAsync(leader, next));
+        var back = Stopwatch.GetElapsedTime(repaired);
         var stall = probe.LargestGap(over);
         await probe.StopAsync();
         if (HasLag)
@@ -157,12 +157,12 @@ internal sealed record Fault(
 
         (string, double)[] more = HasLag ? [("lag", lag)] : !Proxied ? [] :
         [
-            ("refused", probe.Refused(struck)), ("unanswered", probe.Unanswered(struck)), ("login", await LoginAsync(cluster)),
+            ("refused", probe.Refused(injected)), ("unanswered", probe.Unanswered(injected)), ("login", await LoginAsync(cluster)),
         ];
         return
         [
             ("gap", gap.TotalSeconds), ("return", back.TotalSeconds), ("stall", stall.TotalSeconds), ("lost", await probe.LostAsync(next)),
-            .. more, .. Planned ? new Pauses(probe.Acknowledgements).Of(leader, struck, over) : [],
+            .. more, .. Planned ? new Pauses(probe.Acknowledgements).Of(leader, injected, over) : [],
         ];
     }
 }

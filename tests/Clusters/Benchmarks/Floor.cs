@@ -17,14 +17,14 @@ internal static class Floor
     private const int Times = 500;
     private const int Block = 4096;
     private const string Median = "median";
-    private const string Most = "99th percentile";
+    private const string P99 = "99th percentile";
 
     public static IReadOnlyList<Figure> Figures { get; } =
     [
         new("4 KiB written and flushed to the disk", Id, "flush", Median, " ms"),
-        new("the same, 99th percentile", Id, "flush", Most, " ms"),
+        new("the same, 99th percentile", Id, "flush", P99, " ms"),
         new("TCP round trip between two hosts", Id, "round trip", Median, " ms"),
-        new("the same, 99th percentile", Id, "round trip", Most, " ms"),
+        new("the same, 99th percentile", Id, "round trip", P99, " ms"),
         new("lease with `lan` timing", Id, "lease", "lan", " s"),
         new("lease with `fast` timing", Id, "lease", "fast", " s"),
     ];
@@ -35,8 +35,8 @@ internal static class Floor
         var (flush, trip) = (Flush(folder), await RoundTripAsync());
         return
         [
-            (Id, "flush", Median, flush.Median), (Id, "flush", Most, MostOf(flush)),
-            (Id, "round trip", Median, trip.Median), (Id, "round trip", Most, MostOf(trip)),
+            (Id, "flush", Median, flush.Median), (Id, "flush", P99, P99Of(flush)),
+            (Id, "round trip", Median, trip.Median), (Id, "round trip", P99, P99Of(trip)),
             (Id, "lease", "lan", Timing.Lan.Lease.TotalSeconds), (Id, "lease", "fast", Timing.Fast.Lease.TotalSeconds),
         ];
     }
@@ -102,5 +102,5 @@ internal static class Floor
         return new Sample(times);
     }
 
-    private static double MostOf(Sample sample) => sample.Sorted[Times * 99 / 100];
+    private static double P99Of(Sample sample) => sample.Sorted[Times * 99 / 100];
 }

@@ -79,7 +79,7 @@ internal sealed class GroupReplication(BenchmarkNetwork network, string home, pa
         _ = await SingleAsync(root, $"SELECT group_replication_set_as_primary('{uuid}')");
     }
 
-    public override async Task<int> WholeAsync()
+    public override async Task<int> FindLeaderAsync()
     {
         var primaries = new HashSet<string>();
         foreach (var node in Nodes)

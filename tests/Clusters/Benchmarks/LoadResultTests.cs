@@ -5,7 +5,7 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 /// <summary>Parsing of the load generator's output.</summary>
 public sealed class LoadResultTests
 {
-    private const string Said =
+    private const string Output =
         """
         Threads started!
 
@@ -29,12 +29,12 @@ public sealed class LoadResultTests
         """;
 
     [Fact]
-    public void Rate_and_both_latencies_are_read() => Assert.Equal(new LoadResult(100, 50.25, 0.1, 0.55), LoadResult.Parse(Said));
+    public void Rate_and_both_latencies_are_read() => Assert.Equal(new LoadResult(100, 50.25, 0.1, 0.55), LoadResult.Parse(Output));
 
     [Theory]
     [InlineData("")]
     [InlineData("FATAL: error 1045: Access denied\nFATAL: Thread initialization failed!\n")]
-    public void What_did_not_load_anything_is_an_error(string said)
+    public void Output_without_results_is_an_error(string said)
     {
         var refusal = Assert.Throws<FormatException>(() => LoadResult.Parse(said)).Message;
         Assert.StartsWith("sysbench said: ", refusal, StringComparison.Ordinal);

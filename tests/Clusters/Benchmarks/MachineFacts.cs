@@ -12,18 +12,18 @@ internal static partial class MachineFacts
     public const string FileName = "machine.tsv";
 
     /// <summary>Loads the facts stored with the measurements, or detects them if there are none yet.</summary>
-    public static IReadOnlyList<(string Name, string Value)> LoadOrLook(string folder)
+    public static IReadOnlyList<(string Name, string Value)> LoadOrDetect(string folder)
     {
         var file = Path.Combine(folder, FileName);
         if (!File.Exists(file))
         {
-            File.WriteAllLines(file, Look().Select(fact => $"{fact.Name}\t{fact.Value}"));
+            File.WriteAllLines(file, Detect().Select(fact => $"{fact.Name}\t{fact.Value}"));
         }
 
         return [.. File.ReadLines(file).Select(line => line.Split('\t', 2)).Select(cells => (cells[0], cells[^1]))];
     }
 
-    private static IEnumerable<(string Name, string Value)> Look()
+    private static IEnumerable<(string Name, string Value)> Detect()
     {
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1073741824.0;
         yield return ("date", DateTime.UtcNow.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture));

@@ -24,24 +24,24 @@ internal static class MemoryCosts
     {
         var leader = await cluster.ReadyAsync(within: 60);
         var host = BenchmarkNetwork.Address(leader);
-        _ = await AskAsync(leader, "DROP SCHEMA IF EXISTS sbtest");
-        _ = await AskAsync(leader, "CREATE SCHEMA sbtest");
+        _ = await QueryAsync(leader, "DROP SCHEMA IF EXISTS sbtest");
+        _ = await QueryAsync(leader, "CREATE SCHEMA sbtest");
         var load = new LoadGenerator(Directory.CreateDirectory(folder).FullName, cluster.Client, Rows);
         var began = Stopwatch.GetTimestamp();
         await load.PrepareAsync(host, 3306);
-        var executed = (await AskAsync(leader, "SELECT @@global.gtid_executed"))[0];
+        var executed = (await QueryAsync(leader, "SELECT @@global.gtid_executed"))[0];
         foreach (var node in cluster.Nodes)
         {
             await BenchmarkedCluster.UntilAsync("the import is applied", within: 300, async () =>
-                await AskAsync(node, $"SELECT WAIT_FOR_EXECUTED_GTID_SET('{executed}', 5)") is ["0"]);
+                await QueryAsync(node, $"SELECT WAIT_FOR_EXECUTED_GTID_SET('{executed}', 5)") is ["0"]);
         }
 
         var import = Rows / Stopwatch.GetElapsedTime(began).TotalSeconds;
-        Assert.Equal([$"{Rows}"], await AskAsync(leader, "SELECT COUNT(*) FROM sbtest.sbtest1"));
+        Assert.Equal([$"{Rows}"], await QueryAsync(leader, "SELECT COUNT(*) FROM sbtest.sbtest1"));
         var reads = await load.LoadAsync(host, 3306, Readers, pace: 0, Seconds, () => { }, () => { });
         return [(Kind, Import, import), (Kind, Reads, reads.PerSecond)];
 
-        async Task<List<string>> AskAsync(int node, string sql)
+        async Task<List<string>> QueryAsync(int node, string sql)
         {
             await using var connection = await cluster.ConnectAsync(node, within: 10);
             return await Column.ReadAsync(connection, sql, value => $"{value}");

@@ -12,7 +12,7 @@ internal sealed class ProcessCost
     private readonly long _at = Stopwatch.GetTimestamp();
 
     /// <param name="leader">This node's processes are summed separately; those of the other nodes are averaged.</param>
-    public static async Task<ProcessCost> LookAsync(BenchmarkNetwork network, IReadOnlyList<int> nodes, int leader)
+    public static async Task<ProcessCost> ReadAsync(BenchmarkNetwork network, IReadOnlyList<int> nodes, int leader)
     {
         var cost = new ProcessCost();
         foreach (var node in nodes)

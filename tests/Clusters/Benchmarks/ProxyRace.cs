@@ -41,15 +41,15 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
     /// </summary>
     public async Task<IReadOnlyList<(string System, string Kind, string Of, double Value)>> LoadAsync(int connections)
     {
-        var ways = await ClientWays.OpenAsync(network, cluster, folder);
+        var ways = await LeaderRoutes.OpenAsync(network, cluster, folder);
         var load = await LoadGeneratorAsync(ways);
         var full = await RaceAsync(ways, load, connections, pace: 0);
-        var pace = (int)(Contender.Ways.Min(way => full.Median(way, t => t.Result.PerSecond)) / 3);
+        var pace = (int)(Contender.Routes.Min(way => full.Median(way, t => t.Result.PerSecond)) / 3);
         var calm = await RaceAsync(ways, load, connections, pace);
         var of = Of(connections);
         return
         [
-            .. Contender.Ways.SelectMany(way => ((string, string, string, double)[])
+            .. Contender.Routes.SelectMany(way => ((string, string, string, double)[])
             [
                 (way.Id, "queries", of, full.Median(way, t => t.Result.PerSecond)),
                 (way.Id, "half", of, full.Median(way, t => t.Result.Half)),
@@ -58,7 +58,7 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
                 (way.Id, "calm-half", of, calm.Median(way, t => t.Result.Half)),
                 (way.Id, "calm-most", of, calm.Median(way, t => t.Result.Most)),
             ]),
-            .. Contender.Ways.Where(way => way != Contender.Direct)
+            .. Contender.Routes.Where(way => way != Contender.Direct)
                 .Select(way => (way.Id, "effort", of, full.Median(way, t => t.Effort))),
             (Contender.LanPlain.Id, "proxy", of,
                 full.Median(Contender.OwnProxy, t => t.Result.PerSecond) / full.Median(Contender.Haproxy, t => t.Result.PerSecond)),
@@ -67,13 +67,13 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
     }
 
     /// <param name="pace">Total queries per second; 0 for unlimited.</param>
-    private async Task<Turns> RaceAsync(ClientWays ways, LoadGenerator load, int connections, int pace)
+    private async Task<Turns> RaceAsync(LeaderRoutes ways, LoadGenerator load, int connections, int pace)
     {
         var mysqld = (await network.ProcessesAsync(ways.Leader)).Single(process => process.Name == "mysqld");
         var turns = new Turns();
         for (var round = 0; round < Rounds; round++)
         {
-            foreach (var way in Contender.Ways.Select((_, i) => Contender.Ways[(i + round) % Contender.Ways.Count]))
+            foreach (var way in Contender.Routes.Select((_, i) => Contender.Routes[(i + round) % Contender.Routes.Count]))
             {
                 var (before, after, queue) = (0.0, 0.0, Task.FromResult(0.0));
                 var result = await load.LoadAsync(
@@ -82,12 +82,12 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
                     connections,
                     pace,
                     Seconds,
-                    begun: () => (before, queue) = (ways.Cost(way).Seconds, CoreQueue.LookAsync(mysqld)),
+                    begun: () => (before, queue) = (ways.Cost(way).Seconds, CoreQueue.MeasureAsync(mysqld)),
                     ended: () => after = ways.Cost(way).Seconds);
                 var turn = new Turn(result, (after - before) * 1e6 / result.Queries, await queue);
                 turns.Add(way, turn);
                 var speed = pace == 0 ? "full speed" : string.Create(CultureInfo.InvariantCulture, $"{pace} a second");
-                BenchmarkPlan.Tell($"   {Of(connections)}, {speed}, round {round + 1}, {way.Name}: {turn}");
+                BenchmarkPlan.Log($"   {Of(connections)}, {speed}, round {round + 1}, {way.Name}: {turn}");
             }
         }
 
@@ -99,9 +99,9 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
     /// </summary>
     public async Task<IReadOnlyList<(string System, string Kind, string Of, double Value)>> RestAsync()
     {
-        var ways = await ClientWays.OpenAsync(network, cluster, folder);
+        var ways = await LeaderRoutes.OpenAsync(network, cluster, folder);
         var all = new List<(string, string, string, double)>();
-        foreach (var way in Contender.Ways.Where(w => w != Contender.Direct))
+        foreach (var way in Contender.Routes.Where(w => w != Contender.Direct))
         {
             var before = ways.Cost(way).Mebibytes;
             using var clients = await IdleClients.OpenAsync(ways.Address(way), ways.Port(way), AtRest);
@@ -116,7 +116,7 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
         return all;
     }
 
-    private async Task<LoadGenerator> LoadGeneratorAsync(ClientWays ways)
+    private async Task<LoadGenerator> LoadGeneratorAsync(LeaderRoutes ways)
     {
         await using (var connection = await cluster.ConnectAsync(ways.Leader, within: 10))
         {
@@ -134,7 +134,7 @@ internal sealed class ProxyRace(BenchmarkNetwork network, AgentCluster cluster, 
 
     private sealed class Turns
     {
-        private readonly Dictionary<Contender, List<Turn>> _turns = Contender.Ways.ToDictionary(way => way, _ => new List<Turn>());
+        private readonly Dictionary<Contender, List<Turn>> _turns = Contender.Routes.ToDictionary(way => way, _ => new List<Turn>());
 
         public void Add(Contender way, Turn turn) => _turns[way].Add(turn);
 

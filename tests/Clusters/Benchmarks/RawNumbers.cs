@@ -34,7 +34,7 @@ internal sealed class RawNumbers
     {
         _all.Add(number);
         File.AppendAllText(_file, Text(number) + "\n");
-        BenchmarkPlan.Tell(Text(number).Replace("\t", "  ", StringComparison.Ordinal));
+        BenchmarkPlan.Log(Text(number).Replace("\t", "  ", StringComparison.Ordinal));
     }
 
     private static string Text(RawNumber number) => string.Join(

@@ -27,7 +27,7 @@ public sealed class SideBySideBenchmark
     {
         var folder = BenchmarkPlan.Folder!;
         var raw = new RawNumbers(folder);
-        var machine = MachineFacts.LoadOrLook(folder);
+        var machine = MachineFacts.LoadOrDetect(folder);
         if (BenchmarkPlan.Runs > 0)
         {
             Assert.True(Environment.IsPrivilegedProcess, "the benchmark makes network namespaces, which needs root");
@@ -56,7 +56,7 @@ public sealed class SideBySideBenchmark
     private static async Task RunAsync(int run, RawNumbers raw, BenchmarkNetwork network, string home)
     {
         // Measure the disk before any cluster leaves pending writes.
-        _ = await IsInOrderAsync(run, raw, home, Floor.Id, "flush", "median", () => Floor.MeasureAsync(home));
+        _ = await TryMeasureAsync(run, raw, home, Floor.Id, "flush", "median", () => Floor.MeasureAsync(home));
         // Each run starts with a different contender.
         var order = Contender.All.Select((_, i) => Contender.All[(i + run - 1) % Contender.All.Count]);
         foreach (var contender in order)
@@ -65,7 +65,7 @@ public sealed class SideBySideBenchmark
             var started = false;
             foreach (var (kind, of, measure) in Items(contender, cluster, network, Path.Combine(home, "ways")))
             {
-                var inOrder = await IsInOrderAsync(run, raw, home, contender.Id, kind, of, async () =>
+                var succeeded = await TryMeasureAsync(run, raw, home, contender.Id, kind, of, async () =>
                 {
                     if (!started)
                     {
@@ -75,11 +75,11 @@ public sealed class SideBySideBenchmark
 
                     return await measure();
                 });
-                if (!inOrder)
+                if (!succeeded)
                 {
                     // Recreate the cluster for the next measurement.
                     await cluster.EndAsync();
-                    cluster.Forget();
+                    cluster.DeleteData();
                     started = false;
                 }
             }
@@ -89,7 +89,7 @@ public sealed class SideBySideBenchmark
     }
 
     /// <summary>Runs a measurement if it is selected and has no result yet. If it fails, records that and returns false.</summary>
-    private static async Task<bool> IsInOrderAsync(
+    private static async Task<bool> TryMeasureAsync(
         int run, RawNumbers raw, string home, string system, string kind, string of, Measurement measure)
     {
         if (raw.Has(run, system, kind, of) || !BenchmarkPlan.Words.All($"{system} {kind} {of}".Contains))
@@ -108,13 +108,13 @@ public sealed class SideBySideBenchmark
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            raw.Add(new RawNumber(run, system, kind, of, null, WithoutPlaces(e.Message, home)));
+            raw.Add(new RawNumber(run, system, kind, of, null, WithoutPaths(e.Message, home)));
             return false;
         }
     }
 
     /// <summary>Removes local paths, because notes are published with the numbers.</summary>
-    private static string WithoutPlaces(string message, string home) =>
+    private static string WithoutPaths(string message, string home) =>
         ((string[])[Path.GetDirectoryName(BenchmarkPlan.Agent)!, home, Unit.House.Repository.Root])
             .Aggregate(
                 message.Split(["\n", "; the last errors"], StringSplitOptions.None)[0],
@@ -181,10 +181,10 @@ public sealed class SideBySideBenchmark
     {
         var leader = await cluster.ReadyAsync(within: 60);
         await Task.Delay(WarmUp);
-        var before = await ProcessCost.LookAsync(network, cluster.Nodes, leader);
+        var before = await ProcessCost.ReadAsync(network, cluster.Nodes, leader);
         await Task.Delay(BenchmarkPlan.Rest / BenchmarkPlan.Runs);
         // The client is idle too, so its usage is meaningless.
-        return Costs("rest", before, await ProcessCost.LookAsync(network, cluster.Nodes, leader)).Where(n => n.Of != "rest, client");
+        return Costs("rest", before, await ProcessCost.ReadAsync(network, cluster.Nodes, leader)).Where(n => n.Of != "rest, client");
     }
 
     /// <summary>Measures acknowledged single-row transactions per second and, with eight writers, resource usage.</summary>
@@ -194,11 +194,11 @@ public sealed class SideBySideBenchmark
         var leader = await cluster.ReadyAsync(within: 60);
         await using var probe = await WritersProbe.StartAsync(cluster.ConnectAsync, cluster.Nodes, leader, writers, TimeSpan.Zero);
         await Task.Delay(WarmUp);
-        var before = await ProcessCost.LookAsync(network, cluster.Nodes, leader);
+        var before = await ProcessCost.ReadAsync(network, cluster.Nodes, leader);
         var begin = Stopwatch.GetTimestamp();
         await Task.Delay(Window);
         var end = Stopwatch.GetTimestamp();
-        var after = await ProcessCost.LookAsync(network, cluster.Nodes, leader);
+        var after = await ProcessCost.ReadAsync(network, cluster.Nodes, leader);
         await probe.StopAsync();
         var rate = probe.Between(begin, end) / Stopwatch.GetElapsedTime(begin, end).TotalSeconds;
         var of = writers.ToString(CultureInfo.InvariantCulture);

@@ -17,7 +17,7 @@ internal sealed class SingleServer(BenchmarkNetwork network, string home) : Bare
 
     public override Task<bool> FollowsAsync(int node, int leader) => throw new NotSupportedException("one server follows nobody");
 
-    public override async Task<int> WholeAsync()
+    public override async Task<int> FindLeaderAsync()
     {
         await using var root = await RootAsync(1);
         return 1;

@@ -35,7 +35,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     /// <summary>A folder that does not exist yet, and is deleted with the cluster.</summary>
     public string SpareFolder => Path.Combine(_home, "spare");
 
-    private AgentNode Living => _nodes.First(n => n.Runs);
+    private AgentNode Living => _nodes.First(n => n.IsRunning);
 
     private string Key => Path.Combine(_home, "backup.key");
 
@@ -93,13 +93,13 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         }
     }
 
-    public async Task<bool> TellsAsync(string words) => Problems(await ViewAsync()).Split('\n')
+    public async Task<bool> ReportsAsync(string words) => Problems(await ViewAsync()).Split('\n')
         .Any(p => p.Contains("nothing that was committed since", StringComparison.Ordinal) && p.Contains(words, StringComparison.Ordinal));
 
-    public async Task<Moment> UntilToldAsync(string words)
+    public async Task<Moment> UntilReportedAsync(string words)
     {
         var since = Stopwatch.StartNew();
-        var moment = await WriteUntilAsync($"'{words}' is reported", () => TellsAsync(words), within: 120);
+        var moment = await WriteUntilAsync($"'{words}' is reported", () => ReportsAsync(words), within: 120);
         output.WriteLine($"'{words}' is reported after {since.Elapsed.TotalSeconds:0} s");
         return moment;
     }

@@ -9,31 +9,31 @@ namespace MySqlHa.Tests.Clusters.Buckets;
 
 /// <summary>A bucket fails under writes. The cluster reports the failure, catches up afterwards, and restores exactly.</summary>
 [Trait("Length", "long")]
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output) : IClassFixture<S3Server>
 {
     /// <summary>The bucket is gone for one minute, or for MYSQLHA_BUCKET_GONE_MINUTES.</summary>
     [S3Fact]
-    public async Task A_bucket_that_is_gone_is_told_all_the_time_and_gets_everything_when_it_is_back()
+    public async Task A_bucket_that_is_gone_is_reported_throughout_and_gets_everything_when_it_is_back()
     {
         var minutes = double.Parse(Environment.GetEnvironmentVariable("MYSQLHA_BUCKET_GONE_MINUTES") ?? "1", CultureInfo.InvariantCulture);
         await using var cluster = new BucketCluster(await S3Proxy.StartAsync(server.Address), output);
         await cluster.StartAsync();
 
-        cluster.Proxy.From((_, _) => Fault.Answer(404, "NoSuchBucket"));
+        cluster.Proxy.Inject((_, _) => Fault.Answer(404, "NoSuchBucket"));
         var gone = Stopwatch.StartNew();
-        await cluster.UntilToldAsync("there is no bucket");
+        await cluster.UntilReportedAsync("there is no bucket");
         var moments = new List<BucketCluster.Moment>();
         do
         {
             // A single poll may miss the report, because a replaced leader's problems disappear with it.
-            moments.Add(await cluster.WriteUntilAsync("still reported", () => cluster.TellsAsync("there is no bucket"), within: 90));
+            moments.Add(await cluster.WriteUntilAsync("still reported", () => cluster.ReportsAsync("there is no bucket"), within: 90));
         }
         while (gone.Elapsed.TotalMinutes < minutes);
 
         output.WriteLine($"gone for {gone.Elapsed.TotalMinutes:0.0} minutes, with {cluster.Proxy.Seen.Count} failed requests");
         Assert.InRange(cluster.Proxy.Seen.Count, 1, 60 + (int)(gone.Elapsed.TotalSeconds / 2));
-        cluster.Proxy.From((_, _) => Fault.None);
+        cluster.Proxy.Inject((_, _) => Fault.None);
         var last = await cluster.UntilCaughtUpAsync();
 
         await cluster.LoseAllAsync();
@@ -46,7 +46,7 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
     }
 
     [S3Fact]
-    public async Task Each_fault_of_a_bucket_is_told_and_made_up_for_in_an_archive_of_more_than_a_thousand_objects()
+    public async Task Each_bucket_fault_is_reported_and_recovered_from_in_an_archive_of_more_than_a_thousand_objects()
     {
         await using var cluster = new BucketCluster(await S3Proxy.StartAsync(server.Address), output);
         await cluster.StartAsync();
@@ -59,24 +59,24 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
             ("no space is left", (method, _) => method == "PUT" ? Fault.Answer(403, "QuotaExceeded") : Fault.None),
             ("is archived: ", (method, _) => method == "PUT" ? new Fault(FaultKind.AnswerLost) : Fault.None),
         ];
-        foreach (var (told, faults) in lasting)
+        foreach (var (message, faults) in lasting)
         {
-            proxy.From(faults);
-            moments.Add(await cluster.UntilToldAsync(told));
-            proxy.From((_, _) => Fault.None);
+            proxy.Inject(faults);
+            moments.Add(await cluster.UntilReportedAsync(message));
+            proxy.Inject((_, _) => Fault.None);
             await cluster.UntilCaughtUpAsync();
         }
 
         // The alarm does not wait for the time-out of the call.
-        proxy.From((_, _) => new Fault(FaultKind.Silence));
-        await cluster.UntilToldAsync("slow, does not answer");
-        moments.Add(await cluster.UntilToldAsync("did not answer within"));
-        proxy.From((_, _) => Fault.None);
+        proxy.Inject((_, _) => new Fault(FaultKind.Silence));
+        await cluster.UntilReportedAsync("slow, does not answer");
+        moments.Add(await cluster.UntilReportedAsync("did not answer within"));
+        proxy.Inject((_, _) => Fault.None);
         await cluster.UntilCaughtUpAsync();
 
         // The old credentials stay expired; the agents find new ones in the file without a restart.
         proxy.Expired = BucketCluster.FirstKey;
-        moments.Add(await cluster.UntilToldAsync("ExpiredToken"));
+        moments.Add(await cluster.UntilReportedAsync("ExpiredToken"));
         cluster.WriteCredentials("AKIDNEXT");
         await cluster.UntilCaughtUpAsync();
 
@@ -90,7 +90,7 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
         }
 
         // A listing has a thousand objects per page, so the next leader and the restore must read further pages.
-        proxy.From((_, before) => (before % 100) switch
+        proxy.Inject((_, before) => (before % 100) switch
         {
             20 => Fault.Answer(503, "SlowDown"),
             50 => Fault.Answer(500, "InternalError"),
@@ -105,6 +105,6 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
         await cluster.LoseAllAsync();
         await cluster.RestoresExactlyAsync(last);
         await cluster.RestoresExactlyAsync(moments[Random.Shared.Next(moments.Count)]);
-        Assert.Empty(proxy.Wrong);
+        Assert.Empty(proxy.BodyErrors);
     }
 }

@@ -6,9 +6,9 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Containers;
 
 /// <summary>Loads this build's image, or the file in MYSQLHA_IMAGE, and creates a network. Removes everything at the end.</summary>
-public sealed class ContainerRoom : IAsyncLifetime
+public sealed class ContainerFixture : IAsyncLifetime
 {
-    private const string Mine = "mysqlha-test";
+    private const string Prefix = "mysqlha-test";
 
     private readonly List<string> _containers = [];
     private readonly List<string> _volumes = [];
@@ -32,7 +32,7 @@ public sealed class ContainerRoom : IAsyncLifetime
 
         // "Loaded image: localhost/mysqlha:latest", a line for each name.
         _image = (await Container.PodmanAsync("load", "--input", Path.GetFullPath(file, Repository.Root))).Trim().Split(' ', '\n')[^1];
-        _ = await Container.PodmanAsync("network", "create", Mine);
+        _ = await Container.PodmanAsync("network", "create", Prefix);
     }
 
     public async Task DisposeAsync()
@@ -45,7 +45,7 @@ public sealed class ContainerRoom : IAsyncLifetime
                 _ = await Container.PodmanAsync("volume", "rm", volume);
             }
 
-            _ = await Container.PodmanAsync("network", "rm", Mine);
+            _ = await Container.PodmanAsync("network", "rm", Prefix);
             _ = await Container.PodmanAsync("rmi", "--force", _image);
         }
     }
@@ -53,7 +53,7 @@ public sealed class ContainerRoom : IAsyncLifetime
     /// <summary>Starts a container as 'docker run' with these arguments would.</summary>
     internal async Task<Container> RunAsync(string name, params string[] words)
     {
-        var container = new Container($"{Mine}-{name}");
+        var container = new Container($"{Prefix}-{name}");
         _containers.Add(container.Name);
         for (var i = 1; i < words.Length; i++)
         {
@@ -73,7 +73,7 @@ public sealed class ContainerRoom : IAsyncLifetime
     }
 
     /// <summary>The arguments that join the network in which services resolve by name.</summary>
-    internal string[] InNetwork(string alias) => ["--network", Mine, "--network-alias", alias];
+    internal string[] InNetwork(string alias) => ["--network", Prefix, "--network-alias", alias];
 
     /// <summary>Removes the containers, but keeps their volumes until the end.</summary>
     internal async Task RemoveContainersAsync()
@@ -88,7 +88,7 @@ public sealed class ContainerRoom : IAsyncLifetime
 
     private string VolumeOf(string text)
     {
-        var name = $"{Mine}-{text.Split(':')[0]}";
+        var name = $"{Prefix}-{text.Split(':')[0]}";
         _volumes.Add(name);
         return $"{name}:{text.Split(':')[1]}";
     }

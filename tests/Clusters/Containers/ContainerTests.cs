@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Clusters.Containers;
 
 /// <summary>The image as README.md and docs/compose.yaml start it, with podman in Docker's place. Clients come from outside.</summary>
 [Trait("Length", "long")]
-public sealed partial class ContainerTests(ContainerRoom room) : IClassFixture<ContainerRoom>
+public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFixture<ContainerFixture>
 {
     // A lease of one second is too short on a machine that is busy with other tests.
     private const string Timing = "balanced";
@@ -22,12 +22,12 @@ public sealed partial class ContainerTests(ContainerRoom room) : IClassFixture<C
         var line = Repository.Lines("README.md").Single(l => l.StartsWith("docker run ", StringComparison.Ordinal));
         var words = line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)[2..];
         string[] strict = ["--read-only", "--cap-drop", "all", "--security-opt", "no-new-privileges"];
-        var container = await room.RunAsync("sandbox", [.. strict, .. words, "sandbox", "--timing", Timing]);
+        var container = await fixture.RunAsync("sandbox", [.. strict, .. words, "sandbox", "--timing", Timing]);
         await container.HealthyAsync(within: 900);
 
-        var told = await container.LogAsync();
-        var (port, user) = (Number(WriteLine().Match(told).Groups[1].Value), WriteLine().Match(told).Groups[2].Value);
-        var password = PasswordLine().Match(told).Groups[1].Value;
+        var log = await container.LogAsync();
+        var (port, user) = (Number(WriteLine().Match(log).Groups[1].Value), WriteLine().Match(log).Groups[2].Value);
+        var password = PasswordLine().Match(log).Groups[1].Value;
         await Container.DoAsync(port, user, password, "CREATE DATABASE t");
         await Container.DoAsync(port, user, password, "CREATE TABLE t.kept (id INT PRIMARY KEY)");
         for (var id = 1; id <= 2; id++)
@@ -45,7 +45,7 @@ public sealed partial class ContainerTests(ContainerRoom room) : IClassFixture<C
         using var http = new HttpClient();
         http.DefaultRequestHeaders.Accept.ParseAdd("text/html");
         Assert.Contains("<html", await http.GetStringAsync(new Uri($"http://{Container.Host}:9631/")), StringComparison.Ordinal);
-        await room.RemoveContainersAsync();
+        await fixture.RemoveContainersAsync();
     }
 
     [ContainersFact]
@@ -111,7 +111,7 @@ public sealed partial class ContainerTests(ContainerRoom room) : IClassFixture<C
         var visits = await VisitsAsync();
 
         // Recreate the containers, each with another node's former address.
-        await room.RemoveContainersAsync();
+        await fixture.RemoveContainersAsync();
         addresses.Enqueue(addresses.Dequeue());
         foreach (var node in services.Where(s => s.IsNode))
         {
@@ -120,17 +120,17 @@ public sealed partial class ContainerTests(ContainerRoom room) : IClassFixture<C
 
         await AllHealthyAsync(nodes);
         Assert.True(await VisitsAsync() >= visits);
-        await room.RemoveContainersAsync();
+        await fixture.RemoveContainersAsync();
     }
 
     private Task<Container> StartAsync(ComposeService service, params string[] more)
     {
         string[] host = service.Host is null ? [] : ["--hostname", service.Host];
         string[] entrypoint = service.Entrypoint.Count == 0 ? [] : ["--entrypoint", JsonSerializer.Serialize(service.Entrypoint)];
-        return room.RunAsync(
+        return fixture.RunAsync(
             service.Name,
             [
-                "--name", service.Name, .. room.InNetwork(service.Name), .. more, .. host, .. entrypoint,
+                "--name", service.Name, .. fixture.InNetwork(service.Name), .. more, .. host, .. entrypoint,
                 .. service.Environment.Append(new("MYSQLHA_TIMING", Timing)).SelectMany(e => new[] { "-e", $"{e.Key}={e.Value}" }),
                 .. service.Volumes.SelectMany(v => new[] { "-v", v }),
                 .. service.Ports.SelectMany(p => new[] { "-p", p }),

@@ -16,11 +16,11 @@ namespace MySqlHa.Tests.Clusters.Emulated;
 /// Runs the arm64 package's agent under QEMU. The servers and the cluster's guards run natively: QEMU reports a process start time that can
 /// differ from the kernel's by a tick, so an agent would consider an emulated guard dead.
 /// </summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 [Trait("Length", "long")]
-public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : OwnAgents, IClassFixture<EmulatorRoom>
+public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output) : OwnAgents, IClassFixture<EmulatorFixture>
 {
-    private const double Patience = 300;
+    private const double Timeout = 300;
 
     private static readonly int[] Lasts = [231, 232, 233];
 
@@ -44,7 +44,7 @@ public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : Ow
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, [])));
         var native = Nodes[0].Program;
         Nodes.ForEach(node => Boot(node, native));
-        var first = await WholeAsync();
+        var first = await AllHealthyAsync();
         Assert.All(Nodes, node => Assert.Equal("qemu-aarch64-static", Path.GetFileName(new FileInfo($"/proc/{node.Pid}/exe").LinkTarget)));
 
         // Through the proxies: epoll's events have a different layout on arm64.
@@ -54,20 +54,20 @@ public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : Ow
             Lasts,
             first.Last,
             pause: TimeSpan.FromMilliseconds(50),
-            whose: connection => SandboxCluster.WhoseAsync(connection, Lasts, AgentNode.Address),
+            nodeOf: connection => SandboxCluster.NodeOfAsync(connection, Lasts, AgentNode.Address),
             timeout: 5);
 
         var second = Nodes.First(node => node != first);
-        var told = await Shell.RunAsync(
-            room.Program[0], [.. room.Program.Skip(1), "switchover", "--to", second.Host], folder: first.Directory);
-        Assert.True(told.Good, $"{told.Out}{told.Error}\n{first.Printed}");
+        var result = await Shell.RunAsync(
+            fixture.Program[0], [.. fixture.Program.Skip(1), "switchover", "--to", second.Host], folder: first.Directory);
+        Assert.True(result.Good, $"{result.Out}{result.Error}\n{first.Printed}");
         await WrittenAsync(writers, by: last => last == second.Last);
-        Assert.Same(second, await WholeAsync());
+        Assert.Same(second, await AllHealthyAsync());
 
         await second.KillAsync();
         await WrittenAsync(writers, by: last => last != second.Last);
         Boot(second, native);
-        Assert.NotSame(second, await WholeAsync());
+        Assert.NotSame(second, await AllHealthyAsync());
 
         await writers.EveryRowIsEverywhereAsync([.. Nodes.Select(node => node.Host)], user, password);
         output.WriteLine($"{writers.Count} acknowledged rows are on all nodes");
@@ -80,11 +80,11 @@ public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : Ow
         using var orders = GuardFiles.Orders(run);
         using var signs = GuardFiles.Signs(run);
         var server = Start(["sleep", "3600"]);
-        _ = Start([.. room.Program, "guard", "--data", Home]);
+        _ = Start([.. fixture.Program, "guard", "--data", Home]);
         var order = new GuardDeadline(BootClock.Now, ProcessName.Of(server.Id), Instant.Never);
         orders.Write(order.Line(BootClock.BootId));
         await Eventually.HoldsAsync(
-            "the guard answers", () => GuardStatus.Parse(signs.Read(), BootClock.BootId)?.Covers(order) == true, Patience);
+            "the guard answers", () => GuardStatus.Parse(signs.Read(), BootClock.BootId)?.Covers(order) == true, Timeout);
 
         order = order with { At = BootClock.Now, FenceAt = BootClock.Now + TimeSpan.FromSeconds(3) };
         orders.Write(order.Line(BootClock.BootId));
@@ -99,7 +99,7 @@ public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : Ow
         node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(last => last != node.Last), "guard: service", "timing: wan");
         _ = Directory.CreateDirectory(node.Data);
         _ = Start([.. guard, "guard", "--data", node.Data]);
-        node.Program = room.Program;
+        node.Program = fixture.Program;
         node.Start();
     }
 
@@ -113,19 +113,19 @@ public sealed class Arm64Tests(EmulatorRoom room, ITestOutputHelper output) : Ow
     private async Task WrittenAsync(WritersProbe writers, Func<int, bool> by)
     {
         var now = Stopwatch.GetTimestamp();
-        await Nodes.First(node => node.Runs).UntilAsync(
-            "the next leader acknowledges rows", () => Task.FromResult(writers.Leaders(now).Intersect(Lasts).Any(by)), Patience);
-        await writers.ProgressAsync(Stopwatch.GetTimestamp(), Patience);
+        await Nodes.First(node => node.IsRunning).UntilAsync(
+            "the next leader acknowledges rows", () => Task.FromResult(writers.Leaders(now).Intersect(Lasts).Any(by)), Timeout);
+        await writers.ProgressAsync(Stopwatch.GetTimestamp(), Timeout);
     }
 
     /// <summary>Waits until every node reports all nodes healthy, and returns the leader.</summary>
-    private async Task<AgentNode> WholeAsync()
+    private async Task<AgentNode> AllHealthyAsync()
     {
         var leader = "";
         foreach (var node in Nodes)
         {
             await node.UntilAsync(
-                "all are ok", async () => await HealthyAsync(node) == Nodes.Count && (leader = await node.LeaderAsync()) != "", Patience);
+                "all are ok", async () => await HealthyAsync(node) == Nodes.Count && (leader = await node.LeaderAsync()) != "", Timeout);
         }
 
         return Nodes.Single(node => node.Host == leader);

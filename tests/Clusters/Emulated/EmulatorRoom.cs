@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Clusters.Emulated;
 /// Provides this build's arm64 package, or the file in MYSQLHA_ARM64_PACKAGE, and a user namespace in which the kernel runs arm64 programs
 /// with QEMU. The namespace has its own binfmt table, so the machine's table stays unchanged however the tests end.
 /// </summary>
-public sealed class EmulatorRoom : IAsyncLifetime
+public sealed class EmulatorFixture : IAsyncLifetime
 {
     private const string Table = "/proc/sys/fs/binfmt_misc";
 

@@ -56,7 +56,7 @@ internal sealed class DependencyGraph(int nodes)
     }
 
     /// <summary>Finds the strongly connected components with Tarjan's algorithm, without recursion.</summary>
-    public IEnumerable<IReadOnlyList<int>> Tangles()
+    public IEnumerable<IReadOnlyList<int>> Components()
     {
         var (index, low, on) = (new int[nodes], new int[nodes], new bool[nodes]);
         var (stack, path) = (new Stack<int>(), new Stack<(int Node, int Next)>());
@@ -94,18 +94,18 @@ internal sealed class DependencyGraph(int nodes)
 
                 if (low[at.Node] == index[at.Node])
                 {
-                    var tangle = new List<int>();
+                    var component = new List<int>();
                     int node;
                     do
                     {
                         node = stack.Pop();
                         on[node] = false;
-                        tangle.Add(node);
+                        component.Add(node);
                     }
                     while (node != at.Node);
-                    if (tangle.Count > 1)
+                    if (component.Count > 1)
                     {
-                        yield return tangle;
+                        yield return component;
                     }
                 }
             }
@@ -121,23 +121,23 @@ internal sealed class DependencyGraph(int nodes)
     }
 
     /// <summary>The edges of a kind between nodes of a component.</summary>
-    public IEnumerable<(int From, int To)> Within(IReadOnlySet<int> tangle, Dependency kind) =>
-        from node in tangle
+    public IEnumerable<(int From, int To)> Within(IReadOnlySet<int> component, Dependency kind) =>
+        from node in component
         from edge in _out[_first[node].._first[node + 1]]
-        where edge.Kind == kind && tangle.Contains(edge.To)
+        where edge.Kind == kind && component.Contains(edge.To)
         select (node, edge.To);
 
     /// <summary>The shortest path over these kinds of edge within a component, or null if there is none.</summary>
-    public IReadOnlyList<int>? Way(int from, int to, Dependency kinds, IReadOnlySet<int> tangle)
+    public IReadOnlyList<int>? ShortestPath(int from, int to, Dependency kinds, IReadOnlySet<int> component)
     {
-        var came = new Dictionary<int, int> { [from] = from };
+        var previous = new Dictionary<int, int> { [from] = from };
         var queue = new Queue<int>([from]);
         while (queue.TryDequeue(out var node))
         {
             if (node == to)
             {
                 var way = new List<int>();
-                for (; node != from; node = came[node])
+                for (; node != from; node = previous[node])
                 {
                     way.Add(node);
                 }
@@ -149,7 +149,7 @@ internal sealed class DependencyGraph(int nodes)
 
             foreach (var (next, kind) in _out[_first[node].._first[node + 1]])
             {
-                if ((kinds & kind) != 0 && tangle.Contains(next) && came.TryAdd(next, node))
+                if ((kinds & kind) != 0 && component.Contains(next) && previous.TryAdd(next, node))
                 {
                     queue.Enqueue(next);
                 }

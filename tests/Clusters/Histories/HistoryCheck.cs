@@ -6,9 +6,9 @@ namespace MySqlHa.Tests.Clusters.Histories;
 /// </summary>
 internal static class HistoryCheck
 {
-    private const int MostTold = 20;
+    private const int MaxCycles = 20;
 
-    public static IReadOnlyList<Anomaly> Judge(IReadOnlyList<ListTransaction> history)
+    public static IReadOnlyList<Anomaly> Check(IReadOnlyList<ListTransaction> history)
     {
         var orders = new ListOrders(history);
         var ended = Enumerable.Range(0, history.Count)
@@ -24,7 +24,7 @@ internal static class HistoryCheck
 
         ConnectByTime(graph, history, orders, ended);
         graph.Close();
-        return [.. orders.Anomalies, .. graph.Tangles().Take(MostTold).Select(t => Describe(graph, t.ToHashSet(), history))];
+        return [.. orders.Anomalies, .. graph.Components().Take(MaxCycles).Select(t => Describe(graph, t.ToHashSet(), history))];
     }
 
     private static void Connect(DependencyGraph graph, ListOrders orders, ListTransaction transaction, int number)
@@ -96,7 +96,7 @@ internal static class HistoryCheck
         }
     }
 
-    private static Anomaly Describe(DependencyGraph graph, HashSet<int> tangle, IReadOnlyList<ListTransaction> history)
+    private static Anomaly Describe(DependencyGraph graph, HashSet<int> component, IReadOnlyList<ListTransaction> history)
     {
         const Dependency Plain = Dependency.Write | Dependency.Read;
         (string Kind, Dependency Closing, Dependency Others)[] kinds =
@@ -112,16 +112,16 @@ internal static class HistoryCheck
         ];
         foreach (var (kind, closing, others) in kinds)
         {
-            foreach (var (from, to) in graph.Within(tangle, closing).Take(1000))
+            foreach (var (from, to) in graph.Within(component, closing).Take(1000))
             {
-                if (graph.Way(to, from, others, tangle) is { } way)
+                if (graph.ShortestPath(to, from, others, component) is { } path)
                 {
-                    return new Anomaly(kind, string.Join("\n    before ", way.Where(n => n < history.Count).Select(n => history[n])));
+                    return new Anomaly(kind, string.Join("\n    before ", path.Where(n => n < history.Count).Select(n => history[n])));
                 }
             }
         }
 
         return new Anomaly(
-            "G2-realtime", $"{tangle.Count(n => n < history.Count)} transactions have no order, {history[tangle.Min()]} among them");
+            "G2-realtime", $"{component.Count(n => n < history.Count)} transactions have no order, {history[component.Min()]} among them");
     }
 }

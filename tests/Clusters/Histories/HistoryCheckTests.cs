@@ -6,10 +6,10 @@ namespace MySqlHa.Tests.Clusters.Histories;
 public sealed class HistoryCheckTests
 {
     [Fact]
-    public void What_was_done_one_after_the_other_has_no_anomaly()
+    public void A_serial_history_has_no_anomaly()
     {
         var random = new Random(1);
-        var (lists, place) = (new Dictionary<long, List<long>>(), new ListPlace());
+        var (lists, place) = (new Dictionary<long, List<long>>(), new ListPool());
         var history = new List<ListTransaction>();
         for (var n = 0; n < 2000; n++)
         {
@@ -35,7 +35,7 @@ public sealed class HistoryCheckTests
         }
 
         history.AddRange(lists.Select((l, i) => Done(1_000_000 + (i * 10), 5, ListStep.Reads(l.Key, [.. l.Value]))));
-        Assert.Empty(HistoryCheck.Judge(history));
+        Assert.Empty(HistoryCheck.Check(history));
 
         // Remove one acknowledged append from all reads of its list.
         var gone = history.First(t => t.Outcome == Outcome.Committed && t.Steps.Any(s => s.Appended > 0)).Steps.First(s => s.Appended > 0);
@@ -43,26 +43,26 @@ public sealed class HistoryCheckTests
         {
             Steps = [.. t.Steps.Select(s => s.Appended == 0 ? ListStep.Reads(s.List, [.. s.Read.Where(v => v != gone.Appended)]) : s)],
         });
-        Assert.Contains(HistoryCheck.Judge([.. without]), a => a.Kind == "lost-append");
+        Assert.Contains(HistoryCheck.Check([.. without]), a => a.Kind == "lost-append");
     }
 
     [Fact]
     public void Each_anomaly_has_its_name()
     {
-        Told("lost-append", Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1)));
-        Told(
+        Finds("lost-append", Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1)));
+        Finds(
             "torn",
             Done(0, 5, ListStep.Append(1, 1), ListStep.Append(2, 2)) with { Outcome = Outcome.Unknown },
             Done(10, 5, ListStep.Reads(1, 1), ListStep.Reads(2)));
-        Told("aborted-read", Done(0, 5, ListStep.Append(1, 1)) with { Outcome = Outcome.RolledBack }, Done(10, 5, ListStep.Reads(1, 1)));
-        Told("unknown-value", Done(0, 5, ListStep.Reads(1, 1)));
-        Told("doubled-value", Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1, 1, 1)));
-        Told("internal", Done(0, 5, ListStep.Append(1, 1), ListStep.Reads(1)));
-        Told(
+        Finds("aborted-read", Done(0, 5, ListStep.Append(1, 1)) with { Outcome = Outcome.RolledBack }, Done(10, 5, ListStep.Reads(1, 1)));
+        Finds("unknown-value", Done(0, 5, ListStep.Reads(1, 1)));
+        Finds("doubled-value", Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1, 1, 1)));
+        Finds("internal", Done(0, 5, ListStep.Append(1, 1), ListStep.Reads(1)));
+        Finds(
             "intermediate-read",
             Done(0, 50, ListStep.Append(1, 1), ListStep.Append(1, 2)),
             Done(10, 5, ListStep.Reads(1, 1)), Done(60, 5, ListStep.Reads(1, 1, 2)));
-        Told(
+        Finds(
             "incompatible-orders",
             Done(0, 5, ListStep.Append(1, 1)), Done(0, 5, ListStep.Append(1, 2)),
             Done(10, 5, ListStep.Reads(1, 2)), Done(10, 5, ListStep.Reads(1, 1, 2)));
@@ -71,40 +71,40 @@ public sealed class HistoryCheckTests
     [Fact]
     public void Each_cycle_has_its_name()
     {
-        Told(
+        Finds(
             "G0",
             Done(0, 50, ListStep.Append(1, 1), ListStep.Append(2, 2)), Done(0, 50, ListStep.Append(1, 3), ListStep.Append(2, 4)),
             Done(60, 5, ListStep.Reads(1, 1, 3), ListStep.Reads(2, 4, 2)));
-        Told(
+        Finds(
             "G1c",
             Done(0, 50, ListStep.Append(1, 1), ListStep.Reads(2, 2)), Done(0, 50, ListStep.Append(2, 2), ListStep.Reads(1, 1)));
         // Read skew: one transaction read the first list before, and the second after, another appended to both.
-        Told(
+        Finds(
             "G-single",
             Done(0, 50, ListStep.Append(1, 1), ListStep.Append(2, 2)), Done(0, 50, ListStep.Reads(1), ListStep.Reads(2, 2)),
             Done(60, 5, ListStep.Reads(1, 1)));
-        Told(
+        Finds(
             "G2",
             Done(0, 50, ListStep.Reads(1), ListStep.Append(2, 2)), Done(0, 50, ListStep.Reads(2), ListStep.Append(1, 1)),
             Done(60, 5, ListStep.Reads(1, 1), ListStep.Reads(2, 2)));
-        Told("G-single-realtime", Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1)), Done(20, 5, ListStep.Reads(1, 1)));
+        Finds("G-single-realtime", Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Reads(1)), Done(20, 5, ListStep.Reads(1, 1)));
     }
 
     [Fact]
-    public void A_follower_may_be_behind_but_not_show_what_never_was()
+    public void A_follower_may_lag_but_not_show_a_state_that_never_existed()
     {
         ListTransaction[] writes =
         [
             Done(0, 5, ListStep.Append(1, 1)), Done(10, 5, ListStep.Append(2, 2)),
             Done(50, 5, ListStep.Reads(1, 1), ListStep.Reads(2, 2)),
         ];
-        Assert.Empty(HistoryCheck.Judge([.. writes, Done(20, 5, ListStep.Reads(1), ListStep.Reads(2)) with { Follower = true }]));
+        Assert.Empty(HistoryCheck.Check([.. writes, Done(20, 5, ListStep.Reads(1), ListStep.Reads(2)) with { Follower = true }]));
         Assert.Equal("G-single-realtime", Assert.Single(
-            HistoryCheck.Judge([.. writes, Done(20, 5, ListStep.Reads(1), ListStep.Reads(2, 2)) with { Follower = true }])).Kind);
+            HistoryCheck.Check([.. writes, Done(20, 5, ListStep.Reads(1), ListStep.Reads(2, 2)) with { Follower = true }])).Kind);
     }
 
     [Fact]
-    public void A_history_is_kept_whole()
+    public void A_history_round_trips_through_a_file()
     {
         var path = Path.GetTempFileName();
         ListTransaction[] history =
@@ -117,8 +117,8 @@ public sealed class HistoryCheckTests
         File.Delete(path);
     }
 
-    private static void Told(string kind, params ListTransaction[] history) =>
-        Assert.Contains(kind, HistoryCheck.Judge(history).Select(a => a.Kind));
+    private static void Finds(string kind, params ListTransaction[] history) =>
+        Assert.Contains(kind, HistoryCheck.Check(history).Select(a => a.Kind));
 
     private static ListTransaction Done(long began, long took, params ListStep[] steps) =>
         new(1, Follower: false, began, began + took, Outcome.Committed, [.. steps]);

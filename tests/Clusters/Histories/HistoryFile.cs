@@ -53,9 +53,9 @@ internal static class HistoryFile
         }
     }
 
-    public static IReadOnlyList<ListTransaction> Read(string path) => [.. File.ReadLines(path).Where(l => l.Length > 0).Select(Read1)];
+    public static IReadOnlyList<ListTransaction> Read(string path) => [.. File.ReadLines(path).Where(l => l.Length > 0).Select(Parse)];
 
-    private static ListTransaction Read1(string text)
+    private static ListTransaction Parse(string text)
     {
         using var document = JsonDocument.Parse(text);
         var line = document.RootElement;

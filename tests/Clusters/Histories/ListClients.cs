@@ -20,10 +20,10 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
     /// <summary>Errors after which nothing is written: read-only, lock wait timeout, deadlock.</summary>
     private static readonly int[] Refusals = [1290, 1836, 1205, 1213];
 
-    private readonly Dictionary<string, (ListPlace Lists, ConcurrentQueue<ListTransaction> History)> _levels = new()
+    private readonly Dictionary<string, (ListPool Lists, ConcurrentQueue<ListTransaction> History)> _levels = new()
     {
-        [Serializable] = (new ListPlace(), []),
-        [RepeatableRead] = (new ListPlace(1_000_001), []),
+        [Serializable] = (new ListPool(), []),
+        [RepeatableRead] = (new ListPool(1_000_001), []),
     };
 
     private readonly CancellationTokenSource _stop = new();
@@ -49,7 +49,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
             .. followers ? [(Serializable, true), (RepeatableRead, true)] : Array.Empty<(string, bool)>()])
         {
             var number = _clients.Count + 1;
-            _clients.Add(Task.Run(() => LiveAsync(number, level, follower)));
+            _clients.Add(Task.Run(() => RunClientAsync(number, level, follower)));
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
 
     private long Now => (long)Stopwatch.GetElapsedTime(_began).TotalMicroseconds;
 
-    private async Task LiveAsync(int client, string level, bool follower)
+    private async Task RunClientAsync(int client, string level, bool follower)
     {
         var random = new Random((seed * 100) + client);
         DbConnection? connection = null;
@@ -94,7 +94,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
                     connection = null;
                 }
             }
-            catch (Exception e) when (IsOfTheServer(e))
+            catch (Exception e) when (IsServerFailure(e))
             {
                 connection = null; // it was not opened
             }
@@ -149,7 +149,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         {
             outcome = Outcome.RolledBack;
         }
-        catch (Exception e) when (IsOfTheServer(e))
+        catch (Exception e) when (IsServerFailure(e))
         {
             // Keep the outcome: it is unknown if the commit got no reply.
         }
@@ -170,7 +170,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         return rows is [var row] ? [.. row.Text("items").Split(',').Select(v => long.Parse(v, CultureInfo.InvariantCulture))] : [];
     }
 
-    private static bool IsOfTheServer(Exception e) =>
+    private static bool IsServerFailure(Exception e) =>
         e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException
             or System.Net.Sockets.SocketException;
 }

@@ -2,7 +2,7 @@ namespace MySqlHa.Tests.Clusters.Histories;
 
 /// <summary>Tracks the lists in use and the next value. Long lists are retired to keep reads short.</summary>
 /// <param name="first">Lists are numbered from here on.</param>
-internal sealed class ListPlace(long first = 1)
+internal sealed class ListPool(long first = 1)
 {
     private const int Open = 6;
     private const int Longest = 40;

@@ -62,7 +62,7 @@ internal sealed class InstalledNode : IAsyncDisposable
         if (line == "systemctl restart mysqlha-guard mysqlha")
         {
             await StopAsync();
-            var lost = StateFiles.Lost(Agent.Data);
+            var lost = StateFiles.FindLosses(Agent.Data);
             Assert.True(lost.Count == 0, $"{Agent.Host}: {string.Join("; ", lost)}");
             Start();
             return "";

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 /// Upgrades a cluster from a released version to the current agent, node by node and under write load, with the commands from
 /// docs/operations.md. The leader changes while the versions are mixed.
 /// </summary>
-[Collection(AgentRoom.Name)]
+[Collection(AgentCollection.Name)]
 public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Today = "today";
@@ -40,9 +40,9 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
 
     [ReleasesTheory]
     [MemberData(nameof(Releases))]
-    public async Task A_cluster_is_rolled_over_to_this_version_under_writes(Release release)
+    public async Task A_cluster_is_upgraded_to_this_version_under_writes(Release release)
     {
-        await FoundAsync(release);
+        await CreateClusterAsync(release);
         await using var writers = await WriteAsync();
 
         var leader = await LeaderAsync();
@@ -64,7 +64,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         // On two nodes, the old agent started the server.
         await first.Agent.UntilAsync(
             "clients can verify every server",
-            async () => IsWhole(await first.Agent.ViewAsync(), m => m.GetProperty("certificate").GetString() == "cluster"),
+            async () => IsHealthy(await first.Agent.ViewAsync(), m => m.GetProperty("certificate").GetString() == "cluster"),
             within: 60);
         await CheckRowsAsync(writers);
     }
@@ -73,9 +73,9 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     [ReleasesTheory]
     [MemberData(nameof(Releases))]
     [Trait("Length", "long")]
-    public async Task The_leader_may_come_first_and_all_may_go_back(Release release)
+    public async Task The_leader_can_be_upgraded_first_and_all_nodes_can_be_downgraded(Release release)
     {
-        await FoundAsync(release);
+        await CreateClusterAsync(release);
         await using var writers = await WriteAsync();
         foreach (var version in new[] { Today, release.Version })
         {
@@ -97,7 +97,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         await CheckRowsAsync(writers);
     }
 
-    private async Task FoundAsync(Release release)
+    private async Task CreateClusterAsync(Release release)
     {
         var old = release.Folder();
         _nodes.AddRange(Lasts.Select(
@@ -160,11 +160,11 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     {
         foreach (var node in _nodes)
         {
-            await node.Agent.UntilAsync("all are ok", async () => IsWhole(await node.Agent.ViewAsync(), _ => true), within: 60);
+            await node.Agent.UntilAsync("all are ok", async () => IsHealthy(await node.Agent.ViewAsync(), _ => true), within: 60);
         }
     }
 
-    private static bool IsWhole(JsonElement view, Func<JsonElement, bool> fits) =>
+    private static bool IsHealthy(JsonElement view, Func<JsonElement, bool> fits) =>
         view.GetProperty("members").EnumerateArray().ToList() is { Count: 3 } members
         && members.All(m => m.GetProperty("health").GetString() == "ok" && m.GetProperty("role").GetString() != "none" && fits(m));
 
@@ -176,7 +176,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
             var program = node.VersionOf(version);
             await node.Agent.UntilAsync(
                 $"all are ok in version {program}",
-                async () => IsWhole(await node.Agent.ViewAsync(), m => m.GetProperty("agentVersion").GetString() == program),
+                async () => IsHealthy(await node.Agent.ViewAsync(), m => m.GetProperty("agentVersion").GetString() == program),
                 within: 60);
         }
     }

@@ -14,7 +14,7 @@ internal static class StateFiles
     /// <summary>
     /// Returns one sentence for each item that is not read completely. Works on a copy, so that the next agent finds the files unchanged.
     /// </summary>
-    public static IReadOnlyList<string> Lost(string data)
+    public static IReadOnlyList<string> FindLosses(string data)
     {
         var copy = Directory.CreateTempSubdirectory("state").FullName;
         try

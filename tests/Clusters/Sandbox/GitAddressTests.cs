@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Sandbox;
 /// Tests a fresh git clone, without any other file of this checkout: the README's sandbox, and the component that <c>pulumi package add</c>
 /// runs.
 /// </summary>
-[Collection(ClusterRoom.Name)]
+[Collection(ClusterCollection.Name)]
 public sealed class GitAddressTests : IAsyncLifetime
 {
     private const string BaseIp = "127.0.0.91";

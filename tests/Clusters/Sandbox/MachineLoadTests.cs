@@ -10,6 +10,6 @@ public sealed class MachineLoadTests
     [InlineData("6.00 0.50 0.60 1/200 1", 3)]
     [InlineData("60.5 0.50 0.60 1/200 1", 5)]
     [InlineData("", 1)]
-    public void It_is_the_number_of_tasks_for_each_processor(string text, double slowness) =>
+    public void Slowness_is_the_number_of_tasks_per_processor(string text, double slowness) =>
         Assert.Equal(slowness, MachineLoad.Of(text, 2));
 }

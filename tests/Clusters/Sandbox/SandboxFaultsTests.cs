@@ -78,7 +78,7 @@ public sealed class SandboxFaultsTests : IDisposable
     }
 
     [Fact]
-    public async Task Killing_what_does_not_run_is_an_error()
+    public async Task Killing_a_node_that_is_not_running_is_an_error()
     {
         var kill = () => Faults.KillAsync(_sandbox.Place.Nodes[2], new KillTargets(Agent: true, Mysqld: true, Freeze: false));
         Assert.Equal(SandboxExit.Error, (await Assert.ThrowsAsync<SandboxException>(kill)).Exit);
@@ -100,13 +100,13 @@ public sealed class SandboxFaultsTests : IDisposable
         var node = _sandbox.Place.Nodes[1];
         using var holder = new TcpListener(IPAddress.Parse(node.Ip), node.Address.HttpPort);
         holder.Start();
-        var error = await Assert.ThrowsAsync<SandboxException>(() => AgentStart.MissingAsync(_sandbox.Place.Nodes, default));
+        var error = await Assert.ThrowsAsync<SandboxException>(() => AgentStart.StartMissingAsync(_sandbox.Place.Nodes, default));
         Assert.Contains($"{node.Ip}:9631/tcp is taken by process {Environment.ProcessId}", error.Message, StringComparison.Ordinal);
         Assert.All(NodeProcesses.Of(_sandbox.Place.Nodes).Values, p => Assert.Empty(p.All));
     }
 
     [Fact]
-    public void A_taken_udp_port_is_told_from_the_tcp_port_of_the_same_number()
+    public void A_taken_udp_port_is_distinguished_from_the_tcp_port_of_the_same_number()
     {
         using var holder = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         holder.Bind(new IPEndPoint(IPAddress.Parse("127.0.51.43"), 9638));
@@ -115,7 +115,7 @@ public sealed class SandboxFaultsTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_a_node_that_was_just_started_and_knows_nothing_yet_the_others_word_is_told()
+    public async Task Start_prints_the_view_of_another_node_if_the_started_node_knows_nothing_yet()
     {
         var (one, two) = (_sandbox.Place.Nodes[0], _sandbox.Place.Nodes[1]);
         _ = (_sandbox.Agent(one), _sandbox.Agent(two));

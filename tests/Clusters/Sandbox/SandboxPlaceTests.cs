@@ -39,7 +39,7 @@ public sealed class SandboxPlaceTests
     }
 
     [Fact]
-    public void The_agent_is_told_who_it_is_and_who_the_others_are()
+    public void The_agent_configuration_has_the_nodes_identity_and_peers()
     {
         using var sandbox = new TemporarySandbox("127.0.51.31");
         var node = sandbox.Place.Nodes[1];
@@ -66,7 +66,7 @@ public sealed class SandboxPlaceTests
     [Theory]
     [InlineData("nonsense", SandboxExit.Usage, "--ring-of nonsense: ")]
     [InlineData("127.0.51.99", SandboxExit.Error, "there is no sandbox at 127.0.51.99")]
-    public void A_ring_that_there_is_not_is_told_before_anything_is_written(string ring, SandboxExit exit, string why)
+    public void An_unknown_ring_is_refused_before_anything_is_written(string ring, SandboxExit exit, string why)
     {
         using var sandbox = new TemporarySandbox("127.0.51.31");
         var other = SandboxPlace.At("127.0.51.81", Path.GetDirectoryName(sandbox.Place.Directory)!);
@@ -80,7 +80,7 @@ public sealed class SandboxPlaceTests
     }
 
     [Fact]
-    public void Commands_for_a_person_are_read_back_by_a_shell_as_they_were_meant()
+    public void Printed_commands_are_quoted_correctly_for_a_shell()
     {
         string[] words = ["/home of ann's/mysql", "--defaults-file=/a b/$HOME/`id`/c.cnf", "-P", "3306", "", "*"];
         var start = new ProcessStartInfo("/bin/sh", ["-c", $"printf '%s\\n' {ShellWords.Of(words)}"]) { RedirectStandardOutput = true };
@@ -90,7 +90,7 @@ public sealed class SandboxPlaceTests
     }
 
     [Fact]
-    public void A_port_that_is_taken_on_all_addresses_is_told_from_one_that_is_taken_on_one()
+    public void A_port_taken_on_all_addresses_is_distinguished_from_one_taken_on_a_single_address()
     {
         using var everywhere = new TcpListener(IPAddress.Any, 0);
         using var here = new TcpListener(IPAddress.Parse("127.0.51.31"), 0);
@@ -103,7 +103,7 @@ public sealed class SandboxPlaceTests
     }
 
     [Fact]
-    public void Another_port_of_mysqld_is_kept_and_told_to_the_agents()
+    public void A_custom_mysqld_port_is_stored_and_passed_to_the_agents()
     {
         using var sandbox = new TemporarySandbox("127.0.51.31");
         sandbox.Place.Prepare(sandbox.Place.Settings! with { MysqlPort = 13306 });
@@ -133,7 +133,7 @@ public sealed class SandboxPlaceTests
     }
 
     [Fact]
-    public void A_sandbox_remembers_what_it_was_made_with()
+    public void A_sandbox_stores_its_settings()
     {
         using var sandbox = new TemporarySandbox("127.0.51.31");
         Assert.Equal(sandbox.Place.Settings, sandbox.Reopened().Settings);
@@ -166,14 +166,14 @@ public sealed class SandboxPlaceTests
     [InlineData("127.0.11")]
     [InlineData("node1")]
     [InlineData("::1")]
-    public void A_base_address_that_is_no_loopback_with_room_behind_it_is_wrong_usage(string address) =>
+    public void A_base_address_must_be_loopback_and_leave_room_for_the_nodes(string address) =>
         Assert.Equal(SandboxExit.Usage, Assert.Throws<SandboxException>(() => SandboxPlace.At(address, Path.GetTempPath())).Exit);
 
     [Theory]
     [InlineData("0")]
     [InlineData("4")]
     [InlineData("two")]
-    public void A_node_that_is_not_there_is_wrong_usage(string number)
+    public void An_unknown_node_is_a_usage_error(string number)
     {
         using var sandbox = new TemporarySandbox("127.0.51.31");
         Assert.Equal(SandboxExit.Usage, Assert.Throws<SandboxException>(() => sandbox.Place.Node(number)).Exit);

@@ -15,7 +15,7 @@ public sealed class SandboxQuestionTests
     [InlineData("down --yes", "no", "is down", 0, false)]
     [InlineData("down --keep-data", "no", "is down", 0, true)]
     [InlineData("down", null, "is down", 0, false)]
-    public async Task A_person_is_asked_and_a_script_is_not(string words, string? typed, string said, int exit, bool kept)
+    public async Task Only_a_terminal_gets_a_prompt(string words, string? typed, string said, int exit, bool kept)
     {
         using var sandbox = new TemporarySandbox("127.0.62.71");
         var rows = Directory.CreateDirectory(Path.Combine(sandbox.Place.Node("2").DataDirectory, "mysql")).FullName;

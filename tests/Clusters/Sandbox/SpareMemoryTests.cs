@@ -12,6 +12,6 @@ public sealed class SpareMemoryTests
     [InlineData("MemAvailable:    2097152 kB", 1L << 33, 3, 0)]
     [InlineData("MemAvailable:    8388608 kB", 1L << 31, 3, 0)]
     [InlineData("MemFree:         8388608 kB", 1L << 34, 3, 0)]
-    public void The_nodes_share_a_part_of_what_is_free(string line, long limit, int nodes, int each) =>
+    public void The_nodes_share_part_of_the_free_memory(string line, long limit, int nodes, int each) =>
         Assert.Equal(each, SpareMemory.Of(["MemTotal: 16777216 kB", line], limit, nodes));
 }

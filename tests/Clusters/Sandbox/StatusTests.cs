@@ -64,11 +64,11 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void The_leader_of_a_node_without_a_quorum_is_hearsay() =>
+    public void A_leader_reported_by_a_node_without_a_quorum_is_ignored() =>
         Assert.Null(StatusDocument.Of(Nodes, Processes, View() with { Election = ElectionStatus.NoQuorum }, null).Leader);
 
     [Fact]
-    public void The_view_of_a_majority_is_believed_before_a_newer_one_of_a_minority()
+    public void The_view_of_a_majority_wins_over_a_newer_view_of_a_minority()
     {
         var majority = View();
         var minority = View() with { Election = ElectionStatus.NoQuorum, Term = 99, AppliedIndex = 99 };
@@ -76,7 +76,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void The_table_shows_gap_death_frost_and_problems()
+    public void The_table_shows_lag_dead_and_frozen_processes_and_problems()
     {
         var table = StatusTable.Of(Nodes, Processes, View());
         Assert.Contains("node1 leads (00000000, 127.0.51.51), epoch 7, writable", table, StringComparison.Ordinal);
@@ -110,7 +110,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public async Task Nothing_is_waited_for_if_the_leader_lives_or_no_failover_can_come()
+    public async Task Status_does_not_wait_if_the_leader_is_alive_or_no_failover_is_possible()
     {
         var killed = View() with { Leader = Id(3) };
         ClusterView?[] final = [View(), killed with { Paused = true }, killed with { Election = ElectionStatus.NoQuorum }, null];

@@ -9,7 +9,7 @@ public sealed class BackedUpStack : IAsyncLifetime, IDisposable
 {
     private S3Server? _bucket;
 
-    public StackRoom Room { get; } = new();
+    public StackFixture Room { get; } = new();
 
     /// <summary>The text of the backup key, once a stack has made it.</summary>
     internal string Key { get; set; } = "";

@@ -14,7 +14,7 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(1)]
-    public async Task A_stack_that_exists_gets_backups_when_it_asks()
+    public async Task Backups_can_be_enabled_on_an_existing_stack()
     {
         await stack.OpenAsync();
         var (good, told) = await stack.Room.UpAsync(new Dictionary<string, string> { ["backup"] = """{"to": "none"}""" });
@@ -32,7 +32,7 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
 
         var written = DateTimeOffset.UtcNow;
         await ListedBackups.ExpectAsync(
-            command => stack.Room.SaysAsync(stack.Room.Leader(), command),
+            command => stack.Room.ExecAsync(stack.Room.Leader(), command),
             backups => backups.Copies.Count > 0 && backups.Until > written);
         stack.Key = stack.Room.Output("backupKey");
     }
@@ -40,7 +40,7 @@ public sealed class BackupsOnMachinesTests(BackedUpStack stack) : IClassFixture<
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(2)]
-    public async Task A_new_stack_begins_with_them_after_a_failed_run_too()
+    public async Task A_new_stack_restores_the_backups_even_after_a_failed_run()
     {
         Assert.NotEmpty(stack.Key);
         Assert.Equal(0, (await stack.Room.DeskAsync(desk => desk.DownAsync(force: false, default))).Exit);

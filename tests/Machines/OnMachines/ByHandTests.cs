@@ -9,14 +9,14 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 /// <summary>Follows docs/install.md line by line. The tests run in order and share state.</summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
-public sealed class ByHandTests(InstallRoom room) : IClassFixture<InstallRoom>
+public sealed class ByHandTests(InstallFixture room) : IClassFixture<InstallFixture>
 {
     private const string Mysqld = "cut -d ' ' -f 1,22 /proc/$(cat /var/lib/mysqlha/run/mysqld.pid)/stat";
 
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(1)]
-    public async Task Three_machines_become_a_cluster_by_the_lines_of_the_page()
+    public async Task The_documented_commands_create_a_three_node_cluster()
     {
         await room.OpenAsync();
         await room.OpenArchiveAsync();
@@ -69,7 +69,7 @@ public sealed class ByHandTests(InstallRoom room) : IClassFixture<InstallRoom>
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(3)]
-    public async Task Another_system_gets_the_agent_by_hand_and_moves_to_the_package_while_it_runs()
+    public async Task A_manually_installed_agent_migrates_to_the_package_while_running()
     {
         await room.BootAsync("db4");
         var other = room.Named("db4");
@@ -116,7 +116,7 @@ public sealed class ByHandTests(InstallRoom room) : IClassFixture<InstallRoom>
         {
             var own = room.Here(yaml).Replace("name: db1", $"name: {machine.Record.Name}", StringComparison.Ordinal)
                 .Replace($"listen: {room.Room.At(11)}", $"listen: {machine.Record.Address}", StringComparison.Ordinal);
-            _ = await room.Room.SaysAsync(machine, "sudo tee /etc/mysqlha/agent.yaml", own + "\n");
+            _ = await room.Room.ExecAsync(machine, "sudo tee /etc/mysqlha/agent.yaml", own + "\n");
         }
     }
 

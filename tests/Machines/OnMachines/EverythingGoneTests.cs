@@ -18,12 +18,12 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
 {
     private const int Rows = 500;
 
-    private MachineRoom _room = null!;
+    private MachineFixture _room = null!;
     private S3Server _bucket = null!;
 
     public async Task InitializeAsync()
     {
-        _room = await MachineRoom.OpenAsync();
+        _room = await MachineFixture.OpenAsync();
         _bucket = new S3Server(MachineNetwork.Gateway(_room.Network));
         await _bucket.InitializeAsync();
     }
@@ -38,7 +38,7 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
 
     [MachinesFact]
     [Trait("Length", "long")]
-    public async Task New_machines_begin_with_all_that_was_acknowledged_and_need_only_the_backup_key()
+    public async Task New_machines_restore_all_acknowledged_rows_with_only_the_backup_key()
     {
         var package = await AgentPackage.MakeAsync(Repository.Version, _room.Folder);
         var key = Path.Combine(_room.Folder, "backup.key");
@@ -58,12 +58,12 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
 
         var written = DateTimeOffset.UtcNow;
         await ListedAsync(lost[0], backups => backups.Copies.Count > 0 && backups.Until > written);
-        var kept = await _room.SaysAsync(lost[1], "sudo mysqlha backup key check backup.key");
+        var kept = await _room.ExecAsync(lost[1], "sudo mysqlha backup key check backup.key");
         Assert.Contains("opens the backups", kept, StringComparison.Ordinal);
         await Task.WhenAll(lost.Select(machine => machine.DeleteAsync()));
 
         var (machines, cluster) = await BeginAsync(package, key, 21, 22, 23);
-        var told = await _room.SaysAsync(machines[0], $"sudo AWS_EC2_METADATA_DISABLED=true {Restore()} 2>&1");
+        var told = await _room.ExecAsync(machines[0], $"sudo AWS_EC2_METADATA_DISABLED=true {Restore()} 2>&1");
         Assert.Contains("Restored to '/var/lib/mysqlha/mysql'", told, StringComparison.Ordinal);
         await cluster.StartAsync(machine => machine == machines[0] ? $"{Backup}\nadopt: true" : Backup);
 
@@ -101,8 +101,8 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
         foreach (var machine in machines)
         {
             await _room.CopyAsync(machine, key, "backup.key");
-            _ = await _room.SaysAsync(machine, "sudo install -m 0600 -o mysqlha -g mysqlha backup.key /etc/mysqlha/backup.key");
-            _ = await _room.SaysAsync(machine, BucketAccess.Command, BucketAccess.Credentials);
+            _ = await _room.ExecAsync(machine, "sudo install -m 0600 -o mysqlha -g mysqlha backup.key /etc/mysqlha/backup.key");
+            _ = await _room.ExecAsync(machine, BucketAccess.Command, BucketAccess.Credentials);
         }
 
         return (machines, cluster);
@@ -112,5 +112,5 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
         MysqlDriver.Remote((await cluster.LeaderAsync()).Record.Address, 3306, "app", await cluster.PasswordAsync()), within: 10);
 
     private Task ListedAsync(Machine machine, Func<ListedBackups, bool> condition) =>
-        ListedBackups.ExpectAsync(command => _room.SaysAsync(machine, command), condition);
+        ListedBackups.ExpectAsync(command => _room.ExecAsync(machine, command), condition);
 }

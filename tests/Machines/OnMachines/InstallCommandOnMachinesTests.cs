@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 /// <summary><c>mysqlha install</c> on fresh machines. The tests run in order and share state.</summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
-public sealed class InstallCommandOnMachinesTests(InstallRoom room) : IClassFixture<InstallRoom>
+public sealed class InstallCommandOnMachinesTests(InstallFixture room) : IClassFixture<InstallFixture>
 {
     private const string Processes =
         "systemctl show -P MainPID mysqlha mysqlha-guard; cat /var/lib/mysqlha/run/mysqld.pid; stat -c '%n %Y' /etc/mysqlha/*";
@@ -18,7 +18,7 @@ public sealed class InstallCommandOnMachinesTests(InstallRoom room) : IClassFixt
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(1)]
-    public async Task Three_machines_with_nothing_become_a_cluster_that_takes_a_row()
+    public async Task Three_fresh_machines_become_a_writable_cluster()
     {
         await room.OpenAsync();
         await room.BootAsync("db1", "db2", "db3");
@@ -40,7 +40,7 @@ public sealed class InstallCommandOnMachinesTests(InstallRoom room) : IClassFixt
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(2)]
-    public async Task The_same_command_again_changes_nothing_and_repairs_what_is_half_done()
+    public async Task Rerunning_changes_nothing_and_repairs_a_partial_installation()
     {
         var before = await Task.WhenAll(room.Machines.Select(machine => room.TypeAsync(machine, Processes)));
 

@@ -6,17 +6,17 @@ using Xunit;
 namespace MySqlHa.Tests.Machines.OnMachines;
 
 /// <summary>Machines on which docs/install.md is followed, with the packages and the archive that it names.</summary>
-public sealed class InstallRoom : IAsyncLifetime, IDisposable
+public sealed class InstallFixture : IAsyncLifetime, IDisposable
 {
     /// <summary>The PATH of a root login. The PATH under sudo may lack the folders of unpackaged programs.</summary>
     private const string PathOfRoot = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private readonly string _program = SshMachine.Program;
     private readonly Dictionary<string, Machine> _machines = [];
-    private MachineRoom? _room;
+    private MachineFixture? _room;
     private FileServer? _server;
 
-    internal MachineRoom Room => _room!;
+    internal MachineFixture Room => _room!;
 
     /// <summary>An ssh wrapper that knows the machines by name, like a workstation's ssh configuration.</summary>
     internal string Ssh => Path.Combine(Room.Folder, "ssh");
@@ -42,7 +42,7 @@ public sealed class InstallRoom : IAsyncLifetime, IDisposable
 
     internal async Task OpenAsync()
     {
-        _room = await MachineRoom.OpenAsync();
+        _room = await MachineFixture.OpenAsync();
         Architecture = (await Shell.MustAsync("dpkg", "--print-architecture")).Trim();
         var served = Path.Combine(Room.Folder, "served");
         var release = Directory.CreateDirectory(Path.Combine(served, "releases", "download", $"v{Repository.Version}")).FullName;
@@ -96,7 +96,7 @@ public sealed class InstallRoom : IAsyncLifetime, IDisposable
     internal Machine Named(string name) => _machines[name];
 
     /// <summary>Runs a line as root, answers yes to prompts, and returns all output.</summary>
-    internal Task<string> TypeAsync(Machine machine, string line) => Room.SaysAsync(
+    internal Task<string> TypeAsync(Machine machine, string line) => Room.ExecAsync(
         machine,
         "sudo bash -s 2>&1",
         $"export DEBIAN_FRONTEND=noninteractive PATH={PathOfRoot}\n{{ {Here(line)}\n}} < <(yes)\n");

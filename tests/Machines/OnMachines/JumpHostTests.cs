@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 
 /// <summary>A network whose machines are reachable only through a jump host.</summary>
 [Collection("machines")]
-public sealed class JumpHostTests(StackRoom room) : IClassFixture<StackRoom>, IDisposable
+public sealed class JumpHostTests(StackFixture room) : IClassFixture<StackFixture>, IDisposable
 {
     private const string Direct = "mysqlha-direct";
 
@@ -22,7 +22,7 @@ public sealed class JumpHostTests(StackRoom room) : IClassFixture<StackRoom>, ID
 
     [MachinesFact]
     [Trait("Length", "long")]
-    public async Task A_run_ends_writable_with_every_direct_way_to_the_machines_blocked()
+    public async Task Up_creates_a_writable_cluster_with_direct_access_blocked()
     {
         var (jump, key, hostKey) = await BootAsync();
         await BlockAsync(jump.Record.Address);
@@ -41,7 +41,7 @@ public sealed class JumpHostTests(StackRoom room) : IClassFixture<StackRoom>, ID
         Assert.Equal(leader.Record.Address, room.Output("leaderPrivateIp"));
         const string Write = "sudo mysql --defaults-extra-file=/var/lib/mysqlha/client.cnf "
             + "-N -e 'CREATE DATABASE shop; CREATE TABLE shop.t (n INT PRIMARY KEY); INSERT INTO shop.t VALUES (7); SELECT n FROM shop.t'";
-        Assert.Equal("7", await room.SaysAsync(leader, $"{Write} --host={leader.Record.Address}"));
+        Assert.Equal("7", await room.ExecAsync(leader, $"{Write} --host={leader.Record.Address}"));
         Assert.DoesNotContain(room.State.Resources, resource => resource.Type is "aws:ec2/eip:Eip" or "aws:ec2/vpc:Vpc");
 
         (good, told) = await room.UpAsync(settings);

@@ -8,12 +8,12 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 internal sealed record ListedBackups(DateTimeOffset? Until, IReadOnlyList<JsonElement> Copies)
 {
     /// <summary>Waits for backups that fit, and fails with the last answer.</summary>
-    /// <param name="says">Runs a command on the machine.</param>
-    public static async Task ExpectAsync(Func<string, Task<string>> says, Func<ListedBackups, bool> condition)
+    /// <param name="run">Runs a command on the machine.</param>
+    public static async Task ExpectAsync(Func<string, Task<string>> run, Func<ListedBackups, bool> condition)
     {
         var answer = "";
         var good = await Shell.UntilAsync(
-            async () => Read(answer = await says("sudo mysqlha backup list --json 2>&1 || true")) is { } backups && condition(backups),
+            async () => Read(answer = await run("sudo mysqlha backup list --json 2>&1 || true")) is { } backups && condition(backups),
             TimeSpan.FromMinutes(3));
         Assert.True(good, answer);
     }

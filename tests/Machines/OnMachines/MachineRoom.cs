@@ -8,13 +8,13 @@ using Xunit;
 namespace MySqlHa.Tests.Machines.OnMachines;
 
 /// <summary>Machines without a stack, in a folder and a network of their own, with one key for all.</summary>
-internal sealed class MachineRoom : IAsyncDisposable
+internal sealed class MachineFixture : IAsyncDisposable
 {
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("mha-machine-");
     private readonly string _root;
     private string _key = "";
 
-    private MachineRoom(string root)
+    private MachineFixture(string root)
     {
         _root = root;
         Place = new MachinePlace(Path.Combine(_home.FullName, "machines"));
@@ -29,9 +29,9 @@ internal sealed class MachineRoom : IAsyncDisposable
 
     public System.Net.IPNetwork Network { get; private set; }
 
-    public static async Task<MachineRoom> OpenAsync()
+    public static async Task<MachineFixture> OpenAsync()
     {
-        var room = new MachineRoom((await Shell.MustAsync(Path.Combine(Repository.Root, "tools", "machine-root"), "--where")).Trim());
+        var room = new MachineFixture((await Shell.MustAsync(Path.Combine(Repository.Root, "tools", "machine-root"), "--where")).Trim());
         var path = Path.Combine(room.Folder, "key");
         _ = await Shell.MustAsync("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", path);
         room._key = await File.ReadAllTextAsync(path);
@@ -60,7 +60,7 @@ internal sealed class MachineRoom : IAsyncDisposable
 
     public Task HealAsync(Machine machine) => machine.HealAsync(_root);
 
-    public async Task<string> SaysAsync(Machine machine, string command, string? stdin = null)
+    public async Task<string> ExecAsync(Machine machine, string command, string? stdin = null)
     {
         using var ssh = await SshConnection.DialAsync(Connection(machine), default);
         var result = await ssh.RunAsync(command, null, stdin, null, default);

@@ -9,9 +9,9 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 [Collection("machines")]
 public sealed class MachineTests : IAsyncLifetime
 {
-    private MachineRoom _room = null!;
+    private MachineFixture _room = null!;
 
-    public async Task InitializeAsync() => _room = await MachineRoom.OpenAsync();
+    public async Task InitializeAsync() => _room = await MachineFixture.OpenAsync();
 
     public async Task DisposeAsync() => await _room.DisposeAsync();
 
@@ -21,39 +21,39 @@ public sealed class MachineTests : IAsyncLifetime
         var machine = await _room.BootAsync("first", 11);
         var volumes = new Volumes(_room.Place);
         volumes.Create("vol-1", 1);
-        await machine.PlugAsync(volumes.Give("vol-1", machine.Record.Id));
+        await machine.PlugAsync(volumes.Attach("vol-1", machine.Record.Id));
         var device = Volumes.ById(volumes.Find("vol-1")!);
-        await _room.SaysAsync(machine, $"sudo mkfs.ext4 -q {device}; sudo mkdir /data");
-        var uuid = await _room.SaysAsync(machine, $"sudo blkid -p -o value -s UUID {device}");
-        await _room.SaysAsync(machine, $"echo UUID={uuid} /data ext4 nofail 0 2 | sudo tee -a /etc/fstab");
-        await _room.SaysAsync(machine, "sudo mount /data && echo kept | sudo tee /data/word && sudo sync");
-        var boot = await _room.SaysAsync(machine, "cat /proc/sys/kernel/random/boot_id");
+        await _room.ExecAsync(machine, $"sudo mkfs.ext4 -q {device}; sudo mkdir /data");
+        var uuid = await _room.ExecAsync(machine, $"sudo blkid -p -o value -s UUID {device}");
+        await _room.ExecAsync(machine, $"echo UUID={uuid} /data ext4 nofail 0 2 | sudo tee -a /etc/fstab");
+        await _room.ExecAsync(machine, "sudo mount /data && echo kept | sudo tee /data/word && sudo sync");
+        var boot = await _room.ExecAsync(machine, "cat /proc/sys/kernel/random/boot_id");
 
         await machine.PowerOffAsync();
         Assert.False(machine.IsRunning);
         await _room.BootAsync(machine);
-        Assert.Equal("kept", await _room.SaysAsync(machine, "cat /data/word"));
-        Assert.NotEqual(boot, await _room.SaysAsync(machine, "cat /proc/sys/kernel/random/boot_id"));
+        Assert.Equal("kept", await _room.ExecAsync(machine, "cat /data/word"));
+        Assert.NotEqual(boot, await _room.ExecAsync(machine, "cat /proc/sys/kernel/random/boot_id"));
         await Assert.ThrowsAsync<MachinesException>(() => machine.UnplugAsync(volumes.Find("vol-1")!)); // it is mounted
 
         await machine.DeleteAsync();
         var next = await _room.BootAsync("next", 11);
-        await next.PlugAsync(volumes.Give("vol-1", next.Record.Id));
-        Assert.Equal("kept", await _room.SaysAsync(next, $"sudo mkdir /data; sudo mount {device} /data; cat /data/word"));
+        await next.PlugAsync(volumes.Attach("vol-1", next.Record.Id));
+        Assert.Equal("kept", await _room.ExecAsync(next, $"sudo mkdir /data; sudo mount {device} /data; cat /data/word"));
 
         var taken = await Assert.ThrowsAsync<MachinesException>(() => _room.BootAsync("third", 11));
         Assert.Contains("InvalidIPAddress.InUse", taken.Message, StringComparison.Ordinal);
     }
 
     [MachinesFact]
-    public async Task A_machine_without_sshd_fails_a_command_after_the_dials_allowed_and_is_reached_once_healed()
+    public async Task A_machine_without_sshd_fails_at_the_dial_limit_and_is_reachable_once_healed()
     {
         var machine = await _room.BootAsync("mute", 12, MachineFault.NoSshd);
         var refused = await Assert.ThrowsAsync<MachinesException>(
             () => SshConnection.DialAsync(_room.Connection(machine, dials: 3), default));
         Assert.Matches($"after 3 failed attempts: dial {_room.At(12)}:22: .*refused", refused.Message);
         await _room.HealAsync(machine);
-        Assert.Equal("mute", await _room.SaysAsync(machine, "hostname"));
+        Assert.Equal("mute", await _room.ExecAsync(machine, "hostname"));
     }
 
     [MachinesFact]
@@ -82,6 +82,6 @@ public sealed class MachineTests : IAsyncLifetime
     }
 
     [MachinesFact]
-    public async Task A_network_that_another_bridge_of_the_host_has_is_not_taken() =>
+    public async Task A_network_used_by_another_bridge_is_not_chosen() =>
         Assert.NotEqual(_room.Network, await MachineNetwork.FreeAsync());
 }

@@ -6,32 +6,32 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 /// <summary>Polls which machines run mysqld, to check that a majority always does.</summary>
 internal sealed class MysqldWatch : IAsyncDisposable
 {
-    private readonly StackRoom _room;
+    private readonly StackFixture _room;
     private readonly CancellationTokenSource _stop = new();
     private readonly List<string> _minorities = [];
-    private readonly Task _looking;
+    private readonly Task _polling;
 
-    public MysqldWatch(StackRoom room)
+    public MysqldWatch(StackFixture room)
     {
         _room = room;
-        _looking = Task.Run(LookAsync);
+        _polling = Task.Run(PollAsync);
     }
 
-    public async Task NeverWasAMajorityAwayAsync()
+    public async Task AssertMajorityRanAsync()
     {
         await _stop.CancelAsync();
-        await _looking;
+        await _polling;
         Assert.True(_minorities.Count == 0, $"too few ran a mysqld: {string.Join("; ", _minorities.Distinct())}");
     }
 
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await _looking;
+        await _polling;
         _stop.Dispose();
     }
 
-    private async Task LookAsync()
+    private async Task PollAsync()
     {
         const int Voters = 3;
         while (!_stop.IsCancellationRequested)

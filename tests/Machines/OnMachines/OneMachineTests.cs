@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 /// <summary>A standalone node grows its disk online and then becomes the first of three. The tests run in order and share state.</summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
-public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
+public sealed class OneMachineTests(StackFixture room) : IClassFixture<StackFixture>
 {
     private const string Mysqld =
         "for p in /proc/[0-9]*; do [ \"$(cat $p/comm)\" != mysqld ] || cut -d ' ' -f 1,22 $p/stat; done 2>/dev/null";
@@ -15,18 +15,18 @@ public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(1)]
-    public async Task One_machine_leads_itself_and_another_up_changes_nothing()
+    public async Task A_single_node_leads_and_a_second_up_changes_nothing()
     {
         if (!MayGrowExt4())
         {
-            await GiveXfsAsync();
+            await FormatXfsAsync();
         }
 
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["nodes"] = "1" });
         Assert.True(good, told);
         var machine = Assert.Single(room.Machines);
         Assert.Equal(machine.Record.Id, room.Leader().Record.Id);
-        Assert.Contains("alone", await room.SaysAsync(machine, "mysqlha explain"), StringComparison.Ordinal);
+        Assert.Contains("alone", await room.ExecAsync(machine, "mysqlha explain"), StringComparison.Ordinal);
         (good, told) = await room.UpAsync();
         Assert.True(good, told);
         Assert.Matches(@"Resources: \d+ unchanged \(", told);
@@ -35,10 +35,10 @@ public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(2)]
-    public async Task A_larger_volume_is_the_file_systems_while_clients_write_and_a_smaller_one_is_refused_in_a_preview()
+    public async Task The_volume_grows_under_writes_and_shrinking_is_refused_in_a_preview()
     {
         var machine = room.Machines.Single();
-        var mysqld = await room.SaysAsync(machine, Mysqld);
+        var mysqld = await room.ExecAsync(machine, Mysqld);
         var before = await SizeAsync();
         await using (var writer = await RowWriter.StartAsync(room))
         {
@@ -54,7 +54,7 @@ public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
             await writer.NothingIsLostAsync(atLeast: 10);
         }
 
-        Assert.Equal(mysqld, await room.SaysAsync(machine, Mysqld));
+        Assert.Equal(mysqld, await room.ExecAsync(machine, Mysqld));
         foreach (var preview in new[] { true, false })
         {
             var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["dataGb"] = "12" }, preview: preview);
@@ -63,25 +63,25 @@ public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
         }
 
         async Task<long> SizeAsync() =>
-            long.Parse(await room.SaysAsync(machine, "df --output=size -B 1 /var/lib/mysqlha | tail -n 1"), CultureInfo.InvariantCulture);
+            long.Parse(await room.ExecAsync(machine, "df --output=size -B 1 /var/lib/mysqlha | tail -n 1"), CultureInfo.InvariantCulture);
     }
 
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(3)]
-    public async Task One_becomes_three_by_one_number_while_it_serves_and_three_do_not_become_one()
+    public async Task One_node_grows_to_three_online_but_three_cannot_shrink_to_one()
     {
-        var mysqld = await room.SaysAsync(room.Machines.Single(), Mysqld);
+        var mysqld = await room.ExecAsync(room.Machines.Single(), Mysqld);
         await using var writer = await RowWriter.StartAsync(room);
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["nodes"] = "3", ["dataGb"] = "13" });
         Assert.True(good, told);
         Assert.Equal(3, room.Machines.Count);
         await room.VoteAsync(3, within: 60);
         Assert.Equal("node1", room.Leader().Record.Name);
-        Assert.Equal(mysqld, await room.SaysAsync(room.Named("node1"), Mysqld));
+        Assert.Equal(mysqld, await room.ExecAsync(room.Named("node1"), Mysqld));
         foreach (var name in new[] { "node2", "node3" })
         {
-            await StackRoom.FollowsAsync(room.Named(name), within: 60);
+            await StackFixture.FollowsAsync(room.Named(name), within: 60);
         }
 
         await writer.NothingIsLostAsync(atLeast: 100);
@@ -105,7 +105,7 @@ public sealed class OneMachineTests(StackRoom room) : IClassFixture<StackRoom>
     }
 
     /// <summary>Reformats a half-prepared machine's volume as xfs, which the stack then keeps.</summary>
-    private async Task GiveXfsAsync()
+    private async Task FormatXfsAsync()
     {
         var faults = new Dictionary<string, MachineFault> { ["node1"] = MachineFault.NoNetwork };
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["nodes"] = "1" }, faults);

@@ -12,9 +12,9 @@ public sealed class PackagedClusterTests : IAsyncLifetime
 
     private const string Mysqld = "cut -d ' ' -f 1,22 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/stat";
 
-    private MachineRoom _room = null!;
+    private MachineFixture _room = null!;
 
-    public async Task InitializeAsync() => _room = await MachineRoom.OpenAsync();
+    public async Task InitializeAsync() => _room = await MachineFixture.OpenAsync();
 
     public async Task DisposeAsync() => await _room.DisposeAsync();
 
@@ -32,26 +32,26 @@ public sealed class PackagedClusterTests : IAsyncLifetime
         var password = await cluster.PasswordAsync();
         DbConnection Connect() => MysqlDriver.Remote(leader.Record.Address, 3306, "app", password);
 
-        var before = await Task.WhenAll(machines.Select(machine => _room.SaysAsync(machine, Mysqld)));
+        var before = await Task.WhenAll(machines.Select(machine => _room.ExecAsync(machine, Mysqld)));
         await using (var writer = await SteadyWriter.StartAsync(Connect, PerSecond))
         {
             foreach (var machine in machines.OrderBy(machine => machine == leader))
             {
                 await _room.CopyAsync(machine, next, "/tmp/next.deb");
-                var agent = await _room.SaysAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard");
-                _ = await _room.SaysAsync(machine, "sudo dpkg -i /tmp/next.deb && mysqlha wait --address \"$(hostname -I | xargs)\"");
-                Assert.NotEqual(agent, await _room.SaysAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard"));
+                var agent = await _room.ExecAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard");
+                _ = await _room.ExecAsync(machine, "sudo dpkg -i /tmp/next.deb && mysqlha wait --address \"$(hostname -I | xargs)\"");
+                Assert.NotEqual(agent, await _room.ExecAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard"));
             }
 
             await writer.NothingFailedAsync(Connect(), PerSecond);
         }
 
-        Assert.Equal(before, await Task.WhenAll(machines.Select(machine => _room.SaysAsync(machine, Mysqld))));
+        Assert.Equal(before, await Task.WhenAll(machines.Select(machine => _room.ExecAsync(machine, Mysqld))));
         Assert.Same(leader, await cluster.LeaderAsync());
 
         // A leader that is removed hands over, and no mysqld runs without an agent.
-        _ = await _room.SaysAsync(leader, "sudo dpkg -r mysqlha");
-        Assert.Equal("mysql", await _room.SaysAsync(leader, "pgrep mysqld; sudo ls /var/lib/mysqlha | grep -x mysql"));
+        _ = await _room.ExecAsync(leader, "sudo dpkg -r mysqlha");
+        Assert.Equal("mysql", await _room.ExecAsync(leader, "pgrep mysqld; sudo ls /var/lib/mysqlha | grep -x mysql"));
         Assert.NotSame(leader, await cluster.LeaderAsync());
     }
 }

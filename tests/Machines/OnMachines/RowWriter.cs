@@ -8,14 +8,14 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 /// <summary>An application that writes a row at a time, on whichever node takes it, and remembers those that were acknowledged.</summary>
 internal sealed class RowWriter : IAsyncDisposable
 {
-    private readonly StackRoom _room;
+    private readonly StackFixture _room;
     private readonly string[] _addresses;
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentQueue<long> _acknowledged = [];
     private Task _writing = Task.CompletedTask;
     private long _last;
 
-    private RowWriter(StackRoom room)
+    private RowWriter(StackFixture room)
     {
         _room = room;
         _addresses = [.. room.Machines.Select(m => m.Record.Address)];
@@ -23,9 +23,9 @@ internal sealed class RowWriter : IAsyncDisposable
 
     public int Count => _acknowledged.Count;
 
-    public static async Task<RowWriter> StartAsync(StackRoom room)
+    public static async Task<RowWriter> StartAsync(StackFixture room)
     {
-        await using (var leader = await room.ConnectToWhoLeadsAsync())
+        await using (var leader = await room.ConnectToLiveLeaderAsync())
         {
             await DoAsync(leader, "CREATE DATABASE IF NOT EXISTS story");
             await DoAsync(leader, "CREATE TABLE IF NOT EXISTS story.line (id BIGINT PRIMARY KEY)");
@@ -42,7 +42,7 @@ internal sealed class RowWriter : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _writing;
-        await using var connection = await _room.ConnectToWhoLeadsAsync();
+        await using var connection = await _room.ConnectToLiveLeaderAsync();
         await using var command = connection.CreateCommand();
         command.CommandText = "SELECT id FROM story.line";
         var there = new HashSet<long>();

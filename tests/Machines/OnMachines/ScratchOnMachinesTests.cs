@@ -13,7 +13,7 @@ public sealed class ScratchOnMachinesTests(BackedUpStack stack) : IClassFixture<
 
     [MachinesFact]
     [Trait("Length", "long")]
-    public async Task A_cluster_without_room_for_a_copy_says_so_and_gets_a_volume_that_grows_and_goes_while_it_serves()
+    public async Task Missing_copy_space_is_reported_and_a_scratch_volume_is_added_grown_and_removed_online()
     {
         await stack.OpenAsync();
         var (good, told) = await stack.Room.UpAsync(new Dictionary<string, string> { ["timing"] = "wan" });
@@ -58,13 +58,13 @@ public sealed class ScratchOnMachinesTests(BackedUpStack stack) : IClassFixture<
         Assert.True(good, told);
     }
 
-    private Task<string[]> OnAllAsync(string command) => Task.WhenAll(stack.Room.Machines.Select(m => stack.Room.SaysAsync(m, command)));
+    private Task<string[]> OnAllAsync(string command) => Task.WhenAll(stack.Room.Machines.Select(m => stack.Room.ExecAsync(m, command)));
 
     private async Task UntilAsync(string command, string words)
     {
         var said = "";
         var good = await Shell.UntilAsync(
-            async () => (said = await stack.Room.SaysAsync(stack.Room.Leader(), $"sleep 3; sudo {command} 2>&1 || true"))
+            async () => (said = await stack.Room.ExecAsync(stack.Room.Leader(), $"sleep 3; sudo {command} 2>&1 || true"))
                 .Contains(words, StringComparison.Ordinal),
             TimeSpan.FromMinutes(10));
         Assert.True(good, said);

@@ -38,7 +38,7 @@ public sealed partial class StackOnMachinesTests
     [Step(21)]
     public async Task A_setting_reaches_all_servers_by_one_command()
     {
-        _ = await room.SaysAsync(room.Machines[1], $"{Admin} config set long_query_time=3.5");
+        _ = await room.ExecAsync(room.Machines[1], $"{Admin} config set long_query_time=3.5");
         foreach (var machine in room.Machines)
         {
             Assert.True(
@@ -54,27 +54,27 @@ public sealed partial class StackOnMachinesTests
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(22)]
-    public async Task Servers_are_restarted_one_by_one_and_a_follower_is_made_anew_while_an_application_writes()
+    public async Task A_rolling_restart_and_a_reinit_lose_no_write()
     {
         await using var writer = await RowWriter.StartAsync(room);
         var before = await Task.WhenAll(room.Machines.Select(StartedAsync));
-        _ = await room.SaysAsync(room.Machines[0], $"{Admin} restart --rolling --all");
+        _ = await room.ExecAsync(room.Machines[0], $"{Admin} restart --rolling --all");
         var after = await Task.WhenAll(room.Machines.Select(StartedAsync));
         Assert.All(before.Zip(after), pair => Assert.NotEqual(pair.First, pair.Second));
 
         var follower = await FollowerAsync();
         var server = await ReadAsync(follower, "@@server_uuid");
-        _ = await room.SaysAsync(follower, $"{Admin} reinit {follower.Record.Name}");
+        _ = await room.ExecAsync(follower, $"{Admin} reinit {follower.Record.Name}");
         async Task<bool> IsAnewAsync() => await TryReadAsync(follower, "@@server_uuid") is { } now && now != server;
         Assert.True(await Shell.UntilAsync(IsAnewAsync, TimeSpan.FromSeconds(90)), $"{follower.Record.Name} was not made anew");
-        await StackRoom.FollowsAsync(follower, within: 60);
+        await StackFixture.FollowsAsync(follower, within: 60);
         await writer.NothingIsLostAsync(atLeast: 100);
     }
 
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(23)]
-    public async Task No_update_of_the_system_replaces_mysqld_and_one_key_brings_another_version_to_one_node_after_the_other()
+    public async Task System_updates_leave_mysqld_alone_and_mysqlVersion_is_rolled_out_node_by_node()
     {
         const string Planned = "sudo unattended-upgrade --dry-run --verbose 2>&1";
         var old = "";
@@ -86,10 +86,10 @@ public sealed partial class StackOnMachinesTests
         }
 
         var newer = string.Join('.', old.Split('.')[..2]) + ".99";
-        Assert.DoesNotContain("mysql-server-core.deb", await room.SaysAsync(room.Machines[0], Planned), StringComparison.Ordinal);
-        _ = await room.SaysAsync(room.Machines[0], "sudo apt-mark unhold mysql-server-core");
-        Assert.Contains("mysql-server-core.deb", await room.SaysAsync(room.Machines[0], Planned), StringComparison.Ordinal);
-        _ = await room.SaysAsync(room.Machines[0], "sudo apt-mark hold mysql-server-core");
+        Assert.DoesNotContain("mysql-server-core.deb", await room.ExecAsync(room.Machines[0], Planned), StringComparison.Ordinal);
+        _ = await room.ExecAsync(room.Machines[0], "sudo apt-mark unhold mysql-server-core");
+        Assert.Contains("mysql-server-core.deb", await room.ExecAsync(room.Machines[0], Planned), StringComparison.Ordinal);
+        _ = await room.ExecAsync(room.Machines[0], "sudo apt-mark hold mysql-server-core");
 
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = "9.99.1" });
         Assert.False(good, told);
@@ -108,8 +108,8 @@ public sealed partial class StackOnMachinesTests
             foreach (var machine in room.Machines)
             {
                 Assert.StartsWith(
-                    version, await room.SaysAsync(machine, "dpkg-query -W -f '${Version}' mysql-server-core"), StringComparison.Ordinal);
-                Assert.Contains("mysql-server-core", await room.SaysAsync(machine, "apt-mark showhold"), StringComparison.Ordinal);
+                    version, await room.ExecAsync(machine, "dpkg-query -W -f '${Version}' mysql-server-core"), StringComparison.Ordinal);
+                Assert.Contains("mysql-server-core", await room.ExecAsync(machine, "apt-mark showhold"), StringComparison.Ordinal);
             }
 
             leader = await LeaderAsync();
@@ -142,7 +142,7 @@ public sealed partial class StackOnMachinesTests
 
     /// <summary>The start time of the machine's mysqld, in kernel ticks.</summary>
     private Task<string> StartedAsync(Machine machine) =>
-        room.SaysAsync(machine, "cut -d ' ' -f 22 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/stat");
+        room.ExecAsync(machine, "cut -d ' ' -f 22 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/stat");
 
     private async Task<string> ReadAsync(Machine machine, string expression)
     {

@@ -10,7 +10,7 @@ public sealed partial class StackOnMachinesTests
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(31)]
-    public async Task Zones_in_another_order_and_back_leave_every_node_its_data()
+    public async Task Reordering_zones_keeps_the_data_of_every_node()
     {
         var (volumes, processes) = (VolumesByNode(), await ProcessesAsync());
         await using var writer = await RowWriter.StartAsync(room);
@@ -24,17 +24,17 @@ public sealed partial class StackOnMachinesTests
         }
 
         Assert.Equal(processes, await ProcessesAsync());
-        await watch.NeverWasAMajorityAwayAsync();
+        await watch.AssertMajorityRanAsync();
         await writer.NothingIsLostAsync(atLeast: 10);
     }
 
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(32)]
-    public async Task A_setting_that_mysqld_does_not_know_stops_at_the_first_node_and_taken_back_all_are_as_before()
+    public async Task An_unknown_setting_stops_the_rollout_at_the_first_node_and_can_be_reverted()
     {
         const string Release = "cat /etc/mysqlha/release";
-        var before = await Task.WhenAll(room.Machines.Select(machine => room.SaysAsync(machine, Release)));
+        var before = await Task.WhenAll(room.Machines.Select(machine => room.ExecAsync(machine, Release)));
         await using var writer = await RowWriter.StartAsync(room);
         await using var watch = new MysqldWatch(room);
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = """{"max_conections": 500}""" });
@@ -43,20 +43,20 @@ public sealed partial class StackOnMachinesTests
 
         (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = "{}" });
         Assert.True(good, told);
-        Assert.Equal(before, await Task.WhenAll(room.Machines.Select(machine => room.SaysAsync(machine, Release))));
+        Assert.Equal(before, await Task.WhenAll(room.Machines.Select(machine => room.ExecAsync(machine, Release))));
         foreach (var machine in room.Machines.Where(machine => machine.Record.Id != room.Leader().Record.Id))
         {
-            await StackRoom.FollowsAsync(machine, within: 60);
+            await StackFixture.FollowsAsync(machine, within: 60);
         }
 
-        await watch.NeverWasAMajorityAwayAsync();
+        await watch.AssertMajorityRanAsync();
         await writer.NothingIsLostAsync(atLeast: 100);
     }
 
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(33)]
-    public async Task A_data_volume_that_is_gone_is_made_anew_and_its_node_cloned()
+    public async Task A_lost_data_volume_is_recreated_and_its_node_cloned()
     {
         var lost = await FollowerAsync();
         await using var writer = await RowWriter.StartAsync(room);
@@ -64,14 +64,14 @@ public sealed partial class StackOnMachinesTests
         var volumes = new Volumes(room.Place);
         var old = volumes.All.Single(volume => volume.Machine == lost.Record.Id).Id;
         await lost.ShutDownAsync();
-        await volumes.TakeAsync(old);
+        await volumes.DetachAsync(old);
         await volumes.DeleteAsync(old);
 
         var (good, told) = await room.UpAsync();
         Assert.True(good, told);
         Assert.NotEqual(old, volumes.All.Single(volume => volume.Machine == lost.Record.Id).Id);
-        await StackRoom.FollowsAsync(lost, within: 90);
-        await watch.NeverWasAMajorityAwayAsync();
+        await StackFixture.FollowsAsync(lost, within: 90);
+        await watch.AssertMajorityRanAsync();
         await writer.NothingIsLostAsync(atLeast: 100);
     }
 

@@ -11,14 +11,14 @@ namespace MySqlHa.Tests.Machines.OnMachines;
 /// </summary>
 [Collection("machines")]
 [TestCaseOrderer("MySqlHa.Tests.Machines.OnMachines.StoryOrder", "MySqlHaStack.Tests")]
-public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture<StackRoom>
+public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixture<StackFixture>
 {
     private const string ShowKeys = "sudo /usr/local/bin/mysqlha ring show /etc/mysqlha/ring.key";
 
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(1)]
-    public async Task A_machine_that_cannot_install_fails_the_run_with_its_sentence_and_a_repeated_up_continues()
+    public async Task A_failed_installation_reports_its_cause_and_the_next_up_continues()
     {
         var faults = new Dictionary<string, MachineFault>
         {
@@ -31,16 +31,16 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
 
     [MachinesFact]
     [Step(2)]
-    public async Task Up_ends_with_outputs_that_answer_from_three_machines_with_systemd()
+    public async Task Up_creates_three_systemd_machines_and_working_outputs()
     {
         var (good, told) = await room.UpAsync();
         Assert.True(good, told);
         Assert.Equal(3, room.Machines.Count);
         foreach (var machine in room.Machines)
         {
-            Assert.Equal("systemd", await room.SaysAsync(machine, "cat /proc/1/comm"));
-            Assert.Equal("active", await room.SaysAsync(machine, "systemctl is-active mysqlha.service"));
-            Assert.Equal("installed", await room.SaysAsync(machine, "dpkg-query -W -f '${db:Status-Status}' mysqlha"));
+            Assert.Equal("systemd", await room.ExecAsync(machine, "cat /proc/1/comm"));
+            Assert.Equal("active", await room.ExecAsync(machine, "systemctl is-active mysqlha.service"));
+            Assert.Equal("installed", await room.ExecAsync(machine, "dpkg-query -W -f '${db:Status-Status}' mysqlha"));
         }
 
         await using var connection = await room.ConnectToLeaderAsync();
@@ -90,13 +90,13 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
         Assert.True(good, told);
         Assert.Matches(@"Resources: 1 created, \d+ unchanged \(", told);
         Assert.NotEqual(old.Record.Id, room.Leader().Record.Id);
-        await StackRoom.FollowsAsync(old, within: 60);
+        await StackFixture.FollowsAsync(old, within: 60);
     }
 
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(6)]
-    public async Task A_new_version_comes_to_one_node_at_a_time_the_leader_last_and_no_write_is_lost()
+    public async Task A_new_version_is_rolled_out_node_by_node_leader_last_without_losing_writes()
     {
         var leader = room.Leader().Record.Name;
         await using var writer = await RowWriter.StartAsync(room);
@@ -114,7 +114,7 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
             Assert.Equal((step.Node, "runs"), course[index + 1]);
         }
 
-        var versions = await Task.WhenAll(room.Machines.Select(m => room.SaysAsync(m, "readlink /opt/mysqlha/current")));
+        var versions = await Task.WhenAll(room.Machines.Select(m => room.ExecAsync(m, "readlink /opt/mysqlha/current")));
         _ = Assert.Single(versions.Distinct());
         await writer.NothingIsLostAsync(atLeast: 100);
     }
@@ -122,10 +122,10 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(7)]
-    public async Task The_ring_gets_another_key_by_hand_of_which_the_stack_knows_nothing()
+    public async Task The_ring_key_can_be_rotated_outside_the_stack()
     {
         var machines = room.Machines;
-        var key = await room.SaysAsync(machines[0], "mysqlha ring new --name rotated");
+        var key = await room.ExecAsync(machines[0], "mysqlha ring new --name rotated");
         foreach (var machine in machines)
         {
             var put = await room.SshAsync(machine, "sudo sh -c 'umask 077; cat >/etc/mysqlha/new.key'", key);
@@ -136,11 +136,11 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
         {
             foreach (var machine in machines)
             {
-                _ = await room.SaysAsync(machine, $"sudo /usr/local/bin/mysqlha ring rotate --new /etc/mysqlha/new.key --step {step}");
+                _ = await room.ExecAsync(machine, $"sudo /usr/local/bin/mysqlha ring rotate --new /etc/mysqlha/new.key --step {step}");
             }
         }
 
-        Assert.Contains("rotated-", await room.SaysAsync(machines[0], ShowKeys), StringComparison.Ordinal);
+        Assert.Contains("rotated-", await room.ExecAsync(machines[0], ShowKeys), StringComparison.Ordinal);
     }
 
     [MachinesFact]
@@ -155,9 +155,9 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
         Assert.True(good, told);
         var next = room.At(lost.Record.Address);
         Assert.NotEqual(lost.Record.Id, next.Record.Id);
-        await StackRoom.FollowsAsync(next, within: 60);
+        await StackFixture.FollowsAsync(next, within: 60);
         Assert.Equal(3, room.Machines.Count);
-        var keys = await Task.WhenAll(room.Machines.Select(m => room.SaysAsync(m, ShowKeys)));
+        var keys = await Task.WhenAll(room.Machines.Select(m => room.ExecAsync(m, ShowKeys)));
         _ = Assert.Single(keys.Distinct()); // the rotated key, not the stack's original
         await writer.NothingIsLostAsync(atLeast: 100);
     }
@@ -165,7 +165,7 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
     [MachinesFact]
     [Trait("Length", "long")]
     [Step(9)]
-    public async Task Three_nodes_become_five_and_three_again_by_one_number_while_they_serve()
+    public async Task The_cluster_scales_from_three_nodes_to_five_and_back_online()
     {
         await using var writer = await RowWriter.StartAsync(room);
         foreach (var count in new[] { 5, 3 })
@@ -191,8 +191,8 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
         await stopped.PowerOffAsync();
         var (good, told) = await room.UpAsync();
         Assert.True(good, told);
-        await StackRoom.FollowsAsync(stopped, within: 60);
-        await watch.NeverWasAMajorityAwayAsync();
+        await StackFixture.FollowsAsync(stopped, within: 60);
+        await watch.AssertMajorityRanAsync();
         await writer.NothingIsLostAsync(atLeast: 20);
     }
 
@@ -247,7 +247,7 @@ public sealed partial class StackOnMachinesTests(StackRoom room) : IClassFixture
         const string Each =
             "for p in /proc/[0-9]*; do case $(cat $p/comm) in mysqlha | mysqld) cut -d ' ' -f 1,2,22 $p/stat ;; esac; done 2>/dev/null"
             + " | sort";
-        var nodes = await Task.WhenAll(room.Machines.Select(async m => (m.Record.Name, Processes: await room.SaysAsync(m, Each))));
+        var nodes = await Task.WhenAll(room.Machines.Select(async m => (m.Record.Name, Processes: await room.ExecAsync(m, Each))));
         Assert.All(nodes, node => Assert.Contains("(mysqld)", node.Processes, StringComparison.Ordinal));
         return string.Join('\n', nodes);
     }

@@ -13,12 +13,12 @@ using Xunit;
 namespace MySqlHa.Tests.Machines.OnMachines;
 
 /// <summary>One stack on machines, shared by a test class, with its own folder and a non-default network.</summary>
-public sealed class StackRoom : IAsyncLifetime
+public sealed class StackFixture : IAsyncLifetime
 {
     private readonly string _home = Directory.CreateTempSubdirectory("mha-stack-").FullName;
     private System.Net.IPNetwork _network;
 
-    public StackRoom() => Place = new MachinePlace(Path.Combine(_home, "machines"));
+    public StackFixture() => Place = new MachinePlace(Path.Combine(_home, "machines"));
 
     public MachinePlace Place { get; }
 
@@ -114,7 +114,7 @@ public sealed class StackRoom : IAsyncLifetime
         return await ssh.RunAsync(command, null, stdin, null, default);
     }
 
-    internal async Task<string> SaysAsync(Machine machine, string command)
+    internal async Task<string> ExecAsync(Machine machine, string command)
     {
         var result = await SshAsync(machine, command);
         Assert.True(result.Good, $"{machine.Record.Name}: {command}: {result.Out}{result.Error}");
@@ -138,7 +138,7 @@ public sealed class StackRoom : IAsyncLifetime
         }
         catch (Exception e) when (e is DbException or TimeoutException)
         {
-            var nodes = await Task.WhenAll(Machines.Select(TellAsync));
+            var nodes = await Task.WhenAll(Machines.Select(DiagnoseAsync));
             throw new InvalidOperationException($"leaderIp is {Output("leaderIp")}: {e.Message}\n{string.Join('\n', nodes)}", e);
         }
     }
@@ -147,7 +147,7 @@ public sealed class StackRoom : IAsyncLifetime
     /// Connects to the current leader, which may have changed since the stack's last run. Retries, because no node leads for a moment while
     /// the acknowledging nodes change.
     /// </summary>
-    internal async Task<DbConnection> ConnectToWhoLeadsAsync()
+    internal async Task<DbConnection> ConnectToLiveLeaderAsync()
     {
         for (var since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since).TotalSeconds < 30; await Task.Delay(200))
         {
@@ -160,7 +160,7 @@ public sealed class StackRoom : IAsyncLifetime
             }
         }
 
-        var nodes = await Task.WhenAll(Machines.Select(TellAsync));
+        var nodes = await Task.WhenAll(Machines.Select(DiagnoseAsync));
         throw new InvalidOperationException($"no node leads\n{string.Join('\n', nodes)}");
     }
 
@@ -182,7 +182,7 @@ public sealed class StackRoom : IAsyncLifetime
         return archive;
     }
 
-    private async Task<string> TellAsync(Machine machine)
+    private async Task<string> DiagnoseAsync(Machine machine)
     {
         const string Words = "date; mysqlha history | tail -n 5; sudo journalctl --no-pager -o short-iso-precise -u 'mysqlha*' -n 60";
         var role = await NodeRole.AskAsync(machine.Record.Address, default);

@@ -124,7 +124,7 @@ public sealed class Deployment
             failures = [e];
         }
 
-        var messages = failures.Select(Told).ToList();
+        var messages = failures.Select(AsReported).ToList();
         return messages.Count switch
         {
             0 => [.. deployment._resources],
@@ -136,7 +136,7 @@ public sealed class Deployment
     /// <summary>
     /// Formats a failure as the SDK reports it to the engine and to tests: with a stack trace, unless it is a RunException.
     /// </summary>
-    private static RunException Told(Exception failure) => new(failure is RunException
+    private static RunException AsReported(Exception failure) => new(failure is RunException
         ? failure.Message
         : $"Running program '{Assembly.GetEntryAssembly()?.Location}' failed with an unhandled exception:\n{failure}");
 

@@ -11,7 +11,7 @@ public sealed class BeliefCheckTests
     ];
 
     [Fact]
-    public void One_after_the_other_with_growing_terms_is_good() => Assert.Empty(BeliefCheck.Violations(Good));
+    public void Consecutive_leaders_with_growing_terms_are_valid() => Assert.Empty(BeliefCheck.Violations(Good));
 
     [Theory]
     [InlineData("b", 4, 450, 600, "both believed")]
@@ -19,8 +19,8 @@ public sealed class BeliefCheckTests
     [InlineData("b", 3, 500, 600, "term 3 was a's and b's")]
     [InlineData("b", 2, 500, 600, "behind it term 2")]
     [InlineData("a", 2, 500, 600, "behind it term 2")]
-    public void Each_clause_can_fail(string candidate, long term, long from, long until, string said) =>
+    public void Each_clause_can_fail(string candidate, long term, long from, long until, string expected) =>
         Assert.Contains(
             BeliefCheck.Violations([.. Good, new Belief("s", candidate, term, from, until)]),
-            v => v.Contains(said, StringComparison.Ordinal));
+            v => v.Contains(expected, StringComparison.Ordinal));
 }

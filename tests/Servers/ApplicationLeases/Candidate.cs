@@ -39,7 +39,7 @@ internal sealed class Candidate(
                     }
                     else if (chance == 1)
                     {
-                        Change(null); // stop leading before resigning
+                        ReplaceBelief(null); // stop leading before resigning
                         _ = await RowAsync($"CALL mysqlha_election.resign('{service}', '{name}', {belief.Term})");
                     }
                 }
@@ -48,7 +48,7 @@ internal sealed class Candidate(
                 or OperationCanceledException or NullReferenceException or System.Net.Sockets.SocketException)
             {
                 _errors.Add(e.Message.Split('(')[0]);
-                LetGo();
+                Disconnect();
             }
 
             try
@@ -61,12 +61,12 @@ internal sealed class Candidate(
             }
         }
 
-        Change(null);
-        LetGo();
+        ReplaceBelief(null);
+        Disconnect();
     }
 
     /// <summary>Records the current belief, which ends now at the latest, and replaces it.</summary>
-    private void Change(Belief? next)
+    private void ReplaceBelief(Belief? next)
     {
         if (_belief is { } last)
         {
@@ -81,7 +81,7 @@ internal sealed class Candidate(
         var sent = Stopwatch.GetTimestamp();
         var row = await RowAsync($"CALL mysqlha_election.campaign('{service}', '{name}', {(long)lease.TotalMilliseconds})");
         var until = sent + (row.Number("hold_ms") * Stopwatch.Frequency / 1000);
-        Change(row.Flag("leads") ? new Belief(service, name, row.Number("term"), Stopwatch.GetTimestamp(), until) : null);
+        ReplaceBelief(row.Flag("leads") ? new Belief(service, name, row.Number("term"), Stopwatch.GetTimestamp(), until) : null);
     }
 
     private async Task<Row> RowAsync(string sql)
@@ -91,7 +91,7 @@ internal sealed class Candidate(
         return await Task.Run(() => connection.RowAsync(sql)).WaitAsync(timeout);
     }
 
-    private void LetGo()
+    private void Disconnect()
     {
         if (Interlocked.Exchange(ref _connection, null) is { } connection)
         {

@@ -16,7 +16,7 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public async Task Of_64_who_campaign_at_once_for_20_services_one_wins_each_without_a_deadlock()
+    public async Task One_of_64_concurrent_candidates_wins_each_of_20_services_without_a_deadlock()
     {
         var clients = new List<DbConnection>();
         while (clients.Count < 64)
@@ -52,18 +52,18 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
     }
 
     [Fact]
-    public Task Candidates_that_resign_and_fall_silent_never_believe_two_at_once() => ElectSafelyAsync();
+    public Task Leaders_never_overlap_if_candidates_resign_or_pause() => ElectSafelyAsync();
 
     /// <summary>Each answer takes longer than the first round's lease, as on a busy machine.</summary>
     [Fact]
-    public Task Candidates_whose_answers_come_late_never_believe_two_at_once() =>
+    public Task Leaders_never_overlap_if_answers_are_late() =>
         WithChangedSqlAsync("CALL _tell(service, won,", "DO SLEEP(0.7); CALL _tell(service, won,", ElectSafelyAsync);
 
     [Theory]
     [InlineData("SET won = the_holder IS NULL;", "SET won = NOT the_holder <=> candidate;")] // gives it without comparing
     [InlineData("began_us + length_ms * 1000 <= now_us THEN", "began_us + length_ms * 500 <= now_us THEN")] // half the lease
     [InlineData("candidate, the_term + 1, lease_ms", "candidate, the_term, lease_ms")] // the same term for the next one
-    public Task A_procedure_that_is_wrong_is_found_by_what_candidates_believe(string right, string wrong) =>
+    public Task The_belief_check_detects_a_faulty_procedure(string right, string wrong) =>
         WithChangedSqlAsync(right, wrong, async () =>
         {
             var beliefs = await RunAsync(services: 2, candidatesEach: 6, enough: all => BeliefCheck.Violations(all).Count > 0);
@@ -87,12 +87,12 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
         Assert.NotEqual(ElectionSql.Statements, changed);
         try
         {
-            await server.OwnerAsync(changed);
+            await server.RunAsOwnerAsync(changed);
             await test();
         }
         finally
         {
-            await server.OwnerAsync(ElectionSql.Statements);
+            await server.RunAsOwnerAsync(ElectionSql.Statements);
         }
     }
 

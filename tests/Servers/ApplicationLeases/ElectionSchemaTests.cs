@@ -8,14 +8,14 @@ namespace MySqlHa.Tests.Servers.ApplicationLeases;
 public sealed class ElectionSchemaTests(ElectionServer server)
 {
     [Fact]
-    public async Task Installing_again_changes_nothing_and_an_older_or_broken_one_is_made_whole_with_its_leases()
+    public async Task Installing_is_idempotent_and_repairs_an_old_or_broken_schema_without_losing_leases()
     {
         await using var session = await server.SessionAsync();
         Assert.False(await session.InstallAsync());
         _ = await server.CallAsync("campaign('kept', 'a', 60000)");
         foreach (var harm in (string[])["UPDATE version SET version = 0", "DELETE FROM version", "DROP PROCEDURE reaffirm"])
         {
-            await server.OwnerAsync(harm);
+            await server.RunAsOwnerAsync(harm);
             Assert.True(await session.InstallAsync(), harm);
             Assert.Equal(ElectionSql.Version, await session.VersionAsync());
             Assert.True((await server.CallAsync("reaffirm('kept', 'a', 1, 60000)")).Flag("leads"), harm);
@@ -23,24 +23,24 @@ public sealed class ElectionSchemaTests(ElectionServer server)
     }
 
     [Fact]
-    public async Task A_newer_one_and_a_foreign_one_are_left_alone()
+    public async Task A_newer_or_foreign_schema_is_not_changed()
     {
         await using var session = await server.SessionAsync();
         try
         {
-            await server.OwnerAsync("UPDATE version SET version = 99");
+            await server.RunAsOwnerAsync("UPDATE version SET version = 99");
             Assert.Contains("version 99 is installed", (await Assert.ThrowsAsync<ElectionException>(session.InstallAsync)).Message);
-            await server.OwnerAsync("UPDATE version SET version = 1", "CREATE TABLE theirs (a INT)");
+            await server.RunAsOwnerAsync("UPDATE version SET version = 1", "CREATE TABLE theirs (a INT)");
             Assert.Contains("something else (theirs)", (await Assert.ThrowsAsync<ElectionException>(session.UninstallAsync)).Message);
         }
         finally
         {
-            await server.OwnerAsync("UPDATE version SET version = 1", "DROP TABLE IF EXISTS theirs");
+            await server.RunAsOwnerAsync("UPDATE version SET version = 1", "DROP TABLE IF EXISTS theirs");
         }
     }
 
     [Fact]
-    public async Task A_person_sees_forces_and_asks_for_a_re_election()
+    public async Task An_operator_can_list_leaders_force_one_and_request_a_re_election()
     {
         await using var session = await server.SessionAsync();
         var forced = await session.ForceAsync("person's", @"a\b", TimeSpan.FromSeconds(60));
@@ -56,7 +56,7 @@ public sealed class ElectionSchemaTests(ElectionServer server)
     }
 
     [Fact]
-    public void The_file_is_taken_apart_as_the_mysql_client_does()
+    public void Statements_are_split_as_in_the_mysql_client()
     {
         Assert.Equal(["A", "B\n  C;\nEND", "D"], ElectionSql.Split("-- x;\nA;\n\nDELIMITER $$\nB\n  C;\nEND$$\nDELIMITER ;\n-- y\nD;\n"));
         _ = Assert.Throws<FormatException>(() => ElectionSql.Split("A;\nB\n"));

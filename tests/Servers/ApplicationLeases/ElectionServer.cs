@@ -53,7 +53,7 @@ public sealed class ElectionServer : IAsyncLifetime
         _node!.Options.Host, _node.Options.Port, MysqldTemplate.Accounts.Application!.User, MysqldTemplate.Accounts.Application.Password);
 
     /// <summary>Runs statements as the schema's owner, which may write the table. Used to simulate elapsed time and failovers.</summary>
-    internal async Task OwnerAsync(params IEnumerable<string> statements)
+    internal async Task RunAsOwnerAsync(params IEnumerable<string> statements)
     {
         await using var owner = MysqlDriver.Remote(_node!.Options.Host, _node.Options.Port, Installer.User, Installer.Password);
         await MysqlDriver.OpenAsync(owner);
@@ -64,7 +64,7 @@ public sealed class ElectionServer : IAsyncLifetime
         }
     }
 
-    internal Task OwnerAsync(string statement) => OwnerAsync([statement]);
+    internal Task RunAsOwnerAsync(string statement) => RunAsOwnerAsync([statement]);
 
     internal async Task<Row> CallAsync(string call) => await _client!.RowAsync($"CALL mysqlha_election.{call}");
 
@@ -87,4 +87,4 @@ public sealed class ElectionServer : IAsyncLifetime
 }
 
 [CollectionDefinition(ElectionServer.Name)]
-public sealed class ElectionRoom : ICollectionFixture<ElectionServer>;
+public sealed class ElectionCollection : ICollectionFixture<ElectionServer>;

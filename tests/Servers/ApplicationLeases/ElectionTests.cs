@@ -13,7 +13,7 @@ public sealed class ElectionTests(ElectionServer server)
     private readonly string _jobs = $"jobs-{Interlocked.Increment(ref _last)}";
 
     [Fact]
-    public async Task The_first_candidate_wins_the_second_is_told_who_and_a_reaffirmation_keeps_the_term()
+    public async Task The_first_candidate_wins_the_second_sees_the_winner_and_reaffirming_keeps_the_term()
     {
         Expect(await CampaignAsync("a"), leads: true, "a", 1);
         var second = await CampaignAsync("b");
@@ -31,23 +31,23 @@ public sealed class ElectionTests(ElectionServer server)
     }
 
     [Fact]
-    public async Task Who_did_not_reaffirm_loses_the_lead_to_the_next_term()
+    public async Task A_leader_that_does_not_reaffirm_is_replaced_in_the_next_term()
     {
         Expect(await CampaignAsync("a"), leads: true, "a", 1);
-        await PassAsync(55);
+        await AdvanceTimeAsync(55);
         Expect(await CampaignAsync("b"), leads: false, "a", 1);
-        await PassAsync(6);
+        await AdvanceTimeAsync(6);
         Assert.Null((await server.CallAsync($"leader('{_jobs}')"))["leader"]);
         Expect(await server.CallAsync($"reaffirm('{_jobs}', 'a', 1, 60000)"), leads: false, null, 1);
         Expect(await CampaignAsync("b"), leads: true, "b", 2);
         Expect(await server.CallAsync($"reaffirm('{_jobs}', 'a', 1, 60000)"), leads: false, "b", 2);
         Expect(await server.CallAsync($"reaffirm('{_jobs}', 'b', 1, 60000)"), leads: false, "b", 2);
-        await PassAsync(61);
+        await AdvanceTimeAsync(61);
         Expect(await CampaignAsync("b"), leads: true, "b", 3);
     }
 
     [Fact]
-    public async Task Who_resigns_is_followed_at_once_and_nobody_resigns_for_another_term()
+    public async Task Resigning_frees_the_lease_at_once_and_requires_the_right_holder_and_term()
     {
         Expect(await CampaignAsync("a"), leads: true, "a", 1);
         Expect(await server.CallAsync($"resign('{_jobs}', 'b', 1)"), leads: false, "a", 1);
@@ -69,7 +69,7 @@ public sealed class ElectionTests(ElectionServer server)
     }
 
     [Fact]
-    public async Task After_a_call_for_re_election_nobody_leads_before_the_lease_is_over_or_given_back()
+    public async Task A_re_election_waits_until_the_lease_expires_or_is_released()
     {
         Expect(await CampaignAsync("a"), leads: true, "a", 1);
         Expect(await server.CallAsync($"reelect('{_jobs}')"), leads: false, "a", 1);
@@ -80,7 +80,7 @@ public sealed class ElectionTests(ElectionServer server)
         Expect(await CampaignAsync("b"), leads: true, "b", 2);
         Expect(await CampaignAsync("b"), leads: true, "b", 2);
         Expect(await server.CallAsync($"reelect('{_jobs}')"), leads: false, "b", 2);
-        await PassAsync(61);
+        await AdvanceTimeAsync(61);
         Expect(await CampaignAsync("a"), leads: true, "a", 3);
     }
 
@@ -90,7 +90,7 @@ public sealed class ElectionTests(ElectionServer server)
         Expect(await CampaignAsync("a"), leads: true, "a", 1);
         var shorter = await server.CallAsync($"campaign('{_jobs}', 'a', 1000)");
         Assert.Equal(900, shorter.Number("hold_ms"));
-        await PassAsync(50);
+        await AdvanceTimeAsync(50);
         Expect(await CampaignAsync("b"), leads: false, "a", 1);
     }
 
@@ -98,26 +98,26 @@ public sealed class ElectionTests(ElectionServer server)
     [InlineData(0, "another server, whose clock is this one's")]
     [InlineData(-10_000, "its clock is behind")]
     [InlineData(10_000, "its clock is ahead")]
-    public async Task A_lease_that_another_server_wrote_begins_anew_and_no_more_than_once(int apart, string why)
+    public async Task A_lease_written_by_another_server_restarts_exactly_once(int apart, string why)
     {
         Expect(await CampaignAsync("a"), leads: true, "a", 1);
-        await server.OwnerAsync(
+        await server.RunAsOwnerAsync(
             $"UPDATE lease SET server = UUID(), renewed_us = renewed_us + 1000000 * ({apart}) WHERE service = '{_jobs}'");
         Assert.True((await server.CallAsync($"leader('{_jobs}')")).Flag("anew"), why);
         var first = await CampaignAsync("b");
         Expect(first, leads: false, "a", 1);
         Assert.InRange(first.Number("left_ms"), 59_999, 60_000);
-        await PassAsync(55);
+        await AdvanceTimeAsync(55);
         Expect(await CampaignAsync("b"), leads: false, "a", 1);
-        await PassAsync(6);
+        await AdvanceTimeAsync(6);
         Expect(await CampaignAsync("b"), leads: true, "b", 2);
     }
 
     [Fact]
-    public async Task The_holder_leads_on_in_its_term_on_another_server()
+    public async Task The_holder_keeps_its_term_on_another_server()
     {
         Expect(await CampaignAsync("a"), leads: true, "a", 1);
-        await server.OwnerAsync($"UPDATE lease SET server = UUID(), renewed_us = 1 WHERE service = '{_jobs}'");
+        await server.RunAsOwnerAsync($"UPDATE lease SET server = UUID(), renewed_us = 1 WHERE service = '{_jobs}'");
         Expect(await server.CallAsync($"reaffirm('{_jobs}', 'a', 1, 60000)"), leads: true, "a", 1);
         Expect(await CampaignAsync("b"), leads: false, "a", 1);
     }
@@ -126,9 +126,9 @@ public sealed class ElectionTests(ElectionServer server)
     public async Task A_clock_that_was_set_back_costs_one_lease_of_waiting_at_most()
     {
         Expect(await CampaignAsync("a"), leads: true, "a", 1);
-        await PassAsync(-3600);
+        await AdvanceTimeAsync(-3600);
         Assert.InRange((await CampaignAsync("b")).Number("left_ms"), 59_999, 60_000);
-        await PassAsync(61);
+        await AdvanceTimeAsync(61);
         Expect(await CampaignAsync("b"), leads: true, "b", 2);
     }
 
@@ -153,7 +153,7 @@ public sealed class ElectionTests(ElectionServer server)
     }
 
     [Fact]
-    public async Task Every_yes_is_a_commit_and_a_no_is_none()
+    public async Task A_granted_request_commits_and_a_denied_one_does_not()
     {
         foreach (var (call, yes) in ((string, bool)[])[
             ($"campaign('{_jobs}', 'a', 60000)", true), ($"campaign('{_jobs}', 'a', 60000)", true),
@@ -174,11 +174,11 @@ public sealed class ElectionTests(ElectionServer server)
     [InlineData("campaign('x', 'a', 99)", "lease_ms is 99; allowed: 100 to 86400000 (a tenth of a second to a day)")]
     [InlineData("force_leader('x', 'a', NULL)", "lease_ms is NULL; allowed: 100 to 86400000 (a tenth of a second to a day)")]
     [InlineData("reaffirm('x', 'a', NULL, 1000)", "term is NULL; allowed: the number that campaign gave")]
-    public async Task A_bad_argument_is_refused_with_its_name_its_value_and_what_is_allowed(string call, string told) =>
-        Assert.Equal(told, await server.RefusedAsync($"CALL mysqlha_election.{call}"));
+    public async Task A_bad_argument_is_refused_with_its_name_its_value_and_what_is_allowed(string call, string message) =>
+        Assert.Equal(message, await server.RefusedAsync($"CALL mysqlha_election.{call}"));
 
     [Fact]
-    public async Task Names_of_every_kind_are_told_apart()
+    public async Task Similar_and_non_ASCII_names_are_distinct()
     {
         foreach (var name in (string[])["ä", "a", "A", "😀", "a ", "b\u0301", new string('é', 128)])
         {
@@ -187,10 +187,10 @@ public sealed class ElectionTests(ElectionServer server)
     }
 
     [Fact]
-    public async Task Within_a_transaction_it_is_refused_and_the_transaction_goes_on()
+    public async Task A_campaign_inside_a_transaction_is_refused_and_the_transaction_stays_open()
     {
-        const string Told = "a transaction is under way: end it first; allowed within one: fence(service, term)";
-        Assert.Equal(Told, await server.RefusedAsync($"BEGIN; CALL mysqlha_election.campaign('{_jobs}', 'a', 1000)"));
+        const string Expected = "a transaction is under way: end it first; allowed within one: fence(service, term)";
+        Assert.Equal(Expected, await server.RefusedAsync($"BEGIN; CALL mysqlha_election.campaign('{_jobs}', 'a', 1000)"));
         await using var client = await server.ConnectAsync();
         await client.ExecuteAsync("CREATE SCHEMA IF NOT EXISTS shop");
         await client.ExecuteAsync("CREATE TABLE IF NOT EXISTS shop.t (a INT)");
@@ -213,8 +213,8 @@ public sealed class ElectionTests(ElectionServer server)
         Assert.NotSame(forced, await Task.WhenAny(forced, Task.Delay(300)));
         await work.ExecuteAsync("COMMIT");
         Assert.Equal(2, (await forced).Number("term"));
-        var told = await server.RefusedAsync($"BEGIN; CALL mysqlha_election.fence('{_jobs}', 1)", state: "45001");
-        Assert.Equal($"service '{_jobs}' is in term 2, not in term 1", told);
+        var message = await server.RefusedAsync($"BEGIN; CALL mysqlha_election.fence('{_jobs}', 1)", state: "45001");
+        Assert.Equal($"service '{_jobs}' is in term 2, not in term 1", message);
         _ = await server.CallAsync($"resign('{_jobs}', 'b', 2)");
         Assert.Contains("without a leader", await server.RefusedAsync($"CALL mysqlha_election.fence('{_jobs}', 2)", state: "45001"));
     }
@@ -236,8 +236,8 @@ public sealed class ElectionTests(ElectionServer server)
     private async Task<string> CommittedAsync() => (await server.QueryAsync("SELECT @@gtid_executed AS gtids"))[0].Text("gtids");
 
     /// <summary>Simulates elapsed time.</summary>
-    private Task PassAsync(int seconds) =>
-        server.OwnerAsync($"UPDATE lease SET renewed_us = renewed_us - 1000000 * ({seconds}) WHERE service = '{_jobs}'");
+    private Task AdvanceTimeAsync(int seconds) =>
+        server.RunAsOwnerAsync($"UPDATE lease SET renewed_us = renewed_us - 1000000 * ({seconds}) WHERE service = '{_jobs}'");
 
     private static void Expect(Row row, bool leads, string? leader, long term) =>
         Assert.Equal((leads, leader, term), (row.Flag("leads"), row["leader"], row.Number("term")));

@@ -19,7 +19,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
     private BackupVault Vault => new(_storage, _keys, "cluster");
 
     [Fact]
-    public async Task All_that_is_executed_is_archived_once_and_in_order()
+    public async Task Every_executed_transaction_is_archived_once_and_in_order()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -135,7 +135,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task Transactions_whose_logs_are_gone_are_named_and_what_a_leader_does_not_have_is_undone()
+    public async Task Purged_transactions_are_reported_and_those_the_leader_lacks_are_marked_undone()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -155,7 +155,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
         var next = Archiver(leader, 6);
         _ = await ArchiveAsync(leader, next);
         Assert.Equal(lost, next.Missing);
-        next.Copied(lost);
+        next.MarkCopied(lost);
         _ = await ArchiveAsync(leader, next);
         await leader.ClientDoesAsync("CREATE DATABASE u", "DROP DATABASE u");
         _ = await ArchiveAsync(leader, next);
@@ -170,7 +170,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task What_a_cloned_leaders_log_lacks_is_taken_from_another_members()
+    public async Task A_gap_in_a_cloned_leaders_log_is_filled_from_another_member()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, other) = (nodes[0], nodes[1]);
@@ -201,7 +201,7 @@ public sealed class ArchivingTests(MysqldTemplate template)
         Assert.Equal([0, 100_000, 200_000], objects.Where(o => o.Head.Part is not null).Select(p => p.Head.PartAt));
     }
 
-    private LogArchiver Archiver(TestNode leader, long epoch, long longest = LogObjectFormat.Longest, TimeSpan? timeout = null) =>
+    private LogArchiver Archiver(TestNode leader, long epoch, long longest = LogObjectFormat.MaxBytes, TimeSpan? timeout = null) =>
         new(Vault, new LogCutter(leader.Options.DataDirectory, longest), epoch, "9.7.4", TimeProvider.System)
         {
             Timeout = timeout ?? TimeSpan.FromMinutes(1),

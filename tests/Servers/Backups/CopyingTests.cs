@@ -29,7 +29,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
     [Fact]
     public async Task A_copy_made_under_writes_and_DDL_holds_exactly_its_transactions()
     {
-        await using var nodes = await FollowingAsync();
+        await using var nodes = await StartPairAsync();
         var (leader, follower) = (nodes[0], nodes[1]);
         var before = (await leader.StatusAsync()).Executed;
         var rows = new ConcurrentDictionary<long, int> { [0] = 0 };
@@ -45,7 +45,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         Assert.Empty(copy.NotChecked);
         Assert.False(Directory.Exists(Scratch));
 
-        await RestoredAsync(copy, async connection =>
+        await RestoreAndCheckAsync(copy, async connection =>
         {
             Assert.Equal(copy.Transactions, (await connection.RowAsync("SELECT @@global.gtid_executed AS held")).Gtids("held"));
             Assert.Equal(
@@ -60,7 +60,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
     [Fact]
     public async Task A_small_table_with_compressed_rows_does_not_make_pages_of_others_look_broken()
     {
-        await using var nodes = await FollowingAsync();
+        await using var nodes = await StartPairAsync();
         await nodes[0].ClientDoesAsync("CREATE TABLE shop.compressed (id INT PRIMARY KEY) ROW_FORMAT = COMPRESSED KEY_BLOCK_SIZE = 8");
         _ = (await nodes[1].Server.WaitForAsync((await nodes[0].StatusAsync()).Executed, TestNode.Within(30))).OrThrow();
         var copy = await BaseCopier.RunAsync(Order(nodes[0], nodes[1]) with { PartLength = 1 << 20 }, Vault, new Reports(), Timeout);
@@ -72,13 +72,13 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
     [Theory]
     [InlineData("shop/orders.ibd", 40, "shop.orders ")]
     [InlineData("mysql.ibd", 4, "mysql.ibd ")]
-    public async Task A_broken_page_is_named_and_nothing_is_left(string path, int page, string name)
+    public async Task A_corrupt_page_is_reported_and_the_copy_is_removed(string path, int page, string name)
     {
-        await using var nodes = await FollowingAsync();
+        await using var nodes = await StartPairAsync();
         var (leader, follower) = (nodes[0], nodes[1]);
         var file = Path.Combine(follower.Options.DataDirectory, path);
         await follower.AgentDoesAsync("SET GLOBAL innodb_max_dirty_pages_pct_lwm = 0, GLOBAL innodb_max_dirty_pages_pct = 0");
-        await UntilStillAsync(file);
+        await WaitUntilUnchangedAsync(file);
         using (var handle = File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite))
         {
             var one = new byte[1];
@@ -98,21 +98,21 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
     [InlineData(CopyStep.Send)]
     public async Task A_cancelled_copy_leaves_nothing(CopyStep step)
     {
-        await using var nodes = await FollowingAsync();
+        await using var nodes = await StartPairAsync();
         using var ends = new CancellationTokenSource();
         var reports = new Reports
         {
-            Heard = p => { if (p.Step == step && (step != CopyStep.Clone || p.Done > 0)) { ends.Cancel(); } },
+            OnReport = p => { if (p.Step == step && (step != CopyStep.Clone || p.Done > 0)) { ends.Cancel(); } },
         };
         var order = Order(nodes[0], nodes[1]) with { PartLength = 1 << 20, Rate = step == CopyStep.Clone ? 5 : 0 };
         _ = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => BaseCopier.RunAsync(order, Vault, reports, ends.Token));
-        await NothingIsLeftAsync(nodes[1]);
+        await AssertCleanedUpAsync(nodes[1]);
     }
 
     [Fact]
-    public async Task What_a_killed_agent_left_is_cleared_away()
+    public async Task Leftovers_of_a_killed_agent_are_removed()
     {
-        await using var nodes = await FollowingAsync();
+        await using var nodes = await StartPairAsync();
         var (order, account) = (Order(nodes[0], nodes[1]), MysqldTemplate.Accounts.Cloning);
         _ = Directory.CreateDirectory(Scratch);
         await File.WriteAllTextAsync(Path.Combine(Scratch, "copy-id"), "20260301T000000Z-c0ffee");
@@ -127,13 +127,13 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
 
         await BaseCopier.ClearAsync(order, Vault, TestNode.Within(20));
         Assert.IsNotType<Outcome<Nothing>.Done>(await copying);
-        await NothingIsLeftAsync(nodes[1]);
+        await AssertCleanedUpAsync(nodes[1]);
     }
 
     [Fact]
-    public async Task A_copy_gives_way_when_disk_or_memory_run_short()
+    public async Task A_copy_is_aborted_if_disk_space_or_memory_runs_low()
     {
-        await using var nodes = await FollowingAsync();
+        await using var nodes = await StartPairAsync();
         var order = Order(nodes[0], nodes[1]) with { Rate = 5 };
         var refused = await RefusedAsync(CopyProblem.NoRoom, order with { Free = _ => 2L << 30 });
         Assert.Contains("was started", refused, StringComparison.Ordinal);
@@ -145,27 +145,27 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         asked = 0;
         refused = await RefusedAsync(CopyProblem.NoRoom, order with { Memory = () => ++asked > 2 ? 47L << 20 : 1L << 30 });
         Assert.Contains("only 47 MiB of memory were left", refused, StringComparison.Ordinal);
-        await NothingIsLeftAsync(nodes[1]);
+        await AssertCleanedUpAsync(nodes[1]);
     }
 
     [Fact]
     public async Task Transactions_that_no_leader_has_and_a_hole_before_the_log_are_refused()
     {
-        await using var nodes = await FollowingAsync();
+        await using var nodes = await StartPairAsync();
         var order = Order(nodes[0], nodes[1]) with { Timeout = TimeSpan.FromSeconds(0.2) };
         var held = (await nodes[1].StatusAsync()).Executed;
         var later = GtidSet.Parse("11111111-1111-1111-1111-111111111111:1-3");
-        await SaysAsync($"lacks {later}", order with { ArchivedFrom = later });
-        await SaysAsync($"holds {held}", order with { Acknowledged = _ => Task.FromResult<GtidSet?>(later) });
-        await SaysAsync("no leader reported", order with { Acknowledged = _ => Task.FromResult<GtidSet?>(null) });
-        await NothingIsLeftAsync(nodes[1]);
+        await ExpectErrorAsync($"lacks {later}", order with { ArchivedFrom = later });
+        await ExpectErrorAsync($"holds {held}", order with { Acknowledged = _ => Task.FromResult<GtidSet?>(later) });
+        await ExpectErrorAsync("no leader reported", order with { Acknowledged = _ => Task.FromResult<GtidSet?>(null) });
+        await AssertCleanedUpAsync(nodes[1]);
 
-        async Task SaysAsync(string words, CopyOrder wrong) =>
+        async Task ExpectErrorAsync(string words, CopyOrder wrong) =>
             Assert.Contains(words, await RefusedAsync(CopyProblem.WrongTransactions, wrong), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Tables_elsewhere_are_refused_by_name()
+    public async Task Tables_outside_the_data_directory_are_refused_by_name()
     {
         var elsewhere = Directory.CreateDirectory(Path.Combine(_root, "else")).FullName;
         var options = template.NodeOptions(1);
@@ -179,13 +179,13 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
             await connection.ExecuteAsync($"CREATE TABLE far.away (id INT PRIMARY KEY) DATA DIRECTORY = '{elsewhere}'");
         }
 
-        owners.EndInOrder();
+        owners.ShutDown();
         _ = await owners.Exited;
         await using var node = await TestNode.StartAsync(options);
         Assert.Contains("far/away", await RefusedAsync(CopyProblem.Unfit, Order(node, node)), StringComparison.Ordinal);
     }
 
-    private static async Task UntilStillAsync(string file)
+    private static async Task WaitUntilUnchangedAsync(string file)
     {
         var deadline = TestNode.Within(30);
         for (var (last, same) = (DateTime.MinValue, 0); same < 20; await Task.Delay(50, deadline))
@@ -232,7 +232,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         return (await client.RowAsync($"CHECKSUM TABLE {table}")).Text("Checksum");
     }
 
-    private async Task<TestNodes> FollowingAsync()
+    private async Task<TestNodes> StartPairAsync()
     {
         var nodes = await TestNodes.StartAsync(template, 2);
         await nodes[0].LeadAsync(acknowledgements: 0);
@@ -267,7 +267,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
 
     private string[] Objects() => Directory.GetFiles(Store, "*", SearchOption.AllDirectories);
 
-    private async Task NothingIsLeftAsync(TestNode follower)
+    private async Task AssertCleanedUpAsync(TestNode follower)
     {
         Assert.False(Directory.Exists(Scratch));
         Assert.Empty(Objects());
@@ -277,7 +277,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
     }
 
     /// <summary>Restores the copy into a new folder and starts a server on it.</summary>
-    private async Task RestoredAsync(BaseCopy copy, Func<System.Data.Common.DbConnection, Task> look)
+    private async Task RestoreAndCheckAsync(BaseCopy copy, Func<System.Data.Common.DbConnection, Task> check)
     {
         var id = Assert.Single(Objects(), o => o.EndsWith("/manifest", StringComparison.Ordinal)).Split('/')[^2];
         Assert.Equal(copy.Transactions, (await BaseCopies.ReadAsync(Vault, id, CancellationToken.None))!.Transactions);
@@ -292,7 +292,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
         {
             await using var connection = MysqlDriver.Local(ScratchMysqld.SocketOf(back), ScratchMysqld.User, "");
             await MysqlDriver.OpenAsync(connection);
-            await look(connection);
+            await check(connection);
         }
         finally
         {
@@ -303,8 +303,8 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
 
     private sealed class Reports : IProgress<CopyProgress>
     {
-        public Action<CopyProgress> Heard { get; init; } = _ => { };
+        public Action<CopyProgress> OnReport { get; init; } = _ => { };
 
-        public void Report(CopyProgress value) => Heard(value);
+        public void Report(CopyProgress value) => OnReport(value);
     }
 }

@@ -51,7 +51,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
         Assert.Equal((await leader.Node.StatusAsync()).Executed, proof.Transactions);
         Assert.True(proof.Bytes > 0);
         Assert.Equal(proof.Moment, (await ProofRecords.NewestAsync(leader.Vault(), CancellationToken.None))!.Moment);
-        await NothingIsLeftAsync(follower);
+        await AssertCleanedUpAsync(follower);
     }
 
     [Fact]
@@ -84,11 +84,11 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
             proof.Differences.Select(d => d.Split(" > ")[0]));
         var limits = proof.Differences[1].Split(' ').Where(w => int.TryParse(w, out _)).Select(int.Parse).ToList();
         Assert.True(limits[0] < 300 && limits.Skip(1).All(l => l >= 300), proof.Differences[1]);
-        await NothingIsLeftAsync(follower);
+        await AssertCleanedUpAsync(follower);
     }
 
     [Fact]
-    public async Task Tables_that_are_altered_meanwhile_do_not_wait_and_are_never_called_equal()
+    public async Task Altering_a_table_during_a_proof_is_not_blocked_and_the_table_is_not_reported_equal()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 79);
         _ = await leader.DoAsync(
@@ -100,12 +100,12 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
         var proof = await ProveAsync(leader, follower, new Reports
         {
             // Three tables have been read. If they were still locked, the follower could not apply the change to the third one.
-            Heard = p => _ = p is { Step: ProofStep.Read, Done: 3 } && asked++ == 0 && Task.Run(async () =>
+            OnReport = p => _ = p is { Step: ProofStep.Read, Done: 3 } && asked++ == 0 && Task.Run(async () =>
             {
                 _ = await leader.DoAsync(
                     "ALTER TABLE shop.orders ADD COLUMN more INT", "ALTER TABLE shop.zebras ADD COLUMN more INT DEFAULT 5",
                     "INSERT INTO shop.orders (text) VALUES ('later')");
-                await CaughtUpAsync(leader, follower);
+                await CatchUpAsync(leader, follower);
                 return true;
             }).GetAwaiter().GetResult(),
         });
@@ -114,11 +114,11 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
         Assert.Equal([new UncomparedTable("shop.zebras", "it was altered meanwhile")], proof.NotCompared.AsEnumerable());
         Assert.Equal(3, proof.Compared);
         Assert.True(proof.BytesCompared < proof.Bytes);
-        await NothingIsLeftAsync(follower);
+        await AssertCleanedUpAsync(follower);
     }
 
     [Fact]
-    public async Task A_deleted_object_of_the_log_is_named()
+    public async Task A_deleted_log_object_is_reported()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 81);
         _ = await leader.DoAsync("CREATE DATABASE shop", Orders);
@@ -132,11 +132,11 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
         Assert.Contains(lost, proof.Problem, StringComparison.Ordinal);
         Assert.Equal((false, 0), (proof.Holds, proof.Compared));
         Assert.False((await ProofRecords.NewestAsync(leader.Vault(), CancellationToken.None))!.Holds);
-        await NothingIsLeftAsync(follower);
+        await AssertCleanedUpAsync(follower);
     }
 
     [Fact]
-    public async Task A_cancelled_proof_leaves_nothing_and_the_follower_goes_on()
+    public async Task A_cancelled_proof_is_cleaned_up_and_replication_continues()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 83);
         _ = await leader.DoAsync("CREATE DATABASE shop", Orders, Rows(400));
@@ -144,12 +144,12 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
         foreach (var step in Enum.GetValues<ProofStep>())
         {
             using var ends = new CancellationTokenSource();
-            var reports = new Reports { Heard = p => { if (p.Step == step) { ends.Cancel(); } } };
+            var reports = new Reports { OnReport = p => { if (p.Step == step) { ends.Cancel(); } } };
             _ = await Assert.ThrowsAnyAsync<OperationCanceledException>(
                 () => BackupProof.RunAsync(Order(follower), leader.Vault(), reports, ends.Token));
-            await NothingIsLeftAsync(follower);
+            await AssertCleanedUpAsync(follower);
             _ = await leader.DoAsync(Rows(1));
-            await CaughtUpAsync(leader, follower);
+            await CatchUpAsync(leader, follower);
         }
 
         Assert.Null(await ProofRecords.NewestAsync(leader.Vault(), CancellationToken.None));
@@ -159,12 +159,12 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
         refused = await Assert.ThrowsAsync<ProofException>(() => BackupProof.RunAsync(
             Order(follower) with { Memory = () => 100L << 20 }, leader.Vault(), new Reports(), TestNode.Within(60)));
         Assert.Contains("100 MiB of memory are available", refused.Message, StringComparison.Ordinal);
-        Assert.True(refused.LacksRoom);
-        await NothingIsLeftAsync(follower);
+        Assert.True(refused.LacksSpace);
+        await AssertCleanedUpAsync(follower);
     }
 
     [Fact]
-    public async Task What_a_killed_agent_left_is_cleared_away_and_nothing_else()
+    public async Task Only_the_leftovers_of_a_killed_agent_are_removed()
     {
         await using var node = await TestNode.StartAsync(template, 85);
         _ = Directory.CreateDirectory(Path.Combine(Scratch, "data"));
@@ -199,11 +199,11 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
     {
         var follower = await TestNode.StartAsync(template, number);
         _ = await follower.FollowAsync(leader.Node);
-        await CaughtUpAsync(leader, follower);
+        await CatchUpAsync(leader, follower);
         return follower;
     }
 
-    private static async Task CaughtUpAsync(ArchivedServer leader, TestNode follower) =>
+    private static async Task CatchUpAsync(ArchivedServer leader, TestNode follower) =>
         _ = (await follower.Server.WaitForAsync((await leader.Node.StatusAsync()).Executed, TestNode.Within(60))).OrThrow();
 
     private ProofOrder Order(TestNode follower) => new()
@@ -215,7 +215,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
     private Task<ProofRecord> ProveAsync(ArchivedServer leader, TestNode follower, Reports reports) =>
         BackupProof.RunAsync(Order(follower), leader.Vault(), reports, TestNode.Within(600));
 
-    private async Task NothingIsLeftAsync(TestNode follower)
+    private async Task AssertCleanedUpAsync(TestNode follower)
     {
         Assert.False(Directory.Exists(Scratch));
         Assert.DoesNotContain(LinuxProcess.All(), p => LinuxProcess.CommandLine(p).Any(a => a.Contains(Scratch, StringComparison.Ordinal)));
@@ -224,8 +224,8 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
 
     private sealed class Reports : IProgress<ProofProgress>
     {
-        public Action<ProofProgress> Heard { get; init; } = _ => { };
+        public Action<ProofProgress> OnReport { get; init; } = _ => { };
 
-        public void Report(ProofProgress value) => Heard(value);
+        public void Report(ProofProgress value) => OnReport(value);
     }
 }

@@ -42,7 +42,7 @@ internal sealed class S3Proxy : IAsyncDisposable
     public ConcurrentQueue<string> Seen { get; } = new();
 
     /// <summary>Problems found in request bodies.</summary>
-    public ConcurrentQueue<string> Wrong { get; } = new();
+    public ConcurrentQueue<string> BodyErrors { get; } = new();
 
     public static async Task<S3Proxy> StartAsync(Uri store)
     {
@@ -65,7 +65,7 @@ internal sealed class S3Proxy : IAsyncDisposable
     public string LastAuthorization { get; private set; } = "";
 
     /// <summary>Clears the recorded requests and sets the faults for later ones.</summary>
-    public void From(Func<string, int, Fault> faults)
+    public void Inject(Func<string, int, Fault> faults)
     {
         Seen.Clear();
         Faults = faults;
@@ -187,7 +187,7 @@ internal sealed class S3Proxy : IAsyncDisposable
         if (signed != Convert.ToHexStringLower(hash) || checksum != Convert.ToBase64String(hash) || request.ContentLength != body.Length
             || request.Headers.ContentEncoding.Count > 0 || request.Headers.ContainsKey("x-amz-trailer"))
         {
-            Wrong.Enqueue(
+            BodyErrors.Enqueue(
                 $"{request.Path}: signed {signed}, checksum {checksum}, length {request.ContentLength}, {request.Headers.ContentEncoding}");
         }
     }

@@ -92,15 +92,15 @@ public sealed class S3Server : IAsyncLifetime, IDisposable
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class S3FactAttribute : FactAttribute
 {
-    internal static readonly string? Obstacle =
+    internal static readonly string? SkipReason =
         File.Exists(S3Server.Program) ? null : "moto is not installed: run tools/fetch-object-store";
 
-    public S3FactAttribute() => Skip = Obstacle;
+    public S3FactAttribute() => Skip = SkipReason;
 }
 
 /// <summary>A theory that needs the object store. Skipped if moto is not installed.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class S3TheoryAttribute : TheoryAttribute
 {
-    public S3TheoryAttribute() => Skip = S3FactAttribute.Obstacle;
+    public S3TheoryAttribute() => Skip = S3FactAttribute.SkipReason;
 }

@@ -42,11 +42,11 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         await storage.DeleteAsync("c/1", default);
         await storage.DeleteAsync("c/1", default);
         Assert.Null(await storage.GetAsync("c/1", default));
-        Assert.Empty(Proxy.Wrong);
+        Assert.Empty(Proxy.BodyErrors);
     }
 
     [S3Fact]
-    public async Task Large_and_empty_objects_go_as_one_signed_body()
+    public async Task Large_and_empty_objects_are_sent_as_one_signed_body()
     {
         await using var storage = Open();
         var large = new byte[17 << 20];
@@ -56,11 +56,11 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         var read = await storage.GetAsync("c/large", default);
         Assert.True(large.AsSpan(5).SequenceEqual(read));
         Assert.Empty((await storage.GetAsync("c/empty", default))!);
-        Assert.Empty(Proxy.Wrong);
+        Assert.Empty(Proxy.BodyErrors);
     }
 
     [S3Fact]
-    public async Task Lists_of_many_pages_are_in_the_order_of_their_bytes()
+    public async Task Paginated_listings_are_in_byte_order()
     {
         string[] names = ["a-b", "a.b", "a/b", "a/c", "a0", "b/0000000002", "b/0000000010", "b/0000000011", "c"];
         await using var storage = Open();
@@ -77,12 +77,12 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [S3Fact]
-    public async Task A_write_whose_answer_was_lost_is_found_to_be_our_own()
+    public async Task A_write_whose_response_was_lost_is_recognised_on_retry()
     {
         await using var storage = Open();
         var vault = new BackupVault(storage, new BackupKeys([BackupKey.Make()]), "c");
         await vault.WriteAsync("first", new byte[1], default);
-        Proxy.From((method, before) => method == "PUT" && before == 0 ? new Fault(FaultKind.AnswerLost) : Fault.None);
+        Proxy.Inject((method, before) => method == "PUT" && before == 0 ? new Fault(FaultKind.AnswerLost) : Fault.None);
         await vault.WriteAsync("second", new byte[] { 1, 2 }, default);
         Assert.Equal(2, Proxy.Seen.Count(m => m == "PUT"));
         Assert.Equal([1, 2], await vault.ReadAsync("second", default));
@@ -94,11 +94,11 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     [InlineData(503, "SlowDown")]
     [InlineData(500, "InternalError")]
     [InlineData(409, "ConditionalRequestConflict")]
-    public async Task What_passes_is_tried_again(int status, string code)
+    public async Task Transient_errors_are_retried(int status, string code)
     {
         await using var storage = Open();
         Assert.True(await PutAsync(storage, "c/0", "zero"));
-        Proxy.From((_, before) => before == 0 ? Fault.Answer(status, code) : Fault.None);
+        Proxy.Inject((_, before) => before == 0 ? Fault.Answer(status, code) : Fault.None);
         Assert.True(await PutAsync(storage, "c/1", "one"));
         Assert.Equal("one", await ReadAsync(storage, "c/1"));
     }
@@ -111,7 +111,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     [InlineData(507, "XMinioStorageFull", StorageProblem.Full, "no space is left")]
     [InlineData(403, "QuotaExceeded", StorageProblem.Full, "no space is left")]
     [InlineData(404, "NoSuchBucket", StorageProblem.Missing, "there is no bucket 'shop-backups'")]
-    public async Task What_stays_is_told_in_a_sentence(int status, string code, StorageProblem problem, string sentence)
+    public async Task Persistent_errors_are_reported_with_a_clear_message(int status, string code, StorageProblem problem, string sentence)
     {
         await using var storage = Open();
         Assert.True(await PutAsync(storage, "c/0", "zero"));
@@ -122,12 +122,12 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         ];
         foreach (var call in calls)
         {
-            Proxy.From((_, _) => Fault.Answer(status, code));
-            var told = await Assert.ThrowsAsync<BackupStorageException>(call);
-            Assert.Equal(problem, told.Problem);
-            Assert.StartsWith($"s3://shop-backups/{_prefix}: cannot ", told.Message, StringComparison.Ordinal);
-            Assert.Contains(sentence, told.Message, StringComparison.Ordinal);
-            Assert.DoesNotContain("secret", told.ToString(), StringComparison.OrdinalIgnoreCase);
+            Proxy.Inject((_, _) => Fault.Answer(status, code));
+            var error = await Assert.ThrowsAsync<BackupStorageException>(call);
+            Assert.Equal(problem, error.Problem);
+            Assert.StartsWith($"s3://shop-backups/{_prefix}: cannot ", error.Message, StringComparison.Ordinal);
+            Assert.Contains(sentence, error.Message, StringComparison.Ordinal);
+            Assert.DoesNotContain("secret", error.ToString(), StringComparison.OrdinalIgnoreCase);
             Assert.InRange(Proxy.Seen.Count, 1, problem == StorageProblem.Denied ? 2 : 5);
         }
     }
@@ -136,14 +136,14 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     public async Task Credentials_that_were_refused_are_read_again()
     {
         await using var storage = Open();
-        Proxy.From((_, _) => Fault.Answer(403, "InvalidAccessKeyId"));
+        Proxy.Inject((_, _) => Fault.Answer(403, "InvalidAccessKeyId"));
         _ = await Assert.ThrowsAsync<BackupStorageException>(() => ListAsync(storage));
-        Proxy.From((_, _) => Fault.None);
+        Proxy.Inject((_, _) => Fault.None);
         File.WriteAllText(CredentialsFile, "hidden words");
-        var told = await Assert.ThrowsAsync<BackupStorageException>(() => ListAsync(storage));
-        Assert.Equal(StorageProblem.Denied, told.Problem);
-        Assert.Contains(CredentialsFile, told.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("hidden", told.ToString(), StringComparison.Ordinal);
+        var error = await Assert.ThrowsAsync<BackupStorageException>(() => ListAsync(storage));
+        Assert.Equal(StorageProblem.Denied, error.Problem);
+        Assert.Contains(CredentialsFile, error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", error.ToString(), StringComparison.Ordinal);
         Assert.Empty(Proxy.Seen);
         WriteCredentials("AKIDOTHER");
         Assert.Empty(await ListAsync(storage));
@@ -151,31 +151,31 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [S3Fact]
-    public async Task Credentials_that_ended_are_read_again_without_an_error()
+    public async Task Expired_credentials_are_reloaded_without_an_error()
     {
         await using var storage = Open();
         Assert.True(await PutAsync(storage, "c/1", "one"));
         WriteCredentials("AKIDNEXT");
-        Proxy.From((_, _) =>
+        Proxy.Inject((_, _) =>
             Proxy.LastAuthorization.Contains("AKIDNEXT", StringComparison.Ordinal) ? Fault.None : Fault.Answer(400, "ExpiredToken"));
         Assert.True(await PutAsync(storage, "c/2", "two"));
         Assert.Equal("two", await ReadAsync(storage, "c/2"));
     }
 
     [S3Fact]
-    public async Task A_body_that_was_cut_off_is_read_again_and_never_given_back()
+    public async Task A_truncated_body_is_read_again_and_never_returned()
     {
         await using var storage = Open();
         Assert.True(await PutAsync(storage, "c/1", "0123456789"));
-        Proxy.From((_, before) => before == 0 ? new Fault(FaultKind.BodyCut) : Fault.None);
+        Proxy.Inject((_, before) => before == 0 ? new Fault(FaultKind.BodyCut) : Fault.None);
         Assert.Equal("0123456789", await ReadAsync(storage, "c/1"));
-        Proxy.From((_, _) => new Fault(FaultKind.BodyCut));
-        var told = await Assert.ThrowsAsync<BackupStorageException>(() => storage.GetAsync("c/1", default));
-        Assert.Equal(StorageProblem.Unavailable, told.Problem);
+        Proxy.Inject((_, _) => new Fault(FaultKind.BodyCut));
+        var error = await Assert.ThrowsAsync<BackupStorageException>(() => storage.GetAsync("c/1", default));
+        Assert.Equal(StorageProblem.Unavailable, error.Problem);
     }
 
     [S3Fact]
-    public async Task A_service_that_falls_silent_holds_nobody_up_for_longer_than_the_patience()
+    public async Task Calls_to_an_unresponsive_service_time_out()
     {
         await using (var first = Open())
         {
@@ -184,29 +184,29 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         }
 
         await using var storage = Open(TimeSpan.FromSeconds(3));
-        Proxy.From((_, _) => new Fault(FaultKind.Silence));
+        Proxy.Inject((_, _) => new Fault(FaultKind.Silence));
         Func<Task>[] calls = [() => PutAsync(storage, "c/1", "one"), () => storage.GetAsync("c/0", default), () => ListAsync(storage)];
         foreach (var call in calls)
         {
             var since = Stopwatch.StartNew();
-            var told = await Assert.ThrowsAsync<BackupStorageException>(call);
-            Assert.Equal(StorageProblem.Unavailable, told.Problem);
-            Assert.Contains("did not answer within 3 s", told.Message, StringComparison.Ordinal);
+            var error = await Assert.ThrowsAsync<BackupStorageException>(call);
+            Assert.Equal(StorageProblem.Unavailable, error.Problem);
+            Assert.Contains("did not answer within 3 s", error.Message, StringComparison.Ordinal);
             // Three seconds, plus a margin for a busy machine.
             Assert.InRange(since.Elapsed, TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(20));
         }
 
         // A connection that hangs does not spoil the next one.
-        Proxy.From((_, before) => before == 0 ? new Fault(FaultKind.Silence) : Fault.None);
+        Proxy.Inject((_, before) => before == 0 ? new Fault(FaultKind.Silence) : Fault.None);
         Assert.True(await PutAsync(storage, "c/1", "one"));
     }
 
     [S3Fact]
-    public async Task A_caller_that_gives_up_is_let_go()
+    public async Task A_pending_call_can_be_cancelled()
     {
         await using var storage = Open();
         using var enough = new CancellationTokenSource();
-        Proxy.From((_, _) => new Fault(FaultKind.Silence));
+        Proxy.Inject((_, _) => new Fault(FaultKind.Silence));
         var call = storage.GetAsync("c/0", enough.Token);
         Assert.True(SpinWait.SpinUntil(() => !Proxy.Seen.IsEmpty, TimeSpan.FromSeconds(30)));
         await enough.CancelAsync();
@@ -216,11 +216,11 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     [S3Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Where_the_service_knows_no_conditions_nothing_is_overwritten_either(bool refuses)
+    public async Task Nothing_is_overwritten_if_the_service_lacks_conditional_writes(bool refuses)
     {
         await using var storage = Open();
         var conditional = 0;
-        Proxy.From((method, _) => method != "PUT" || !Proxy.IsConditional ? Fault.None
+        Proxy.Inject((method, _) => method != "PUT" || !Proxy.IsConditional ? Fault.None
             : ++conditional > 0 && refuses ? Fault.Answer(501, "NotImplemented") : new Fault(FaultKind.ConditionIgnored));
         Assert.True(await PutAsync(storage, "c/1", "one"));
         Assert.False(await PutAsync(storage, "c/1", "two"));
@@ -230,14 +230,14 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [S3Fact]
-    public async Task Where_nobody_listens_it_is_said_at_once()
+    public async Task A_refused_connection_is_reported_at_once()
     {
         var address = Proxy.Address;
         await Proxy.DisposeAsync();
         await using var storage = new S3Storage(S3Server.Bucket, _prefix, new S3Options(address, null, CredentialsFile));
-        var told = await Assert.ThrowsAsync<BackupStorageException>(() => storage.GetAsync("c/0", default));
-        Assert.Equal(StorageProblem.Unavailable, told.Problem);
-        Assert.Contains("cannot be reached (ConnectionRefused)", told.Message, StringComparison.Ordinal);
+        var error = await Assert.ThrowsAsync<BackupStorageException>(() => storage.GetAsync("c/0", default));
+        Assert.Equal(StorageProblem.Unavailable, error.Problem);
+        Assert.Contains("cannot be reached (ConnectionRefused)", error.Message, StringComparison.Ordinal);
     }
 
     private static Task<bool> PutAsync(S3Storage storage, string name, string text) =>

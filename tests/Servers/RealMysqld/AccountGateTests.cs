@@ -38,7 +38,7 @@ public sealed class AccountGateTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task The_agents_own_statements_pass_and_those_of_clients_are_interrupted_for_them_or_on_request()
+    public async Task Agent_statements_pass_and_client_statements_are_interrupted_for_them_or_on_request()
     {
         await using var leader = await TestNode.StartAsync(template, 1);
         await leader.LeadAsync(acknowledgements: 1);
@@ -47,19 +47,19 @@ public sealed class AccountGateTests(MysqldTemplate template)
         await UntilLocksAsync(leader, "PENDING", 1);
 
         _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(20))).OrThrow();
-        await IsInterruptedAsync(before);
+        await AssertInterruptedAsync(before);
 
         var after = leader.ClientDoesAsync("CREATE USER late");
         await UntilLocksAsync(leader, "PENDING", 1);
         Hold(leader, interrupts: true);
-        await IsInterruptedAsync(after);
+        await AssertInterruptedAsync(after);
         Assert.Equal("newcomer", await leader.ClientReadsAsync(
             "(SELECT GROUP_CONCAT(user) FROM mysql.user WHERE user IN ('early', 'late', 'newcomer'))"));
         Assert.Contains(_interrupted, text => text.Contains(" of app@", StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task Without_performance_schema_they_are_known_by_their_text()
+    public async Task Without_performance_schema_account_statements_are_recognised_by_their_text()
     {
         await using var leader = await TestNode.StartAsync(
             template, 1, o => o with { Settings = o.Settings.Add("performance_schema", "OFF") });
@@ -72,12 +72,12 @@ public sealed class AccountGateTests(MysqldTemplate template)
         await UntilAsync("it waits", "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for table metadata lock'");
 
         _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(20))).OrThrow();
-        await IsInterruptedAsync(client);
+        await AssertInterruptedAsync(client);
         Assert.Equal("newcomer", await leader.ClientReadsAsync(
             "(SELECT GROUP_CONCAT(user) FROM mysql.user WHERE user IN ('early', 'newcomer'))"));
     }
 
-    private static async Task IsInterruptedAsync(Task statement)
+    private static async Task AssertInterruptedAsync(Task statement)
     {
         var error = await Assert.ThrowsAnyAsync<DbException>(() => statement.WaitAsync(TestNode.Within(20)));
         Assert.Equal(Interrupted, MysqlDriver.ErrorNumber(error));

@@ -14,7 +14,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
     [Theory]
     [InlineData("CREATE USER ''@'127.0.41.%'")]
     [InlineData("CREATE USER 'mysqlha_repl'@'127.0.41.0/255.255.255.0' IDENTIFIED BY 'mine'")]
-    public async Task An_account_that_shuts_a_follower_out_is_dropped_and_commits_go_on(string statement)
+    public async Task An_account_that_locks_a_follower_out_is_dropped_and_commits_resume(string statement)
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -32,22 +32,22 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
         _ = await follower.UntilAsync("shut out", s => s.Receiver.ErrorNumber == 1045);
         _ = await leader.UntilAsync("seen to be gone", s => s.SemiSync.SourceClients == 0, 30);
 
-        Assert.Contains("account-dropped", await SeeToAsync(leader));
+        Assert.Contains("account-dropped", await ReconcileAsync(leader));
 
         _ = await follower.UntilAsync("let in", s => s.Receiver.State == ReplicationState.On);
         _ = await leader.UntilAsync("attached", s => s.SemiSync.SourceClients == 1);
         await leader.ClientDoesAsync("CREATE DATABASE shop");
-        Assert.DoesNotContain("account-dropped", await SeeToAsync(leader));
+        Assert.DoesNotContain("account-dropped", await ReconcileAsync(leader));
 
         // The follower has dropped the account too, so creating it again causes no conflict there.
         await leader.ClientDoesAsync(statement);
-        Assert.Contains("account-dropped", await SeeToAsync(leader));
+        Assert.Contains("account-dropped", await ReconcileAsync(leader));
         var all = await leader.StatusAsync();
         _ = await follower.UntilAsync("all applied", s => s.Executed.Contains(all.Executed));
     }
 
     [Fact]
-    public async Task An_account_that_waits_for_a_member_under_its_name_is_not_made_one_of_the_clusters()
+    public async Task An_account_created_in_advance_under_a_members_name_is_not_adopted()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -73,7 +73,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
     /// An account with the grant option can revoke privileges from its own grantor, and no other user could restore them.
     /// </summary>
     [Fact]
-    public async Task The_applications_account_gets_back_what_was_taken_from_it()
+    public async Task Repair_restores_the_privileges_and_password_of_the_application_account()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -81,7 +81,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
         await leader.ClientDoesAsync("REVOKE ALL PRIVILEGES, GRANT OPTION FROM app", "SET PASSWORD = 'forgotten'");
         _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("SELECT 1"));
 
-        var repaired = (await leader.Server.SeeToAsync(new RepairUserRequest(0), Order, TestNode.Within(10))).OrThrow();
+        var repaired = (await leader.Server.HandleAsync(new RepairUserRequest(0), Order, TestNode.Within(10))).OrThrow();
 
         Assert.Equal((OperatorOutcome.Done, null), (repaired.Outcome, repaired.Password));
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE USER other IDENTIFIED BY 'o'", "GRANT ALL ON shop.* TO other");
@@ -89,7 +89,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
 
     /// <summary>A stored password would leak to backups, clones and readers of the mysql schema.</summary>
     [Fact]
-    public async Task No_server_keeps_the_password_that_it_replicates_with()
+    public async Task No_server_stores_its_replication_password()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -108,40 +108,40 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task A_grant_with_a_pattern_is_named_once()
+    public async Task A_grant_with_a_pattern_is_reported_once()
     {
         await using var leader = await TestNode.StartAsync(template, 1);
         await leader.LeadAsync(acknowledgements: 0);
         await leader.ClientDoesAsync("CREATE USER web", "GRANT ALL ON shop_one.* TO web");
-        Assert.Empty(await SeeToAsync(leader));
+        Assert.Empty(await ReconcileAsync(leader));
         await leader.ClientDoesAsync(@"GRANT ALL ON `shop\_two`.* TO web", "GRANT ALL ON `wp%`.* TO web");
 
-        var told = Assert.Single((await leader.Server.SeeToAccountsAsync(Order, TestNode.Within(20))).OrThrow());
+        var warning = Assert.Single((await leader.Server.FixAccountsAsync(Order, TestNode.Within(20))).OrThrow());
 
-        Assert.Equal("grant-pattern", told.Code);
-        Assert.Contains(@": 'web'@'%' on `shop\_two`, 'web'@'%' on `wp%`. ", told.Text, StringComparison.Ordinal);
-        Assert.Empty(await SeeToAsync(leader));
+        Assert.Equal("grant-pattern", warning.Code);
+        Assert.Contains(@": 'web'@'%' on `shop\_two`, 'web'@'%' on `wp%`. ", warning.Text, StringComparison.Ordinal);
+        Assert.Empty(await ReconcileAsync(leader));
     }
 
     [Fact]
-    public async Task A_cluster_that_an_earlier_release_made_gets_the_rights_of_this_one()
+    public async Task A_cluster_created_by_an_earlier_release_gets_the_current_privileges()
     {
         var options = template.NodeOptions(1) with
         {
             Settings = template.NodeOptions(1).Settings.Add("log_bin_trust_function_creators", "OFF"),
         };
-        await AccountsOfBefore.MakeAsync(options, AccountsOfBefore.Locked);
+        await LegacyAccounts.CreateAsync(options, LegacyAccounts.Locked);
         await using var leader = await TestNode.StartAsync(options);
         await leader.LeadAsync(acknowledgements: 0);
         _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("FLUSH PRIVILEGES"));
 
-        Assert.Equal(["rights-renewed"], await SeeToAsync(leader));
+        Assert.Equal(["rights-renewed"], await ReconcileAsync(leader));
 
         await leader.ClientDoesAsync(
             "FLUSH PRIVILEGES", "SELECT * FROM sys.version", "CREATE DATABASE shop", "CREATE FUNCTION shop.two() RETURNS INT RETURN 2",
             "CREATE DEFINER = 'root'@'localhost' VIEW shop.v AS SELECT 1", "SELECT * FROM shop.v");
         _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("ALTER USER mysqlha_election IDENTIFIED BY 'mine'"));
-        var made = await leader.Server.SeeToAsync(new AddUserRequest(0, "dump", "backup", null), TestNode.Order("d"),
+        var made = await leader.Server.HandleAsync(new AddUserRequest(0, "dump", "backup", null), TestNode.Order("d"),
             TestNode.Within(10));
         Assert.Equal(OperatorOutcome.Done, made.OrThrow().Outcome);
         await using var agent = await leader.AgentAsync();
@@ -149,7 +149,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
             "SELECT account_locked AS locked, Super_priv AS super, Create_user_priv AS makes FROM mysql.user WHERE User = 'root'");
         Assert.Equal(("Y", "N", "N"), (root.Text("locked"), root.Text("super"), root.Text("makes")));
         Assert.Empty(await agent.QueryAsync("SELECT User AS user FROM mysql.proxies_priv"));
-        Assert.Empty(await SeeToAsync(leader));
+        Assert.Empty(await ReconcileAsync(leader));
     }
 
     /// <summary>
@@ -157,22 +157,22 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
     /// start.
     /// </summary>
     [Fact]
-    public async Task Data_that_an_earlier_release_took_over_keeps_its_root()
+    public async Task Data_adopted_by_an_earlier_release_keeps_its_root_account()
     {
         var options = template.NodeOptions(1);
-        await AccountsOfBefore.MakeAsync(
+        await LegacyAccounts.CreateAsync(
             options, "ALTER USER 'root'@'localhost' IDENTIFIED BY 'r';\nCREATE USER dba IDENTIFIED BY 'd';\n"
                 + "GRANT SELECT, INSERT, CREATE USER ON *.* TO dba;\n");
         await using var leader = await TestNode.StartAsync(options);
         await leader.LeadAsync(acknowledgements: 0);
-        Assert.Equal(["rights-pending"], await SeeToAsync(leader, ownsRoot: false));
-        Assert.Empty(await SeeToAsync(leader, ownsRoot: false));
+        Assert.Equal(["rights-pending"], await ReconcileAsync(leader, ownsRoot: false));
+        Assert.Empty(await ReconcileAsync(leader, ownsRoot: false));
 
         await leader.KillAsync();
         leader.Options = options with { StartStatements = [.. BootstrapSql.AgentRights(MysqldTemplate.Accounts.Agent)] };
         await leader.StartAgainAsync();
         await leader.LeadAsync(acknowledgements: 0);
-        Assert.Equal(["rights-renewed"], await SeeToAsync(leader, ownsRoot: false));
+        Assert.Equal(["rights-renewed"], await ReconcileAsync(leader, ownsRoot: false));
 
         await leader.ClientDoesAsync("FLUSH PRIVILEGES");
         foreach (var statement in (string[])["ALTER USER dba IDENTIFIED BY 'mine'", "GRANT dba TO app", "DROP USER 'root'@'localhost'"])
@@ -185,8 +185,8 @@ public sealed class AccountKeeperTests(MysqldTemplate template)
         await root.ExecuteAsync("CREATE USER owners IDENTIFIED BY 'o'");
     }
 
-    private static async Task<IEnumerable<string>> SeeToAsync(TestNode leader, bool ownsRoot = true) =>
-        (await leader.Server.SeeToAccountsAsync(Order with { OwnsRoot = ownsRoot }, TestNode.Within(20))).OrThrow().Select(r => r.Code);
+    private static async Task<IEnumerable<string>> ReconcileAsync(TestNode leader, bool ownsRoot = true) =>
+        (await leader.Server.FixAccountsAsync(Order with { OwnsRoot = ownsRoot }, TestNode.Within(20))).OrThrow().Select(r => r.Code);
 
     private static async Task OpenAsync(TestNode node, string user, string password)
     {

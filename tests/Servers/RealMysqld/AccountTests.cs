@@ -14,7 +14,7 @@ public sealed class AccountTests(MysqldTemplate template)
     private const int TableAccessDenied = 1142;
 
     [Fact]
-    public async Task Accounts_of_applications_are_made_on_the_leader_and_are_there_on_the_follower()
+    public async Task Application_accounts_created_on_the_leader_replicate_to_the_follower()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -42,7 +42,7 @@ public sealed class AccountTests(MysqldTemplate template)
 
     /// <summary>Simulates a cluster that an earlier version created months ago, with the settings of a hardening guide.</summary>
     [Fact]
-    public async Task Rules_for_peoples_accounts_shut_no_agent_and_no_follower_out()
+    public async Task Password_expiry_and_connection_limits_lock_out_neither_agents_nor_followers()
     {
         var rules = new Dictionary<string, string> { ["default_password_lifetime"] = "1", ["max_user_connections"] = "2" };
         await using var nodes = await TestNodes.StartAsync(template, 2, o => o with { Settings = o.Settings.SetItems(rules) });
@@ -57,7 +57,7 @@ public sealed class AccountTests(MysqldTemplate template)
                     + " password_last_changed = NOW() - INTERVAL 100 DAY");
             }
 
-            mysqld.EndInOrder();
+            mysqld.ShutDown();
             _ = await mysqld.Exited.WaitAsync(TestNode.Within(60));
             await node.StartAgainAsync();
         }
@@ -92,7 +92,7 @@ public sealed class AccountTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task The_clusters_accounts_are_not_the_applications_to_change()
+    public async Task The_application_cannot_change_the_clusters_accounts()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -100,7 +100,7 @@ public sealed class AccountTests(MysqldTemplate template)
         var later = new MysqlAccount("mysqlha_later", "later's");
         _ = (await leader.Server.SetAccessAsync([later], [], TestNode.Within(20))).OrThrow();
         var tool = new AddUserRequest(0, "tool", UserRules.Operator, null);
-        _ = (await leader.Server.SeeToAsync(tool, TestNode.Order("tool's"), TestNode.Within(10))).OrThrow();
+        _ = (await leader.Server.HandleAsync(tool, TestNode.Order("tool's"), TestNode.Within(10))).OrThrow();
         var accounts = MysqldTemplate.Accounts;
         string[] all =
         [

@@ -5,7 +5,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 /// <summary>
 /// The statements with which release 0.1.0 created its accounts, with the names and passwords of <see cref="MysqldTemplate"/>.
 /// </summary>
-internal static class AccountsOfBefore
+internal static class LegacyAccounts
 {
     private const string Data =
         "SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, REFERENCES, INDEX, ALTER, CREATE TEMPORARY TABLES, LOCK TABLES, EXECUTE,"
@@ -49,7 +49,7 @@ internal static class AccountsOfBefore
 
     /// <summary>Initialises the data directory of a node.</summary>
     /// <param name="change">Statements to run after those of the release, such as changes by the data's previous owner.</param>
-    public static Task MakeAsync(MysqldOptions options, string change) =>
+    public static Task CreateAsync(MysqldOptions options, string change) =>
         MysqldProcess.InitialiseAsync(options, Text + change, TestNode.Within(90));
 
     public const string Locked = "ALTER USER 'root'@'localhost' IDENTIFIED BY RANDOM PASSWORD ACCOUNT LOCK;\n";

@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class AdoptCheckTests
 {
     [Fact]
-    public async Task Everything_is_named_while_the_old_server_runs_and_nothing_is_changed()
+    public async Task All_findings_are_reported_while_the_old_server_runs_and_nothing_is_changed()
     {
         using var terminal = new Terminal();
         await using var old = await ForeignServer.StartAsync(terminal);

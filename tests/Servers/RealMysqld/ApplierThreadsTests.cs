@@ -26,7 +26,7 @@ public sealed class ApplierThreadsTests(MysqldTemplate template)
             _ = (await follower.Server.WaitForAsync((await leader.StatusAsync()).Executed, TestNode.Within(20))).OrThrow();
             Assert.Empty(BatchThreads(pid));
 
-            await threads.See(pid, applierRuns: true, awaited: false);
+            await threads.Update(pid, applierRuns: true, awaited: false);
 
             var appliers = await follower.ClientReadsAsync(
                 "GROUP_CONCAT(THREAD_OS_ID) FROM performance_schema.threads"
@@ -34,7 +34,7 @@ public sealed class ApplierThreadsTests(MysqldTemplate template)
             Assert.Equal(appliers.Split(',').Select(id => int.Parse(id, CultureInfo.InvariantCulture)).Order(), BatchThreads(pid).Order());
         }
 
-        await threads.See(pid, applierRuns: true, awaited: true);
+        await threads.Update(pid, applierRuns: true, awaited: true);
         Assert.Empty(BatchThreads(pid));
     }
 

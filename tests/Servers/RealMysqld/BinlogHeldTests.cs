@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class BinlogHeldTests(MysqldTemplate template)
 {
     [Fact]
-    public async Task The_binary_log_of_a_killed_leader_tells_what_its_next_start_commits()
+    public async Task The_binary_log_of_a_killed_leader_shows_what_its_next_start_commits()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var node = nodes[0];

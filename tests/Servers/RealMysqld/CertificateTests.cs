@@ -11,15 +11,15 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 [Collection(RealMysqld.Name)]
 public sealed class CertificateTests(MysqldTemplate template)
 {
-    private static readonly RingKey Clusters = RingKey.Create("cluster");
-    private static readonly RingKey Owners = RingKey.Create("owner");
+    private static readonly RingKey ClusterKey = RingKey.Create("cluster");
+    private static readonly RingKey OwnerKey = RingKey.Create("owner");
 
     [Fact]
-    public async Task A_server_of_an_earlier_agent_gets_the_clusters_while_it_runs()
+    public async Task A_server_started_by_an_earlier_agent_gets_the_cluster_certificate_without_a_restart()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         await node.LeadAsync(0);
-        var files = Write(node.Options, Clusters);
+        var files = Write(node.Options, ClusterKey);
         Assert.False(await VerifiesAsync(node.Options, files.AuthorityFile));
         await using var before = await node.ClientAsync();
 
@@ -28,18 +28,18 @@ public sealed class CertificateTests(MysqldTemplate template)
         _ = await before.QueryAsync("SELECT 1 AS one"); // the existing connection survives
 
         // Overwrite the same files with a different certificate.
-        _ = Write(node.Options, Owners);
+        _ = Write(node.Options, OwnerKey);
         Assert.False(await VerifiesAsync(node.Options, files.AuthorityFile));
         Assert.True(await ShowAsync(node, files));
         Assert.True(await VerifiesAsync(node.Options, files.AuthorityFile));
     }
 
     [Fact]
-    public async Task A_server_shows_the_clusters_from_its_start_on_and_goes_on_knowing_its_clients()
+    public async Task A_server_starts_with_the_cluster_certificate_and_still_accepts_its_client_certificates()
     {
         await using var node = await TestNode.StartAsync(
             template, 1,
-            options => options with { Certificate = Write(options with { DataDirectory = template.Options.DataDirectory }, Clusters) });
+            options => options with { Certificate = Write(options with { DataDirectory = template.Options.DataDirectory }, ClusterKey) });
         await node.LeadAsync(0);
         Assert.True(await VerifiesAsync(node.Options, node.Options.Certificate!.AuthorityFile));
         // Log in with the client certificate that mysqld generated along with its own.
@@ -58,11 +58,11 @@ public sealed class CertificateTests(MysqldTemplate template)
         var own = "";
         await using var node = await TestNode.StartAsync(template, 1, options =>
         {
-            var files = Write(options with { RunDirectory = options.RunDirectory + "-owner" }, Owners);
+            var files = Write(options with { RunDirectory = options.RunDirectory + "-owner" }, OwnerKey);
             own = files.AuthorityFile;
             return options with
             {
-                Certificate = Write(options, Clusters),
+                Certificate = Write(options, ClusterKey),
                 Settings = !settings ? options.Settings : ImmutableSortedDictionary<string, string>.Empty
                     .Add("ssl_cert", files.CertificateFile).Add("ssl_key", files.CertificateFile).Add("ssl_ca", own),
             };
@@ -97,7 +97,7 @@ public sealed class CertificateTests(MysqldTemplate template)
         return files;
     }
 
-    private static async Task<bool> ShowAsync(TestNode node, ShownCertificate files) => (await ServerTls.ShowAsync(
+    private static async Task<bool> ShowAsync(TestNode node, ShownCertificate files) => (await ServerTls.LoadAsync(
         TestNode.Access(node.Options),
         files.CertificateFile,
         files.AuthorityFile,

@@ -14,7 +14,7 @@ public sealed class ChangeReadersTests(MysqldTemplate template)
     [Theory]
     [InlineData("ON")]
     [InlineData("OFF")]
-    public async Task A_reader_that_acknowledges_is_ended_and_cannot_come_back_on_any_node(string performanceSchema)
+    public async Task A_reader_that_acknowledges_is_killed_and_cannot_reconnect_to_any_node(string performanceSchema)
     {
         await using var nodes = await TestNodes.StartAsync(
             template, 3, o => o with { Settings = o.Settings.Add("performance_schema", performanceSchema) });
@@ -24,28 +24,28 @@ public sealed class ChangeReadersTests(MysqldTemplate template)
         await AddAccountAsync(leader);
 
         await ReadAsync(reader, leader, acknowledge: false);
-        Assert.Empty(await SeeToAsync(leader));
+        Assert.Empty(await ReconcileAsync(leader));
         _ = await reader.Server.PromiseAsync(TestNode.Within(10));
         await ReadAsync(reader, leader, acknowledge: true);
         _ = await leader.UntilAsync("the reader counts", s => s.SemiSync.SourceClients == 2);
 
-        Assert.Contains("reader-ended", await SeeToAsync(leader));
+        Assert.Contains("reader-ended", await ReconcileAsync(leader));
 
         _ = await reader.UntilAsync("turned away", s => s.Receiver is { State: not ReplicationState.On, ErrorNumber: > 0 });
-        Assert.Empty(await SeeToAsync(leader));
+        Assert.Empty(await ReconcileAsync(leader));
         var status = await leader.StatusAsync();
         Assert.Equal(1, status.SemiSync.SourceClients);
         _ = await follower.UntilAsync("all applied", s => s.Executed.Contains(status.Executed));
         Assert.Equal("N", await follower.ClientReadsAsync(MayRead));
 
-        _ = (await leader.Server.SeeToAsync(new RemoveUserRequest(0, "reader"), Order, TestNode.Within(10))).OrThrow();
+        _ = (await leader.Server.HandleAsync(new RemoveUserRequest(0, "reader"), Order, TestNode.Within(10))).OrThrow();
         await AddAccountAsync(leader);
         _ = await reader.Server.PromiseAsync(TestNode.Within(10));
         await ReadAsync(reader, leader, acknowledge: false);
     }
 
     [Fact]
-    public async Task A_reader_that_was_there_before_does_not_acknowledge_the_first_marker_of_a_leader()
+    public async Task An_already_connected_reader_does_not_acknowledge_a_leaders_first_marker()
     {
         await using var nodes = await TestNodes.StartAsync(template, 3);
         var (leader, follower, reader) = (nodes[0], nodes[1], nodes[2]);
@@ -59,7 +59,7 @@ public sealed class ChangeReadersTests(MysqldTemplate template)
         var marker = leader.Server.MarkerAsync(2, TestNode.Within(90));
 
         _ = await leader.UntilAsync("the marker waits", s => s.SemiSync is { SourceClients: 0, WaitSessions: 1 });
-        Assert.Equal(["reader-ended"], await SeeToAsync(leader));
+        Assert.Equal(["reader-ended"], await ReconcileAsync(leader));
         Assert.False(marker.IsCompleted);
         _ = await follower.FollowAsync(leader);
         _ = (await marker).OrThrow();
@@ -67,7 +67,7 @@ public sealed class ChangeReadersTests(MysqldTemplate template)
 
     private static async Task AddAccountAsync(TestNode leader)
     {
-        var made = await leader.Server.SeeToAsync(new AddUserRequest(0, "reader", "cdc", null), Order, TestNode.Within(20));
+        var made = await leader.Server.HandleAsync(new AddUserRequest(0, "reader", "cdc", null), Order, TestNode.Within(20));
         Assert.Equal(OperatorOutcome.Done, made.OrThrow().Outcome);
     }
 
@@ -79,6 +79,6 @@ public sealed class ChangeReadersTests(MysqldTemplate template)
         _ = await reader.UntilAsync("it has read everything", s => s.Executed.Contains(all));
     }
 
-    private static async Task<IEnumerable<string>> SeeToAsync(TestNode leader) =>
-        (await leader.Server.SeeToAccountsAsync(Order, TestNode.Within(20))).OrThrow().Select(r => r.Code);
+    private static async Task<IEnumerable<string>> ReconcileAsync(TestNode leader) =>
+        (await leader.Server.FixAccountsAsync(Order, TestNode.Within(20))).OrThrow().Select(r => r.Code);
 }

@@ -26,7 +26,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
     ];
 
     [Fact]
-    public async Task Whoever_holds_the_applier_up_is_named_and_ended_and_nobody_else()
+    public async Task Only_sessions_that_block_the_applier_are_reported_and_killed()
     {
         await using var nodes = await PairAsync();
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -59,7 +59,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
     /// Dump tools flush tables. While a session uses a table's old version, the next one waits, and MySQL reports no blocker.
     /// </summary>
     [Fact]
-    public async Task A_reader_of_a_table_that_was_flushed_is_named_too()
+    public async Task A_reader_of_a_flushed_table_is_reported_too()
     {
         await using var nodes = await PairAsync();
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -130,7 +130,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task An_applier_that_ended_with_an_error_ends_again_and_its_follower_acknowledges_on()
+    public async Task A_failed_applier_fails_again_while_its_follower_keeps_acknowledging()
     {
         await using var nodes = await PairAsync(acknowledgements: 1);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -151,7 +151,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task Neither_an_account_nor_the_hash_of_its_password_is_told_with_an_appliers_error()
+    public async Task An_applier_error_reveals_neither_an_account_nor_its_password_hash()
     {
         await using var nodes = await PairAsync();
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -160,15 +160,15 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
         await follower.ClientDoesAsync("SET SESSION sql_log_bin = 0", Make);
         await follower.AgentDoesAsync(Statements.CloseToWrites);
         await leader.ClientDoesAsync(Make);
-        var said = (await follower.UntilAsync("the applier ended", s => s.Applier.State == ReplicationState.Off)).Applier.ErrorText;
+        var error = (await follower.UntilAsync("the applier ended", s => s.Applier.State == ReplicationState.Off)).Applier.ErrorText;
 
-        Assert.Matches(@"\AMySQL's error 1396 \(an account is there [^)]*\), in transaction [0-9a-f-]{36}:[0-9]+\z", said);
+        Assert.Matches(@"\AMySQL's error 1396 \(an account is there [^)]*\), in transaction [0-9a-f-]{36}:[0-9]+\z", error);
     }
 
     [Theory]
     [InlineData("UPDATE shop.orders SET n = 4711 WHERE SLEEP(60) = 0")]
     [InlineData("LOCK TABLES shop.orders WRITE")]
-    public async Task A_statement_that_keeps_a_leader_writable_is_named_and_ended_by_its_demotion(string statement)
+    public async Task A_statement_that_blocks_a_demotion_is_reported_and_killed(string statement)
     {
         await using var node = await TestNode.StartAsync(template, 1);
         await node.LeadAsync(acknowledgements: 0);
@@ -193,7 +193,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task Readers_that_a_restart_would_interrupt_are_named_and_idle_ones_and_followers_are_not()
+    public async Task Readers_that_a_restart_would_interrupt_are_reported_but_idle_sessions_and_followers_are_not()
     {
         await using var nodes = await PairAsync();
         var all = (await nodes[0].StatusAsync()).Executed;
@@ -234,30 +234,30 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task A_reader_of_many_short_statements_is_not_taken_for_one_that_locks_tables()
+    public async Task A_reader_with_many_short_statements_is_not_mistaken_for_a_table_lock_holder()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         await node.LeadAsync(acknowledgements: 0);
         await node.ClientDoesAsync("CREATE DATABASE shop", Table, "INSERT INTO shop.orders VALUES (1, 1)");
         await using var reader = await node.ClientAsync();
-        var looks = Task.Run(async () =>
+        var probes = Task.Run(async () =>
         {
-            for (var look = 0; look < 200; look++)
+            for (var probe = 0; probe < 200; probe++)
             {
                 var found = await node.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(10));
                 Assert.Empty(found.OrThrow().Sessions);
             }
         });
-        while (!looks.IsCompleted)
+        while (!probes.IsCompleted)
         {
             _ = await reader.QueryAsync("SELECT SLEEP(0.0001) FROM shop.orders");
         }
 
-        await looks;
+        await probes;
     }
 
     [Fact]
-    public async Task A_large_commit_that_waits_is_named_with_its_rows()
+    public async Task A_large_waiting_commit_is_reported_with_its_row_count()
     {
         await using var nodes = await PairAsync(acknowledgements: 1);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -280,12 +280,12 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template)
     private static async Task<LockHolders> FreeAsync(TestNode node, bool ends) =>
         (await node.Server.FreeApplierAsync(ends, node.LoggedBranches, TestNode.Within(10))).OrThrow();
 
-    private static async Task<T> UntilAsync<T>(string what, Func<Task<T?>> look) where T : class
+    private static async Task<T> UntilAsync<T>(string what, Func<Task<T?>> probe) where T : class
     {
         var deadline = TestNode.Within(20);
         while (true)
         {
-            if (await look() is { } found)
+            if (await probe() is { } found)
             {
                 return found;
             }

@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class CloneAndArchiveTests(MysqldTemplate template)
 {
     [Fact]
-    public async Task A_node_with_transactions_of_its_own_archives_them_and_comes_back_as_a_clone_with_a_new_uuid()
+    public async Task A_diverged_node_archives_its_transactions_and_is_cloned_with_a_new_uuid()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (donor, node) = (nodes[0], nodes[1]);
@@ -109,7 +109,7 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template)
 
     /// <summary>The transaction holds a lock for which MySQL would wait for lock_wait_timeout, which is a year for the agent.</summary>
     [Fact]
-    public async Task A_clone_does_not_wait_for_an_XA_transaction_that_nobody_ends()
+    public async Task A_clone_does_not_wait_for_an_abandoned_XA_transaction()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (donor, node) = (nodes[0], nodes[1]);

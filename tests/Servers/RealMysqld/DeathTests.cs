@@ -57,7 +57,7 @@ public sealed class DeathTests(MysqldTemplate template)
         }
 
         Assert.False(node.Mysqld.Died.IsCompleted);
-        node.Mysqld.EndInOrder();
+        node.Mysqld.ShutDown();
         Assert.Equal(0, (await node.Mysqld.Died.WaitAsync(TestNode.Within(60))).ExitCode);
     }
 

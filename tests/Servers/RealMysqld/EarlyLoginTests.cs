@@ -18,7 +18,7 @@ public sealed class EarlyLoginTests(MysqldTemplate template)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_account_is_known_before_the_leader_is_writable(bool announced)
+    public async Task The_account_is_authenticated_before_the_leader_is_writable(bool announced)
     {
         await using var next = await TestNode.StartAsync(template, 1);
         _ = (await next.Server.OpenToClientsAsync(() => true, TestNode.Within(10))).OrThrow();

@@ -14,7 +14,7 @@ public sealed class EffectsLockTests(MysqldTemplate template)
 {
     /// <summary>A restarted agent finds a mysqld that is still recovering: nothing listens on its socket yet.</summary>
     [Fact]
-    public async Task An_agent_that_came_before_its_mysqld_answered_opens_it_later()
+    public async Task An_agent_that_started_before_its_mysqld_answered_opens_it_later()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -32,7 +32,7 @@ public sealed class EffectsLockTests(MysqldTemplate template)
 
     /// <summary>Any account may request any lock, and gets it as soon as the previous agent releases it.</summary>
     [Fact]
-    public async Task Clients_that_ask_for_the_lock_keep_no_agent_from_it()
+    public async Task Clients_that_wait_for_the_lock_do_not_block_an_agent()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         _ = (await node.Server.OpenToClientsAsync(() => true, TestNode.Within(20))).OrThrow();

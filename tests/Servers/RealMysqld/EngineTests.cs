@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class EngineTests(MysqldTemplate template)
 {
     [Fact]
-    public async Task They_are_made_with_InnoDB_on_all_nodes_and_temporary_ones_work()
+    public async Task Tables_are_created_with_InnoDB_on_all_nodes_and_temporary_tables_work()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         await nodes[0].LeadAsync(acknowledgements: 0);

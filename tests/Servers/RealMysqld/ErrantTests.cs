@@ -11,9 +11,9 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class ErrantTests(MysqldTemplate template)
 {
     [Fact]
-    public async Task What_a_follower_wrote_by_itself_is_taken_in_under_its_own_identifiers()
+    public async Task A_followers_errant_transactions_are_absorbed_with_their_GTIDs()
     {
-        await using var nodes = await ThreeAsync();
+        await using var nodes = await StartThreeAsync();
         await PrepareAsync(nodes, "x", "y", "z");
         await nodes[1].ClientDoesAsync(
             "XA COMMIT 'x'", "XA ROLLBACK 'y'", "CREATE TEMPORARY TABLE t.report (i INT)", "ANALYZE TABLE t.report");
@@ -25,14 +25,14 @@ public sealed class ErrantTests(MysqldTemplate template)
         var read = log.Read(errant, TestNode.Within(10));
         Assert.Equal([(true, "X'78',X'',1"), (false, "X'79',X'',1")], read.Ends.Select(e => (e.Commit, e.Branch)));
         Assert.True(read.Data.IsEmpty);
-        await TakeInAsync(nodes[0], errant, read);
+        await AbsorbAsync(nodes[0], errant, read);
 
         // The leader ended z itself in the meantime: only the identifier is missing.
         await nodes[1].ClientDoesAsync("XA COMMIT 'z'");
         await nodes[0].ClientDoesAsync("XA COMMIT 'z'");
         var late = GtidSet.Of(follower.ServerUuid, 4);
-        await TakeInAsync(nodes[0], late, log.Read(late, TestNode.Within(10)));
-        Assert.True((await PassAsync(nodes[1], whatever: false)).OrThrow());
+        await AbsorbAsync(nodes[0], late, log.Read(late, TestNode.Within(10)));
+        Assert.True((await SkipAsync(nodes[1], force: false)).OrThrow());
 
         var all = (await nodes[0].StatusAsync()).Executed;
         Assert.True(all.Contains(errant.Union(late)));
@@ -49,7 +49,7 @@ public sealed class ErrantTests(MysqldTemplate template)
     [InlineData("FLUSH TABLES")]
     [InlineData("FLUSH STATUS")]
     [InlineData("FLUSH USER_RESOURCES")]
-    public async Task What_a_follower_flushed_changed_no_data(string statement)
+    public async Task A_FLUSH_on_a_follower_changes_no_data(string statement)
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var follower = nodes[0];
@@ -62,23 +62,23 @@ public sealed class ErrantTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task An_applier_does_not_pass_an_end_that_contradicts_the_one_here()
+    public async Task An_applier_does_not_skip_an_XA_outcome_that_contradicts_the_local_one()
     {
-        await using var nodes = await ThreeAsync();
+        await using var nodes = await StartThreeAsync();
         await PrepareAsync(nodes, "x");
         await nodes[1].ClientDoesAsync("XA ROLLBACK 'x'");
         await nodes[0].ClientDoesAsync("XA COMMIT 'x'");
         var stopped = await nodes[1].UntilAsync("the applier has stopped", s => s.Applier.State == ReplicationState.Off);
         Assert.Equal(1397, stopped.Applier.ErrorNumber);
-        Assert.False((await PassAsync(nodes[1], whatever: false)).OrThrow());
-        Assert.True((await PassAsync(nodes[1], whatever: true)).OrThrow());
+        Assert.False((await SkipAsync(nodes[1], force: false)).OrThrow());
+        Assert.True((await SkipAsync(nodes[1], force: true)).OrThrow());
         _ = await nodes[1].UntilAsync("all is applied", s => s.AllApplied && s.Applier.State == ReplicationState.On);
     }
 
     [Fact]
-    public async Task Behind_the_last_word_nothing_is_prepared_and_what_ends_holds_nobody_up()
+    public async Task After_the_final_set_XA_PREPARE_fails_and_XA_COMMIT_does_not_block_following()
     {
-        await using var nodes = await ThreeAsync();
+        await using var nodes = await StartThreeAsync();
         await PrepareAsync(nodes, "late");
         await using var within = await nodes[0].ClientAsync();
         await within.ExecuteAsync("XA START 'w'");
@@ -91,19 +91,19 @@ public sealed class ErrantTests(MysqldTemplate template)
         // No follower will acknowledge the next commit.
         _ = (await nodes[1].Server.PromiseAsync(TestNode.Within(10))).OrThrow();
         _ = (await nodes[2].Server.PromiseAsync(TestNode.Within(10))).OrThrow();
-        var told = nodes[0].ClientDoesAsync("XA COMMIT 'late'");
+        var commit = nodes[0].ClientDoesAsync("XA COMMIT 'late'");
         _ = await nodes[0].UntilAsync("it waits", s => s.SemiSync.WaitSessions > 0);
         await nodes[1].LeadAsync(acknowledgements: 1);
         var order = nodes[0].OrderTo(nodes[1]);
         _ = Assert.IsType<Outcome<Following>.Refused>(await nodes[0].Server.FollowAsync(order, TestNode.Within(10)));
         _ = (await nodes[0].Server.FollowAsync(order with { AfterFinalSet = true }, TestNode.Within(20))).OrThrow();
         _ = await nodes[0].UntilAsync("it is committed", s => s.Executed.Minus(final).Count > 0 && s.SemiSync.WaitSessions == 0);
-        _ = await Task.WhenAny(told);
-        Assert.True(told.IsCompleted);
+        _ = await Task.WhenAny(commit);
+        Assert.True(commit.IsCompleted);
     }
 
     [Fact]
-    public async Task What_was_written_by_hand_is_seen_to_have_changed_data()
+    public async Task Manual_writes_are_detected_as_data_changes()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         await node.LeadAsync(acknowledgements: 0);
@@ -116,7 +116,7 @@ public sealed class ErrantTests(MysqldTemplate template)
         Assert.Equal(GtidSet.Of(status.ServerUuid, 4), status.Executed.Minus(read.Data));
     }
 
-    private async Task<TestNodes> ThreeAsync()
+    private async Task<TestNodes> StartThreeAsync()
     {
         var nodes = await TestNodes.StartAsync(template, 3);
         await nodes[0].LeadAsync(acknowledgements: 1);
@@ -140,11 +140,11 @@ public sealed class ErrantTests(MysqldTemplate template)
         _ = await nodes[2].UntilAsync("all is applied", s => s.Executed.Contains(all));
     }
 
-    private static async Task TakeInAsync(TestNode leader, GtidSet errant, ErrantsRead read) => _ = (await leader.Server.TakeInAsync(
+    private static async Task AbsorbAsync(TestNode leader, GtidSet errant, ErrantsRead read) => _ = (await leader.Server.ImportAsync(
         [.. errant.Each().Select(t => new ErrantTransaction(
             $"{t.Source}:{t.Number}", read.Ends.FirstOrDefault(e => (e.Source, e.Number) == t)?.ToStatement()))],
         asLeader: true, TestNode.Within(10))).OrThrow();
 
-    private static Task<Outcome<bool>> PassAsync(TestNode node, bool whatever) => node.Server.PassKnownEndAsync(
-        branch => ErrantLog.EndOf(node.Options.DataDirectory, branch, CancellationToken.None), whatever, TestNode.Within(10));
+    private static Task<Outcome<bool>> SkipAsync(TestNode node, bool force) => node.Server.PassKnownEndAsync(
+        branch => ErrantLog.EndOf(node.Options.DataDirectory, branch, CancellationToken.None), force, TestNode.Within(10));
 }

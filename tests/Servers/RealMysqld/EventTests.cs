@@ -10,7 +10,7 @@ public sealed class EventTests(MysqldTemplate template)
     private const string States = "GROUP_CONCAT(EVENT_NAME, ' ', STATUS ORDER BY EVENT_NAME) FROM information_schema.EVENTS";
 
     [Fact]
-    public async Task Behind_a_change_of_leader_events_are_as_people_left_them()
+    public async Task After_a_leader_change_events_keep_their_enabled_state()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -42,7 +42,7 @@ public sealed class EventTests(MysqldTemplate template)
 
     /// <summary>MySQL reads an event's statement in the character set of the session that altered the event last.</summary>
     [Fact]
-    public async Task Behind_a_change_of_leader_events_keep_the_character_sets_of_their_makers()
+    public async Task After_a_leader_change_events_keep_their_character_sets()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);

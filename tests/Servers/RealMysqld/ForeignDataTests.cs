@@ -36,7 +36,7 @@ public sealed class ForeignDataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_keeps_data_from_being_taken_over_is_seen_without_touching_it()
+    public async Task Obstacles_to_adoption_are_detected_without_changing_the_data()
     {
         await PlainServer.MakeAsync(Data, _home, ["--log-bin=binlog"], kill: false, "CREATE DATABASE `old shop`",
             "CREATE TABLE `old shop`.orders (id INT PRIMARY KEY) ENGINE = MyISAM", "CREATE TABLE `old shop`.cart (id INT) ENGINE = MEMORY",
@@ -87,7 +87,7 @@ public sealed class ForeignDataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_only_a_server_sees_is_refused_too_and_the_accounts_of_the_data_stay_as_they_are()
+    public async Task Problems_that_only_a_server_can_detect_are_refused_and_existing_accounts_are_kept()
     {
         await PlainServer.MakeAsync(Data, _home, [], kill: false, "CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)",
             "CREATE USER app IDENTIFIED BY 'mine'", "CREATE USER reader IDENTIFIED BY 'r'", "GRANT SELECT ON *.* TO reader",
@@ -135,7 +135,7 @@ public sealed class ForeignDataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_will_not_work_as_it_did_is_named_with_a_remedy_before_anything_is_written()
+    public async Task Incompatibilities_are_reported_with_a_remedy_before_anything_is_written()
     {
         await PlainServer.MakeAsync(Data, _home, [], kill: false, "CREATE DATABASE shop_one", "CREATE USER fine IDENTIFIED BY 'secret'",
             "CREATE USER fine@localhost IDENTIFIED BY 'secret'", "CREATE USER web@localhost IDENTIFIED BY 'secret'",
@@ -176,7 +176,7 @@ public sealed class ForeignDataTests : IAsyncLifetime
         }
         finally
         {
-            mysqld.EndInOrder();
+            mysqld.ShutDown();
             Assert.Equal(0, (await mysqld.Exited).ExitCode);
         }
     }

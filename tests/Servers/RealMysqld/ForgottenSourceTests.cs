@@ -15,7 +15,7 @@ public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHel
     /// The previous leader dies after reporting its final set. The new leader's receiver tries to connect, and STOP REPLICA waits for it.
     /// </summary>
     [Fact]
-    public async Task A_source_that_is_gone_is_forgotten_in_no_time_that_a_commit_would_notice()
+    public async Task Forgetting_a_dead_source_does_not_noticeably_delay_commits()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (before, now) = (nodes[0], nodes[1]);

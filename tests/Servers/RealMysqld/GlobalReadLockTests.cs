@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class GlobalReadLockTests(MysqldTemplate template)
 {
     [Fact]
-    public async Task A_new_leader_is_not_locked_by_who_read_from_it()
+    public async Task Promotion_kills_a_reader_that_holds_a_global_read_lock()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         await node.LeadAsync(acknowledgements: 0);

@@ -38,7 +38,7 @@ internal sealed class HeldConnection : IDisposable
     }
 
     /// <summary>Closes the connection and drops all held packets. The next connection is forwarded normally.</summary>
-    public void Lose()
+    public void Drop()
     {
         _holds = false;
         _held.Clear();
@@ -71,8 +71,8 @@ internal sealed class HeldConnection : IDisposable
                 await source.ConnectAsync(_source);
                 follower.NoDelay = true;
                 _last = (follower, source);
-                _ = CarryAsync(source, follower, mayHold: false);
-                _ = CarryAsync(follower, source, mayHold: true);
+                _ = ForwardAsync(source, follower, mayHold: false);
+                _ = ForwardAsync(follower, source, mayHold: true);
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
@@ -81,7 +81,7 @@ internal sealed class HeldConnection : IDisposable
         }
     }
 
-    private async Task CarryAsync(TcpClient from, TcpClient to, bool mayHold)
+    private async Task ForwardAsync(TcpClient from, TcpClient to, bool mayHold)
     {
         var buffer = new byte[65536];
         try

@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class LogPurgeTests(MysqldTemplate template)
 {
     [Fact]
-    public async Task Logs_go_up_to_the_first_that_holds_something_that_others_lack()
+    public async Task Purging_stops_at_the_first_log_that_another_node_needs()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -27,11 +27,11 @@ public sealed class LogPurgeTests(MysqldTemplate template)
             _ = (await node.Server.RotateLogsAsync(TestNode.Within(10))).OrThrow();
             await WriteAsync(leader, follower, 3);
 
-            var logs = BinlogRoom.Read(node.Options.DataDirectory);
+            var logs = BinlogSizes.Read(node.Options.DataDirectory);
             var first = logs.FirstToKeep(had);
             Assert.Equal(logs.Logs[^2].Path, first);
             _ = (await node.Server.PurgeLogsAsync(Path.GetFileName(first!), TestNode.Within(10))).OrThrow();
-            var left = BinlogRoom.Read(node.Options.DataDirectory);
+            var left = BinlogSizes.Read(node.Options.DataDirectory);
             Assert.Equal([first, logs.Logs[^1].Path], left.Logs.Select(l => l.Path));
             Assert.True(left.Bytes < logs.Bytes);
             Assert.Null(left.FirstToKeep(had));
@@ -44,7 +44,7 @@ public sealed class LogPurgeTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task Logs_of_a_killed_server_go_as_far_as_allowed_and_its_start_completes_an_interrupted_purge()
+    public async Task Logs_of_a_killed_server_are_purged_as_far_as_allowed_and_its_start_completes_an_interrupted_purge()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         var data = node.Options.DataDirectory;
@@ -62,7 +62,7 @@ public sealed class LogPurgeTests(MysqldTemplate template)
         var all = (await node.StatusAsync()).Executed;
         Assert.Equal(SupervisionError.DataInUse, Assert.Throws<SupervisionException>(() => BinlogPurge.Run(data, all)).Error);
         await node.KillAsync();
-        var logs = BinlogRoom.Read(data).Logs;
+        var logs = BinlogSizes.Read(data).Logs;
         Assert.Equal(logs.SkipLast(3).Sum(l => l.Bytes), BinlogPurge.Run(data, before[0]));
         Assert.Equal(before[2], BinlogPurge.Committed(data));
 
@@ -73,7 +73,7 @@ public sealed class LogPurgeTests(MysqldTemplate template)
         File.Copy(logs[^1].Path, unlisted);
         _ = BinlogPurge.Run(data, all);
         File.Delete(unlisted);
-        Assert.Equal(logs[^1].Path, Assert.Single(BinlogRoom.Read(data).Logs).Path);
+        Assert.Equal(logs[^1].Path, Assert.Single(BinlogSizes.Read(data).Logs).Path);
 
         await File.WriteAllLinesAsync(index, listed); // as after a crash between the files and the index
         Assert.Equal(all, BinlogHeld.Read(data).Transactions);
@@ -88,7 +88,7 @@ public sealed class LogPurgeTests(MysqldTemplate template)
 
     /// <summary>Uses a timeout of 100 ms instead of 49 days. A forward jump of the clock can also trigger the timeout.</summary>
     [Fact]
-    public async Task Semi_sync_that_timed_out_is_seen_and_switched_on_again()
+    public async Task A_semi_sync_timeout_is_detected_and_semi_sync_is_enabled_again()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -108,7 +108,7 @@ public sealed class LogPurgeTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task An_error_log_that_is_long_is_moved_away_and_a_new_one_begun()
+    public async Task A_long_error_log_is_rotated()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var (server, path) = (nodes[0].Server, nodes[0].Options.ErrorLog);
@@ -126,7 +126,7 @@ public sealed class LogPurgeTests(MysqldTemplate template)
 
     /// <summary>A follower that wrote a transaction of its own would differ from the leader.</summary>
     [Fact]
-    public async Task What_is_done_to_the_files_of_a_server_is_not_written_to_its_binary_log()
+    public async Task File_maintenance_is_not_written_to_the_binary_log()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         var before = (await node.StatusAsync()).Executed;

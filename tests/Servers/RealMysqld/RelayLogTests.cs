@@ -13,7 +13,7 @@ public sealed class RelayLogTests(MysqldTemplate template)
     /// row.
     /// </summary>
     [Fact]
-    public async Task A_follower_that_was_started_anew_keeps_what_it_received_when_it_moves()
+    public async Task A_restarted_follower_keeps_its_relay_log_when_it_changes_source()
     {
         await using var nodes = await TestNodes.StartAsync(template, 3);
         var (first, second, follower) = (nodes[0], nodes[1], nodes[2]);
@@ -42,7 +42,7 @@ public sealed class RelayLogTests(MysqldTemplate template)
     /// Covers a last file damaged by a power cut, and a missing earlier file, without which mysqld starts neither thread.
     /// </summary>
     [Fact]
-    public async Task A_relay_log_that_cannot_be_read_is_seen_and_dropped_and_its_content_fetched_again()
+    public async Task An_unreadable_relay_log_is_detected_dropped_and_fetched_again()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);

@@ -37,7 +37,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
 
     /// <summary>By default a receiver drops events with its own server_id, so the server would never get them back.</summary>
     [Fact]
-    public async Task A_server_whose_data_was_lost_takes_what_it_once_wrote_itself()
+    public async Task A_server_that_lost_its_data_receives_its_own_earlier_transactions()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (first, second) = (nodes[0], nodes[1]);
@@ -64,7 +64,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task A_promise_names_all_that_is_held_and_nothing_is_received_after_it()
+    public async Task A_promise_lists_all_held_transactions_and_stops_the_receiver()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -114,7 +114,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task What_a_restarted_server_promises_it_applies()
+    public async Task A_restarted_server_applies_everything_that_it_promises()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (leader, follower) = (nodes[0], nodes[1]);
@@ -129,7 +129,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task A_server_stays_closed_until_its_agent_has_kept_that_it_may_open_it()
+    public async Task A_server_stays_closed_until_its_agent_has_persisted_the_promotion()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         var kept = new TaskCompletionSource();
@@ -200,7 +200,7 @@ public sealed class ReplicationTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task Sessions_that_begin_read_only_by_default_hold_no_marker_up()
+    public async Task A_read_only_session_default_does_not_block_markers()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         await node.AgentDoesAsync("SET GLOBAL transaction_read_only = ON");

@@ -74,7 +74,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     [Fact]
-    public async Task What_the_next_epoch_has_stays_and_only_what_follows_is_cut()
+    public async Task Only_transactions_that_the_next_epoch_lacks_are_cut()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
         var keep = await WaitingAsync(
@@ -91,7 +91,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     [Fact]
-    public async Task Where_the_next_epoch_has_all_nothing_is_changed()
+    public async Task Nothing_is_changed_if_the_next_epoch_has_all_transactions()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
         var keep = await WaitingAsync(leader, ["INSERT INTO t.a VALUES (1)"]);
@@ -139,7 +139,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     [Fact]
-    public async Task A_torn_end_is_cut_with_the_rest_and_left_to_mysqld_where_it_is_all()
+    public async Task A_torn_end_is_cut_with_the_tail_or_left_to_mysqld_if_there_is_nothing_else_to_cut()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
         var keep = await WaitingAsync(leader, ["INSERT INTO t.a VALUES (1)"], ["INSERT INTO t.a VALUES (2)"]);
@@ -175,7 +175,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     [InlineData("an XA transaction", "XA START 'x'", "INSERT INTO t.a VALUES (5)", "XA END 'x'", "XA PREPARE 'x'")]
     [InlineData("InnoDB cannot roll back", "ANALYZE TABLE t.a")]
     [InlineData("compressed", "SET SESSION binlog_transaction_compression = ON", "INSERT INTO t.a VALUES (5)")]
-    public async Task What_the_engine_may_not_undo_is_not_cut(string why, params string[] statements)
+    public async Task Transactions_that_the_engine_may_not_undo_are_not_cut(string why, params string[] statements)
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
         var keep = await WaitingAsync(leader, statements);
@@ -200,13 +200,13 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
             await RefusedAsync(leader, uuid, keep), StringComparison.Ordinal);
 
         await leader.StartAgainAsync();
-        leader.Mysqld.EndInOrder();
+        leader.Mysqld.ShutDown();
         _ = await leader.Mysqld.Exited.WaitAsync(TestNode.Within(20));
         Assert.Contains("closed cleanly", await RefusedAsync(leader, uuid, keep), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Data_that_is_not_what_the_order_says_is_not_cut()
+    public async Task Data_that_does_not_match_the_rewind_order_is_not_cut()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
         var keep = await WaitingAsync(leader, ["INSERT INTO t.a VALUES (1)"], ["INSERT INTO t.a VALUES (2)"]);
@@ -248,7 +248,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_the_engine_had_committed_is_told_after_the_start(bool flushed)
+    public async Task A_commit_that_survives_the_cut_is_reported_after_the_start(bool flushed)
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
         var before = await leader.StatusAsync();
@@ -261,11 +261,11 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
         await leader.KillAsync();
         var cut = Assert.IsType<RewindOutcome.Cut>(await RewindAsync(leader, before.ServerUuid, before.Executed));
         await leader.StartAgainAsync();
-        var told = (await leader.StatusAsync()).Executed.Contains(cut.Transactions);
+        var reported = (await leader.StatusAsync()).Executed.Contains(cut.Transactions);
         await leader.LeadAsync(acknowledgements: 0);
-        Assert.Equal(told ? "1" : "0", await leader.ClientReadsAsync("COUNT(*) FROM t.a"));
-        Assert.True(told || !flushed);
-        output.WriteLine(told ? "kept and reported" : "undone");
+        Assert.Equal(reported ? "1" : "0", await leader.ClientReadsAsync("COUNT(*) FROM t.a"));
+        Assert.True(reported || !flushed);
+        output.WriteLine(reported ? "kept and reported" : "undone");
     }
 
     /// <summary>

@@ -117,7 +117,7 @@ public sealed class RightsTests(MysqldTemplate template)
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task An_account_does_what_its_tool_needs_and_nothing_to_the_cluster(string kind, string[] sends)
+    public async Task An_account_can_do_what_its_tool_needs_and_cannot_affect_the_cluster(string kind, string[] sends)
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -151,7 +151,7 @@ public sealed class RightsTests(MysqldTemplate template)
 
     /// <summary>Statements that people and their tools send, and the remedies of docs/accounts.md.</summary>
     [Fact]
-    public async Task What_the_applications_account_is_refused_is_documented_with_a_remedy_that_works()
+    public async Task Statements_denied_to_the_application_account_are_documented_with_a_working_remedy()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -182,7 +182,7 @@ public sealed class RightsTests(MysqldTemplate template)
 
     /// <summary>The commands that docs/operations.md gives.</summary>
     [Fact]
-    public async Task A_dump_by_the_account_for_backups_is_whole_and_is_loaded_by_the_applications()
+    public async Task A_dump_by_the_backup_account_is_complete_and_the_application_account_can_load_it()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var leader = nodes[0];
@@ -247,7 +247,7 @@ public sealed class RightsTests(MysqldTemplate template)
         }
 
         var schema = UserRules.WithSchema.Contains(kind) ? "monitoring" : null;
-        var answer = (await leader.Server.SeeToAsync(new AddUserRequest(0, @"to'ol \ ü", kind, schema), TestNode.Order("tool's"),
+        var answer = (await leader.Server.HandleAsync(new AddUserRequest(0, @"to'ol \ ü", kind, schema), TestNode.Order("tool's"),
             TestNode.Within(10))).OrThrow();
         Assert.Equal((OperatorOutcome.Done, @"to'ol \ ü", "tool's"), (answer.Outcome, answer.User, answer.Password));
         return (answer.User!, answer.Password!);

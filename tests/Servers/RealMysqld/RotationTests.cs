@@ -16,22 +16,22 @@ public sealed class RotationTests(MysqldTemplate template)
         var (leader, follower) = (nodes[0], nodes[1]);
         await leader.LeadAsync(acknowledgements: 0);
         await leader.ClientDoesAsync("CREATE DATABASE t", "CREATE TABLE t.a (id INT PRIMARY KEY, body TEXT)");
-        using var way = new HeldConnection(leader.Options.Host, leader.Options.Port);
-        var order = follower.OrderTo(leader) with { Host = "127.0.0.1", Port = way.Port };
+        using var proxy = new HeldConnection(leader.Options.Host, leader.Options.Port);
+        var order = follower.OrderTo(leader) with { Host = "127.0.0.1", Port = proxy.Port };
         _ = (await follower.Server.FollowAsync(order, TestNode.Within(15))).OrThrow();
         _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(20))).OrThrow();
         await leader.ClientDoesAsync("INSERT INTO t.a VALUES (0, 'acknowledged')");
         await leader.AgentDoesAsync("SET GLOBAL max_binlog_size = 4096");
 
         // The first commit fills the file and is acknowledged. The second acknowledgement is lost with the connection.
-        way.Hold();
+        proxy.Hold();
         var first = leader.ClientDoesAsync("INSERT INTO t.a VALUES (1, REPEAT('x', 10000))");
-        await Eventually.HoldsAsync("the first one is acknowledged", () => way.Held == 1);
+        await Eventually.HoldsAsync("the first one is acknowledged", () => proxy.Held == 1);
         var second = leader.ClientDoesAsync("INSERT INTO t.a VALUES (2, 'lost')");
-        await Eventually.HoldsAsync("the second one is acknowledged", () => way.Held == 2);
-        await way.PassOneAsync();
+        await Eventually.HoldsAsync("the second one is acknowledged", () => proxy.Held == 2);
+        await proxy.PassOneAsync();
         _ = await leader.UntilAsync("only the second one waits", s => s.UnderWay.Count == 1);
-        way.Lose();
+        proxy.Drop();
 
         _ = await leader.UntilAsync("the follower is back", s => s.SemiSync.SourceClients == 1);
         _ = Assert.IsType<Outcome<MarkerCommitted>.Unknown>(await leader.Server.MarkerAsync(4, TestNode.Within(2)));

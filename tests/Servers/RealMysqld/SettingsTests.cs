@@ -25,25 +25,25 @@ public sealed class SettingsTests(MysqldTemplate template)
     [InlineData("nonsense", "1", "knows no such variable")]
     [InlineData("max_conn", "1", "knows no such variable")] // a prefix of a name is not accepted
     [InlineData("timestamp", "1", "SESSION variable")]
-    public async Task A_running_server_says_whether_it_would_take_a_value_and_changes_nothing(string name, string value, string? why)
+    public async Task A_running_server_validates_a_value_without_applying_it(string name, string value, string? why)
     {
         await using var node = await TestNode.StartAsync(template, 1);
-        await using var looking = MysqlDriver.Local(
+        await using var agent = MysqlDriver.Local(
             node.Options.Socket, MysqldTemplate.Accounts.Agent.User, MysqldTemplate.Accounts.Agent.Password);
-        await MysqlDriver.OpenAsync(looking);
-        async Task<string> AllAsync() => string.Join('\n', (await looking.QueryAsync(
+        await MysqlDriver.OpenAsync(agent);
+        async Task<string> AllAsync() => string.Join('\n', (await agent.QueryAsync(
             "SELECT CONCAT(VARIABLE_NAME, '=', VARIABLE_VALUE) AS one FROM performance_schema.global_variables WHERE VARIABLE_NAME NOT IN"
             + " ('gtid_executed', 'innodb_thread_sleep_delay') ORDER BY 1")).Select(r => r.Text("one")));
         var before = await AllAsync();
-        var said = (await node.Server.CheckSettingsAsync(new Dictionary<string, string> { [name] = value }, TestNode.Within(10))).OrThrow();
-        Assert.Equal(why is not null, said.NotTaken.ContainsKey(name));
-        Assert.Contains(why ?? "", said.NotTaken.GetValueOrDefault(name, ""), StringComparison.Ordinal);
-        Assert.Empty(said.AtStartOnly);
+        var check = (await node.Server.CheckSettingsAsync(new Dictionary<string, string> { [name] = value }, TestNode.Within(10))).OrThrow();
+        Assert.Equal(why is not null, check.NotTaken.ContainsKey(name));
+        Assert.Contains(why ?? "", check.NotTaken.GetValueOrDefault(name, ""), StringComparison.Ordinal);
+        Assert.Empty(check.AtStartOnly);
         Assert.Equal(before, await AllAsync());
     }
 
     [Fact]
-    public async Task What_can_be_set_live_is_and_the_rest_is_named()
+    public async Task Dynamic_settings_are_applied_and_the_rest_are_reported()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         var builtIn = (await ReadAsync(node)).Split(' ')[^1]; // depends on the build of mysqld
@@ -83,18 +83,18 @@ public sealed class SettingsTests(MysqldTemplate template)
     [InlineData("performance_schema", "maybe", "'maybe' was not recognized")]
     [InlineData("innodb_buffer_pool_size", "2X", "'2X'")]
     [InlineData("thread_handling", "foo", "'foo'")]
-    public async Task What_is_taken_at_the_start_only_is_judged_by_the_program(string name, string value, string? why)
+    public async Task Start_only_settings_are_validated_by_the_mysqld_binary(string name, string value, string? why)
     {
         var options = template.NodeOptions(1);
-        var said = await SettingsCheck.RunAsync(options, new Dictionary<string, string> { [name] = value }, TestNode.Within(10));
-        Assert.Equal(why is null, said.IsEmpty);
-        Assert.Contains(why ?? "", string.Join('\n', said), StringComparison.Ordinal);
-        Assert.All(said, s => Assert.StartsWith(name + ": ", s, StringComparison.Ordinal));
+        var check = await SettingsCheck.RunAsync(options, new Dictionary<string, string> { [name] = value }, TestNode.Within(10));
+        Assert.Equal(why is null, check.IsEmpty);
+        Assert.Contains(why ?? "", string.Join('\n', check), StringComparison.Ordinal);
+        Assert.All(check, s => Assert.StartsWith(name + ": ", s, StringComparison.Ordinal));
         Assert.Empty(Directory.EnumerateFiles(options.RunDirectory, "check-*"));
     }
 
     [Fact]
-    public async Task A_mysqld_with_a_setting_that_it_does_not_start_with_says_so()
+    public async Task A_start_that_fails_on_a_setting_reports_the_value()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         await node.KillAsync();

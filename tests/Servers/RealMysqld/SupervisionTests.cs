@@ -26,7 +26,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task A_mysqld_is_adopted_by_the_next_agent_and_its_end_is_seen_at_once()
+    public async Task A_mysqld_is_adopted_by_the_next_agent_and_its_exit_is_detected_at_once()
     {
         await using var node = await TestNode.StartAsync(template, 1);
         var adopted = MysqldProcess.TryAdopt(node.Options);
@@ -56,14 +56,14 @@ public sealed class SupervisionTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task Its_temporary_files_are_beside_its_data_and_what_a_killed_server_left_is_removed()
+    public async Task Temporary_files_are_beside_the_data_and_are_removed_after_a_kill()
     {
         await using var node = await TestNode.StartAsync(template, 1);
-        await using (var looking = MysqlDriver.Local(
+        await using (var agent = MysqlDriver.Local(
             node.Options.Socket, MysqldTemplate.Accounts.Agent.User, MysqldTemplate.Accounts.Agent.Password))
         {
-            await MysqlDriver.OpenAsync(looking);
-            var place = (await looking.RowAsync("SELECT @@tmpdir AS value")).Text("value");
+            await MysqlDriver.OpenAsync(agent);
+            var place = (await agent.RowAsync("SELECT @@tmpdir AS value")).Text("value");
             Assert.Equal(node.Options.TemporaryDirectory, Path.TrimEndingDirectorySeparator(place));
         }
 
@@ -76,7 +76,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task A_process_that_got_the_number_of_a_dead_mysqld_is_not_adopted()
+    public async Task A_process_that_reuses_the_pid_of_a_dead_mysqld_is_not_adopted()
     {
         var options = template.NodeOptions(1);
         _ = Directory.CreateDirectory(options.RunDirectory);
@@ -115,7 +115,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task Foreign_data_is_left_alone_and_a_half_made_directory_is_made_again()
+    public async Task Foreign_data_is_left_alone_and_a_half_initialised_directory_is_recreated()
     {
         var options = template.NodeOptions(5);
         _ = Directory.CreateDirectory(options.DataDirectory);
@@ -164,7 +164,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task The_binary_is_known_by_its_version()
+    public async Task The_version_of_the_binary_is_detected()
     {
         var binary = await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(10));
         Assert.True(binary.Version >= MysqldBinary.Oldest);

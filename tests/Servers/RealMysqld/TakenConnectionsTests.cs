@@ -24,7 +24,7 @@ public sealed class TakenConnectionsTests(MysqldTemplate template)
         var readers = new List<DbConnection>();
         try
         {
-            while (await ConnectedAsync(leader) is { } reader)
+            while (await TryConnectAsync(leader) is { } reader)
             {
                 readers.Add(reader);
             }
@@ -43,7 +43,7 @@ public sealed class TakenConnectionsTests(MysqldTemplate template)
         }
     }
 
-    private static async Task<DbConnection?> ConnectedAsync(TestNode node)
+    private static async Task<DbConnection?> TryConnectAsync(TestNode node)
     {
         try
         {

@@ -33,18 +33,18 @@ public sealed class WaitingClientTests(MysqldTemplate template)
 
     /// <summary>No follower can log in to acknowledge the statement, so the agent has to detect this state.</summary>
     [Fact]
-    public async Task An_account_statement_that_waits_keeps_everybody_from_logging_in_and_a_look_tells()
+    public async Task A_waiting_account_statement_blocks_all_logins_and_a_probe_detects_it()
     {
         await using var leader = await TestNode.StartAsync(template, 1);
         await leader.LeadAsync(acknowledgements: 1);
         await using var client = await leader.ClientAsync();
         var commit = client.ExecuteAsync("CREATE USER later IDENTIFIED BY 'later'");
-        await TellsOrWaitsAsync(leader);
+        await UntilLoginsBlockAsync(leader);
         await using var next = MysqlDriver.Remote(leader.Options.Host, leader.Options.Port, "app", "app's");
         _ = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => MysqlDriver.OpenAsync(next).WaitAsync(TestNode.Within(1)));
         await using var nextAgent = new LocalServer(TestNode.Access(leader.Options));
         Assert.IsNotType<ProbeOutcome.Answered>(await nextAgent.ProbeAsync(TestNode.Within(1)));
-        Assert.True(await Greeting.ComesAsync(leader.Options.Socket, TimeSpan.FromSeconds(10), CancellationToken.None));
+        Assert.True(await Greeting.WaitAsync(leader.Options.Socket, TimeSpan.FromSeconds(10), CancellationToken.None));
         Assert.False(commit.IsCompleted);
         await leader.KillAsync();
         _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(10)));
@@ -68,7 +68,7 @@ public sealed class WaitingClientTests(MysqldTemplate template)
         await using var leader = await TestNode.StartAsync(template, 1);
         var commit = await LeaveOneCommitWaitingAsync(leader);
         Assert.False(commit.IsCompleted);
-        leader.Mysqld.EndInOrder();
+        leader.Mysqld.ShutDown();
         Assert.Null(await Record.ExceptionAsync(() => commit.WaitAsync(TestNode.Within(60))));
     }
 
@@ -155,7 +155,7 @@ public sealed class WaitingClientTests(MysqldTemplate template)
     /// <summary>
     /// Waits until a probe reports blocked logins, or blocks on the same lock because the server has to reload the agent's privileges.
     /// </summary>
-    private static async Task TellsOrWaitsAsync(TestNode leader)
+    private static async Task UntilLoginsBlockAsync(TestNode leader)
     {
         var deadline = TestNode.Within(10);
         while (await leader.Server.ProbeAsync(TestNode.Within(1)) is ProbeOutcome.Answered { Status.LoginsWait: false })

@@ -12,7 +12,7 @@ public sealed class WithoutPerformanceSchemaTests(MysqldTemplate template)
     [Theory]
     [InlineData("performance_schema")]
     [InlineData("performance_schema_consumer_events_transactions_current")]
-    public async Task A_demoted_leader_prepares_no_transaction_and_its_followers_receive_on(string off)
+    public async Task A_demoted_leader_prepares_no_transaction_and_its_followers_keep_receiving(string off)
     {
         await using var nodes = await StartAsync(off);
         var (leader, follower) = (nodes[0], nodes[1]);

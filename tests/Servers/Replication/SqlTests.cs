@@ -9,7 +9,7 @@ public sealed class SqlTests
     [InlineData("it's", @"'it\'s'")]
     [InlineData(@"a\' OR 1", @"'a\\\' OR 1'")]
     [InlineData("two\nlines", @"'two\nlines'")]
-    public void A_literal_cannot_be_left_from_within(string text, string literal) => Assert.Equal(literal, Sql.Quoted(text));
+    public void Quoting_escapes_special_characters(string text, string literal) => Assert.Equal(literal, Sql.Quoted(text));
 
     [Theory]
     [InlineData("500", "500")]
@@ -21,7 +21,7 @@ public sealed class SqlTests
     [InlineData("ON", "'ON'")]
     [InlineData("1; DROP", "'1; DROP'")]
     [InlineData("", "''")]
-    public void A_settings_value_is_a_number_where_it_looks_like_one(string value, string literal) =>
+    public void A_numeric_setting_value_is_not_quoted(string value, string literal) =>
         Assert.Equal(literal, MySqlHa.Replication.Settings.Literal(value));
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class BinlogArchiveTests
     /// Three days of logs are hundreds of gigabytes. The first log here would be archived if more than its header were read.
     /// </summary>
     [Fact]
-    public async Task Only_logs_whose_heads_leave_it_open_are_read_whole()
+    public async Task Logs_are_read_in_full_only_if_their_headers_do_not_rule_them_out()
     {
         using var home = new TemporaryDirectory();
         var data = Directory.CreateDirectory(Path.Combine(home.Path, "data")).FullName;

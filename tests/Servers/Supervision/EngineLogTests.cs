@@ -11,7 +11,7 @@ public sealed class EngineLogTests
     [InlineData("create table if not exists `it``s` (i int) engine memory", "shop.it`s", "memory")]
     [InlineData("/* a tool */ CREATE TABLE `other`.`t` (\n  `engine` int COMMENT 'ENGINE=CSV') ENGINE=Aria", "other.t", "Aria")]
     [InlineData("ALTER TABLE a ENGINE = ARCHIVE", "shop.a", "ARCHIVE")]
-    public void Another_engine_is_seen(string statement, string table, string engine) =>
+    public void Another_engine_is_detected(string statement, string table, string engine) =>
         Assert.Equal(new ReplacedEngine(table, engine), EngineLog.In("shop", statement));
 
     [Theory]
@@ -20,5 +20,5 @@ public sealed class EngineLogTests
     [InlineData("CREATE TABLE a (engine int)")]
     [InlineData("CREATE TEMPORARY TABLE a (i int) ENGINE=MEMORY")]
     [InlineData("DROP TABLE a /* ENGINE=MyISAM */")]
-    public void InnoDB_and_other_statements_are_not(string statement) => Assert.Null(EngineLog.In("shop", statement));
+    public void InnoDB_and_other_statements_are_ignored(string statement) => Assert.Null(EngineLog.In("shop", statement));
 }

@@ -9,16 +9,16 @@ public sealed class MysqldBinaryTests
     [InlineData("/usr/sbin/mysqld  Ver 9.7.4-2 for Linux on x86_64 ((Debian))", "9.7.4")]
     [InlineData("mysqld  Ver 8.4.0 for Linux on x86_64 (MySQL Community Server - GPL)", "8.4.0")]
     [InlineData("mysqld  Ver 26.7.0 for Linux on aarch64 (MySQL Community Server - GPL)", "26.7.0")]
-    public void A_MySQL_from_8_4_on_is_accepted(string text, string version) =>
-        Assert.Equal(Version.Parse(version), MysqldBinary.Judge("mysqld", text).Version);
+    public void MySQL_8_4_or_later_is_accepted(string text, string version) =>
+        Assert.Equal(Version.Parse(version), MysqldBinary.Parse("mysqld", text).Version);
 
     [Theory]
     [InlineData("mysqld  Ver 8.0.36-0ubuntu0 for Linux on x86_64 ((Ubuntu))", "too old")]
     [InlineData("mariadbd  Ver 11.8.2-MariaDB-1 for debian-linux-gnu on x86_64 (Debian)", "MariaDB")]
     [InlineData("Hello", "does not identify itself")]
-    public void Anything_else_is_refused_with_the_reason(string text, string reason)
+    public void Other_programs_are_refused_with_the_reason(string text, string reason)
     {
-        var refused = Assert.Throws<SupervisionException>(() => MysqldBinary.Judge("mysqld", text));
+        var refused = Assert.Throws<SupervisionException>(() => MysqldBinary.Parse("mysqld", text));
         Assert.Equal(SupervisionError.WrongBinary, refused.Error);
         Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
     }

@@ -20,7 +20,7 @@ public sealed class MysqldSettingsTests
     [InlineData("datadir")]
     [InlineData("replica_net_timeout")]
     [InlineData("binlog-error-action")]
-    public void A_setting_that_safety_rests_on_is_refused_by_whatever_spelling(string key)
+    public void A_safety_critical_setting_is_refused_in_any_spelling(string key)
     {
         var refused = Assert.Throws<SupervisionException>(() => MysqldSettings.Check(new Dictionary<string, string> { [key] = "OFF" }));
         Assert.Equal(SupervisionError.WrongOptions, refused.Error);
@@ -30,11 +30,11 @@ public sealed class MysqldSettingsTests
     [Theory]
     [InlineData("max_connections\nsuper_read_only", "1")]
     [InlineData("max_connections", "1\nsuper_read_only=OFF")]
-    public void A_line_cannot_be_smuggled_in(string key, string value) =>
+    public void A_line_break_in_a_key_or_value_is_refused(string key, string value) =>
         Assert.Throws<SupervisionException>(() => MysqldSettings.Check(new Dictionary<string, string> { [key] = value }));
 
     [Fact]
-    public void An_allowed_setting_replaces_the_modest_default()
+    public void An_allowed_setting_replaces_the_default()
     {
         var text = MysqldSettings.Render(Options(("innodb-buffer-pool-size", "8G"), ("max_connections", "1000")));
         Assert.Contains("innodb-buffer-pool-size = \"8G\"\n", text, StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public sealed class MysqldSettingsTests
 
     /// <summary>Binary-only packages do not create the compiled-in folder, and mysqld does not start without it.</summary>
     [Fact]
-    public void No_run_of_the_program_needs_a_folder_of_the_system()
+    public void No_mysqld_configuration_depends_on_a_system_folder()
     {
         var options = Options();
         string[] runs =
@@ -59,7 +59,7 @@ public sealed class MysqldSettingsTests
     }
 
     [Fact]
-    public void A_socket_path_that_the_kernel_cannot_take_is_refused()
+    public void A_socket_path_above_the_kernel_limit_is_refused()
     {
         var refused = Assert.Throws<SupervisionException>(() => (Options() with { RunDirectory = "/" + new string('x', 120) }).Validated());
         Assert.Contains("106", refused.Message, StringComparison.Ordinal);

@@ -10,17 +10,17 @@ public sealed class OpenFilesTests
     [InlineData("max_connections", "2000", 1024, 214, 2000)]
     [InlineData("max-connections", "2000", 2000, 1190, 2000)]
     [InlineData("max_connections", "9000", 500, 1, 9000)]
-    public void A_mysqld_that_may_open_too_few_files_takes_fewer_clients(string? key, string? value, int files, int clients, int wanted)
+    public void A_low_open_file_limit_reduces_the_number_of_clients(string? key, string? value, int files, int clients, int wanted)
     {
         var settings = key is null ? [] : new Dictionary<string, string> { [key] = value! };
         Assert.Equal(new FewFiles(clients, wanted, files, wanted + 810), OpenFiles.TooFewFor(settings, files));
     }
 
     [Fact]
-    public void Enough_files_are_no_news() => Assert.Null(OpenFiles.TooFewFor(new Dictionary<string, string>(), 1110));
+    public void A_sufficient_limit_is_not_reported() => Assert.Null(OpenFiles.TooFewFor(new Dictionary<string, string>(), 1110));
 
     [Fact]
-    public void The_limit_is_as_high_as_this_process_may_have_it()
+    public void The_soft_limit_is_raised_as_far_as_allowed()
     {
         var files = OpenFiles.Raise();
         var words = File.ReadLines("/proc/self/limits").Single(l => l.StartsWith("Max open files", StringComparison.Ordinal))

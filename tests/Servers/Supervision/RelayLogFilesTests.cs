@@ -21,7 +21,7 @@ public sealed class RelayLogFilesTests : IDisposable
         Index(1);
         using var ends = new CancellationTokenSource();
         var times = 0;
-        var looks = Task.Run(() =>
+        var checks = Task.Run(() =>
         {
             var problem = default(string);
             while (problem is null && !ends.IsCancellationRequested)
@@ -34,7 +34,7 @@ public sealed class RelayLogFilesTests : IDisposable
         });
         // On a busy machine, the checks may start late.
         var oldest = 1;
-        for (; (oldest <= 5_000 || Volatile.Read(ref times) <= 10) && !looks.IsCompleted; oldest++)
+        for (; (oldest <= 5_000 || Volatile.Read(ref times) <= 10) && !checks.IsCompleted; oldest++)
         {
             Create(oldest + 3);
             Index(oldest + 1);
@@ -42,7 +42,7 @@ public sealed class RelayLogFilesTests : IDisposable
         }
 
         await ends.CancelAsync();
-        Assert.Null(await looks);
+        Assert.Null(await checks);
 
         File.Delete(PathOf(oldest + 1));
         Assert.Equal($"relay.{oldest + 1:D6} is missing", RelayLogFiles.Problem(_directory));

@@ -30,7 +30,7 @@ public sealed class SchemaFoldersTests : IDisposable
     }
 
     [Fact]
-    public void A_server_that_tells_of_no_schema_of_its_own_loses_none()
+    public void Nothing_is_removed_if_the_server_lists_no_schemas()
     {
         _ = Directory.CreateDirectory(Path.Combine(_data, "late"));
         Assert.Empty(SchemaFolders.RemoveUnowned(_data, [], []));

@@ -17,7 +17,7 @@ public sealed class ServerDefaultsTests : IDisposable
 
     /// <summary>The table in docs/mysqld-settings.md must match the computed defaults.</summary>
     [Fact]
-    public void The_documented_table_is_what_machines_get()
+    public void The_documented_table_matches_the_defaults()
     {
         var rows = Repository.Lines("docs/mysqld-settings.md").Where(line => line.Split(" GiB |").Length > 1)
             .Select(line => line.Trim('|', ' ').Split('|').Select(cell => cell.Trim()).ToArray()).ToList();
@@ -40,7 +40,7 @@ public sealed class ServerDefaultsTests : IDisposable
     }
 
     [Fact]
-    public void What_people_set_counts_before_what_fits_the_machine()
+    public void User_settings_override_the_machine_defaults()
     {
         var options = Options() with
         {
@@ -58,7 +58,7 @@ public sealed class ServerDefaultsTests : IDisposable
     [InlineData("0::/system.slice/mysqlha.service\n", "sys/fs/cgroup/system.slice/memory.max", "max\n", 16)]
     [InlineData("9:memory:/docker/ab\n2:cpu:/\n", "sys/fs/cgroup/memory/docker/ab/memory.limit_in_bytes", "3221225472\n", 3)]
     [InlineData("9:memory:/\n", "sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n", 16)]
-    public void The_narrowest_limit_counts(string groups, string file, string limit, long gibs)
+    public void The_lowest_memory_limit_applies(string groups, string file, string limit, long gibs)
     {
         Write("proc/meminfo", "MemTotal:       16777216 kB\nMemFree:  1 kB\n");
         Write("proc/self/cgroup", groups);
@@ -70,7 +70,7 @@ public sealed class ServerDefaultsTests : IDisposable
     [InlineData("0::/a\n", "a/memory.max", "max", "anon 1073741824\n", 8)]
     [InlineData("0::/a/b\n", "a/memory.max", "3221225472", "anon 1073741824\nfile 2147483648\nanon_thp 5\n", 2)]
     [InlineData("9:memory:/a\n", "memory/a/memory.limit_in_bytes", "3221225472", "rss 5\ntotal_rss 2147483648\n", 1)]
-    public void What_is_available_is_what_machine_and_groups_have_left(string groups, string file, string limit, string used, long gibs)
+    public void Available_memory_is_limited_by_machine_and_cgroups(string groups, string file, string limit, string used, long gibs)
     {
         Assert.Null(MachineMemory.Available(_root));
         Write("proc/meminfo", "MemTotal: 16777216 kB\nMemFree: 1 kB\nMemAvailable: 8388608 kB\n");
@@ -81,7 +81,7 @@ public sealed class ServerDefaultsTests : IDisposable
     }
 
     [Fact]
-    public void A_machine_that_does_not_tell_is_taken_for_a_small_one() => Assert.Equal(0, MachineMemory.Read(_root));
+    public void Unknown_memory_size_is_read_as_zero() => Assert.Equal(0, MachineMemory.Read(_root));
 
     private static MysqldOptions Options() => new()
     {

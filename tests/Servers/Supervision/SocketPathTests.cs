@@ -12,7 +12,7 @@ public sealed class SocketPathTests : IDisposable
     public void Dispose() => _root.Delete(recursive: true);
 
     [Fact]
-    public void Both_sides_meet_in_a_long_folder_and_again_when_it_was_made_anew()
+    public void A_client_connects_through_a_long_path_even_after_the_folder_is_recreated()
     {
         var (data, run) = Folders(new string('x', 120));
         for (var life = 0; life < 2; life++)
@@ -42,7 +42,7 @@ public sealed class SocketPathTests : IDisposable
     }
 
     [Fact]
-    public void Data_behind_a_link_has_no_way_back_to_a_long_folder()
+    public void A_symlinked_data_directory_has_no_relative_path_to_a_long_folder()
     {
         var (data, run) = Folders(new string('x', 120));
         Directory.Delete(data);
@@ -53,8 +53,8 @@ public sealed class SocketPathTests : IDisposable
     private (string Data, string Run) Folders(string name)
     {
         var home = Path.Combine(_root.FullName, name);
-        return (Made("mysql"), Made("run"));
+        return (Create("mysql"), Create("run"));
 
-        string Made(string folder) => Directory.CreateDirectory(Path.Combine(home, folder)).FullName;
+        string Create(string folder) => Directory.CreateDirectory(Path.Combine(home, folder)).FullName;
     }
 }

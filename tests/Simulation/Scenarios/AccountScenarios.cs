@@ -14,8 +14,8 @@ internal static class AccountScenarios
         var statement = s.ChangeAccount(s[0]);
         s.For(2);
         s.Step("they can start again", () => s.AllBut(0).ToList().ForEach(n => n.Mysqld.CannotStart = false));
-        _ = s.Within("the client has its answer", () => statement.Told is not null, seconds: 40);
-        s.Demand("TheHealthyLive", statement.Told == true && s[0].Mysqld.Life == life, "the leader was killed for an account statement");
+        _ = s.Within("the client has its answer", () => statement.Ok is not null, seconds: 40);
+        s.Demand("TheHealthyLive", statement.Ok == true && s[0].Mysqld.Life == life, "the leader was killed for an account statement");
     });
 
     /// <summary>n2 has moved to n1, so only n1 can acknowledge. It loses its connection just when the statement begins.</summary>
@@ -29,7 +29,7 @@ internal static class AccountScenarios
         s.CutData(s[0], s[1]);
         _ = s.ChangeAccount(s[0]);
         s.Until("nobody is attached", () => s[0].Mysqld.Dumps.Count == 0);
-        s.MendData(s[0], s[1]);
+        s.HealData(s[0], s[1]);
         _ = s.Within("the next epoch is open", () => s.Opened(2), seconds: 4);
         s.Demand("MajorityLeads", s.Opened(2), "no follower can log in, and n0 still leads");
         s.DemandLeader(10, s[0], s[1], s[2]);
@@ -46,18 +46,18 @@ internal static class AccountScenarios
         var statement = s.ChangeAccount(s[0]);
         s.World.AddNode(inPlaceOf: s[1]).StartAgent();
         _ = s.Within("the statement is acknowledged", Acknowledged, seconds: 40);
-        s.Demand("MajorityLeads", statement.Told == true, "a new machine is there, and never acknowledges a commit");
+        s.Demand("MajorityLeads", statement.Ok == true, "a new machine is there, and never acknowledges a commit");
         s.Ask(s.Controller!, new MaintenanceRequest(0, s[2].Id, null, null));
 
         bool Acknowledged()
         {
-            if (statement.Told == false)
+            if (statement.Ok == false)
             {
                 s.For(0.2);
                 statement = s.ChangeAccount(s[0]);
             }
 
-            return statement.Told == true;
+            return statement.Ok == true;
         }
     });
 }

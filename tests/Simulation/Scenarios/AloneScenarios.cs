@@ -11,7 +11,7 @@ internal static class AloneScenarios
         ScriptedCommit Written()
         {
             var commit = s.Write(s[0]);
-            s.Until("it is acknowledged, by nobody but the node itself", () => commit.Told == true);
+            s.Until("it is acknowledged, by nobody but the node itself", () => commit.Ok == true);
             return commit;
         }
 

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Simulation.Scenarios;
 public sealed class AuditTests
 {
     [Fact]
-    public void A_request_is_told_by_every_node_before_what_it_changes()
+    public void Every_node_audits_a_request_before_applying_it()
     {
         var script = Founded();
         script.Ask(script.Controller!, new PauseRequest(0, Paused: true));
@@ -34,7 +34,7 @@ public sealed class AuditTests
     }
 
     [Fact]
-    public void What_is_refused_is_told_too_and_what_only_looks_is_not()
+    public void Refused_requests_are_audited_but_dry_runs_are_not()
     {
         var script = Founded();
         script.Ask(script.Controller!, new DrillRequest(0, DryRun: true));
@@ -47,7 +47,7 @@ public sealed class AuditTests
     }
 
     [Fact]
-    public void What_a_node_does_without_the_controller_is_told_too()
+    public void Requests_handled_without_the_controller_are_audited()
     {
         var script = Founded();
         var follower = All(script).First(n => n != script.Controller && !script.Leads(n, 1));
@@ -59,7 +59,7 @@ public sealed class AuditTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void What_the_node_refuses_that_was_asked_is_told_too(bool atController)
+    public void Requests_refused_by_the_receiving_node_are_audited(bool atController)
     {
         var script = Founded();
         var asked = atController ? script.Controller! : All(script).First(n => n != script.Controller);
@@ -72,7 +72,7 @@ public sealed class AuditTests
     }
 
     [Fact]
-    public void Nothing_is_kept_as_long_as_a_member_could_not_read_it()
+    public void Nothing_is_audited_while_a_member_cannot_read_audit_entries()
     {
         var script = Founded();
         script.World.Wire = frame => frame is ReportFrame report
@@ -85,7 +85,7 @@ public sealed class AuditTests
     }
 
     [Fact]
-    public void The_last_two_hundred_are_kept_each_short_and_numbers_go_on()
+    public void The_last_200_entries_are_kept_with_truncated_texts_and_continuous_numbers()
     {
         var state = ThreeNodes.Founded;
         for (var call = 1; call <= 250; call++)
@@ -104,7 +104,7 @@ public sealed class AuditTests
     }
 
     [Fact]
-    public void What_an_older_agent_wrote_or_sent_is_read()
+    public void State_and_messages_of_an_older_agent_can_be_read()
     {
         var state = ThreeNodes.Founded.Apply(new NoteRequest(Entry(1)));
         var json = JsonNode.Parse(JsonSerializer.Serialize(state, FailoverJson.Default.ClusterState))!;

@@ -13,7 +13,7 @@ public sealed class CatchingUpTests
     {
         var script = new Script(3, seed: 1, mutation: null, verbose: false);
         script.Found();
-        script.Until("n1 is healthy", () => Seen(script).Health == MemberHealth.Ok, seconds: 5);
+        script.Until("n1 is healthy", () => ViewOfN1(script).Health == MemberHealth.Ok, seconds: 5);
         script.CutData(script[0], script[1]);
         for (var i = 0; i < 20; i++)
         {
@@ -22,19 +22,19 @@ public sealed class CatchingUpTests
 
         script.For(1);
         script[1].Mysqld.ApplierStalled = true;
-        script.MendData(script[0], script[1]);
+        script.HealData(script[0], script[1]);
         script.Until("n1 follows again", () => Script.Follows(script[1], script[0]));
         script.For(1);
-        var behind = Seen(script);
+        var behind = ViewOfN1(script);
         Assert.Equal((MemberRole.Follower, MemberHealth.Warning), (behind.Role, behind.Health));
         Assert.Null(behind.LagSeconds);
         Assert.Contains(behind.Problems, p => p.Code == "catching-up");
 
         script[1].Mysqld.ApplierStalled = false;
         script[1].Mysqld.Apply();
-        script.Until("n1 is healthy again", () => Seen(script) is { Health: MemberHealth.Ok, LagSeconds: 0 }, seconds: 5);
+        script.Until("n1 is healthy again", () => ViewOfN1(script) is { Health: MemberHealth.Ok, LagSeconds: 0 }, seconds: 5);
     }
 
     /// <summary>n1 as n0 sees it.</summary>
-    private static MemberView Seen(Script script) => script[0].Core!.View(script[0].LocalNow).Member(script[1].Id)!;
+    private static MemberView ViewOfN1(Script script) => script[0].Core!.View(script[0].LocalNow).Member(script[1].Id)!;
 }

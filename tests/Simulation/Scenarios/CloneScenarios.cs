@@ -12,8 +12,8 @@ internal static class CloneScenarios
         s[2].Mysqld.ApplierStalled = true;
         var t = s.Write(s[0]);
         s.Until("T is acknowledged, and on n1 and n2",
-            () => t.Told == true && t.IsOn(s[1]) && s[2].Mysqld.Holds.Contains(s[0].Mysqld.Executed));
-        FollowBehindN1(s);
+            () => t.Ok == true && t.IsOn(s[1]) && s[2].Mysqld.Holds.Contains(s[0].Mysqld.Executed));
+        FailOverToN1(s);
         s.Ask(s[0], new ReinitRequest(2, s[0].Id));
         s.Until("n0 is cloned", () => s[0].Mysqld.Clones > 0);
         s.Demand("Copied", !t.IsOn(s[0]), "the scenario needs a donor without T");
@@ -56,8 +56,8 @@ internal static class CloneScenarios
         s.For(1);
         var waits = s.Write(s[1]);
         s[0].StartAgent();
-        _ = s.Within("n0 has T, and the commit is answered", () => waits.Told is not null && t.IsOn(s[0]), 10);
-        s.Demand("Answered", waits.Told == true && t.IsOn(s[0]),
+        _ = s.Within("n0 has T, and the commit is answered", () => waits.Ok is not null && t.IsOn(s[0]), 10);
+        s.Demand("Answered", waits.Ok == true && t.IsOn(s[0]),
             "n0 is up but lacks its own earlier writes, or a commit waits for it");
     });
 
@@ -79,7 +79,7 @@ internal static class CloneScenarios
         _ = s.Within("n0 has T", () => Script.Follows(s[0], s[1]) && t.IsOn(s[0]), seconds: 30);
         s.Demand("Copied", t.IsOn(s[0]), "n0 is up but never gets the data");
         s.DemandLeader(seconds: 10, s[0], s[1]);
-        s.Demand("Answered", waits.Told == false, "an unacknowledged commit did not fail");
+        s.Demand("Answered", waits.Ok == false, "an unacknowledged commit did not fail");
     });
 
     /// <summary>
@@ -115,7 +115,7 @@ internal static class CloneScenarios
     /// </summary>
     public static readonly Scenario BlockedByCommits = new("a clone that waits for the leader's commits is taken from a follower", 3, s =>
     {
-        WishScenarios.Tag(s, s[1], new NodeTags(NoSync: true));
+        PreferenceScenarios.Tag(s, s[1], new NodeTags(NoSync: true));
         s.Until("an epoch counts on n2 alone",
             () => s[0].Core!.State.Current is { Established: true, Ackers: [var only] } && only == s[2].Id);
         s.For(1);
@@ -125,9 +125,9 @@ internal static class CloneScenarios
         s.Ask(s[2], new ReinitRequest(2, s[2].Id));
         s.Until("n2 is being cloned", () => s[2].Mysqld.HalfMade);
         var (life, waits) = (s[0].Mysqld.Life, s.Write(s[0]));
-        s.MendControl(s[1]);
-        _ = s.Within("the commit is answered", () => waits.Told is not null, seconds: 30);
-        s.Demand("Answered", waits.Told == true && s[2].Mysqld.Clones == 1, "a commit waits for n2, whose clone waits for that commit");
+        s.HealControl(s[1]);
+        _ = s.Within("the commit is answered", () => waits.Ok is not null, seconds: 30);
+        s.Demand("Answered", waits.Ok == true && s[2].Mysqld.Clones == 1, "a commit waits for n2, whose clone waits for that commit");
         s.Demand("Undisturbed", s[0].Mysqld.Life == life, "the leader's mysqld was killed although a follower could be the donor");
     });
 
@@ -136,7 +136,7 @@ internal static class CloneScenarios
     /// </summary>
     public static readonly Scenario Replaced = new("a new machine acknowledges where no other can", 3, s =>
     {
-        FollowBehindN1(s);
+        FailOverToN1(s);
         s.Ask(s.Controller!, new MaintenanceRequest(0, s[2].Id, 600_000, "a new disk"));
         s.Until("all know it", () => s.World.Nodes.All(n => n.Core!.State.Maintenance.ContainsKey(s[2].Id)));
         s[2].KillMysqld("shut down", byShutdown: true);
@@ -147,7 +147,7 @@ internal static class CloneScenarios
         _ = s.Within("n3 follows", () => Script.Follows(added, s[1]), seconds: 40);
         s.Demand("Copied", Script.Follows(added, s[1]), "n3 is up but never gets the data");
         s.DemandLeader(seconds: 40, s[1], added);
-        s.Demand("Answered", waits.Told == false, "an unacknowledged commit did not fail");
+        s.Demand("Answered", waits.Ok == false, "an unacknowledged commit did not fail");
         s.Ask(s.Controller!, new MaintenanceRequest(0, s[2].Id, null, null));
     });
 
@@ -168,12 +168,12 @@ internal static class CloneScenarios
     private static ScriptedCommit WriteAndFollow(Script s)
     {
         var t = s.Write(s[0]);
-        s.Until("T is on all", () => t.Told == true && t.IsOn(s[1]) && t.IsOn(s[2]));
-        FollowBehindN1(s);
+        s.Until("T is on all", () => t.Ok == true && t.IsOn(s[1]) && t.IsOn(s[2]));
+        FailOverToN1(s);
         return t;
     }
 
-    private static void FollowBehindN1(Script s)
+    private static void FailOverToN1(Script s)
     {
         s.AskFailover(to: s[1]);
         s.Until("n1 leads, and the others follow",

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Simulation.Scenarios;
 public sealed class DiskRoomTests
 {
     [Fact]
-    public void A_node_short_of_room_purges_what_every_member_has_and_when_it_gets_scarce_what_those_have_that_are_heard()
+    public void Low_space_purges_logs_that_all_members_have_and_scarce_space_those_that_reachable_members_have()
     {
         var s = Founded();
         Write(s);
@@ -19,12 +19,12 @@ public sealed class DiskRoomTests
         var first = s[0].Mysqld.Executed;
         s.Step("n2's host is lost", () => s[2].LosePower());
         Write(s);
-        Note(s, DiskRoom.Low);
+        ReportSpace(s, DiskRoom.Low);
         s.Until("n0 and n1 purged what all have", () => s[0].Mysqld.Purged.Contains(first) && s[1].Mysqld.Purged.Contains(first));
         s.For(30);
         Assert.True(first.Contains(s[0].Mysqld.Purged), "n0 purged what n2 lacks");
 
-        Note(s, DiskRoom.Scarce);
+        ReportSpace(s, DiskRoom.Scarce);
         var second = s[0].Mysqld.Executed;
         s.Until("n0 purged what n1 has", () => s[0].Mysqld.Purged.Contains(second), seconds: 30);
         s.Step("n2 is back", s[2].StartAgent);
@@ -33,7 +33,7 @@ public sealed class DiskRoomTests
     }
 
     [Fact]
-    public void Nothing_goes_while_there_is_room()
+    public void Nothing_is_purged_while_there_is_enough_space()
     {
         var s = Founded();
         Write(s);
@@ -43,10 +43,10 @@ public sealed class DiskRoomTests
 
     /// <summary>Two of three mysqlds fail to start, so no node may lead. A setting may be the cause or the fix.</summary>
     [Fact]
-    public void A_setting_is_tried_and_set_where_a_mysqld_runs_though_nobody_leads()
+    public void Without_a_leader_a_setting_is_validated_and_applied_on_a_running_mysqld()
     {
         var s = Founded();
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         Script.BreakMysqld(s[0]);
         Script.BreakMysqld(s[1]);
         s.Until("nobody leads", () => s.World.Nodes.All(n => !Script.Writable(n)) && Script.KnowsClosed(s[2], 1));
@@ -71,11 +71,11 @@ public sealed class DiskRoomTests
         for (var i = 0; i < 5; i++)
         {
             var commit = s.Write(s[0]);
-            s.Until("it is acknowledged", () => commit.Told == true);
+            s.Until("it is acknowledged", () => commit.Ok == true);
         }
     }
 
-    private static void Note(Script s, DiskRoom room)
+    private static void ReportSpace(Script s, DiskRoom room)
     {
         foreach (var node in s.World.Nodes.Where(n => n.AgentUp))
         {

@@ -11,7 +11,7 @@ internal static class ErrantScenarios
     /// </summary>
     public static readonly Scenario BothWrote = new("what followers wrote by themselves keeps none of them from leading", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.Step("both write, and n0 is lost", () => Report(s[1]), () => Report(s[2]), () => Script.BreakMysqld(s[0]));
         s.DemandLeader(seconds: 10, s[1], s[2]);
     });
@@ -19,7 +19,7 @@ internal static class ErrantScenarios
     /// <summary>n2 writes an errant transaction and immediately follows a new leader.</summary>
     public static readonly Scenario NotCloned = new("a follower is not cloned for what it wrote by itself", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         Report(s[2]);
         s.AskFailover(to: s[1]);
         s.Until("n1 leads, and n2 follows", () => s.Leads(s[1], 2) && Script.Follows(s[2], s[1]), seconds: 30);
@@ -31,7 +31,7 @@ internal static class ErrantScenarios
     /// </summary>
     public static readonly Scenario Expired = new("what a follower wrote by itself is on all nodes before its log is gone", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         Report(s[1]);
         s.For(2);
         s[1].Mysqld.ExpireLogs();
@@ -44,7 +44,7 @@ internal static class ErrantScenarios
     /// <summary>As above, but the log expires before any leader learns of the transaction. n1's followers absorb it themselves.</summary>
     public static readonly Scenario ExpiredAtOnce = new("who follows a leader takes in what that has no log of any more", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.Step("n1 writes, and its log is gone", () => Report(s[1]), s[1].Mysqld.ExpireLogs, () => Script.BreakMysqld(s[0]));
         s.AskFailover(to: s[1]);
         s.DemandLeader(seconds: 10, s[1], s[2]);
@@ -56,7 +56,7 @@ internal static class ErrantScenarios
     /// </summary>
     public static readonly Scenario EndedOnFollower = new("an XA transaction that was committed on a follower is committed", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
         var told = branch.End(s[2]);
         s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
@@ -70,7 +70,7 @@ internal static class ErrantScenarios
     public static readonly Scenario EndedAsItOpened = new(
         "an XA transaction that was committed just before a node led is committed", 3, s =>
         {
-            s.LetControl(s[2]);
+            s.MakeController(s[2]);
             var branch = ScriptedBranch.PreparedOn(s, s[0]);
             s.AskFailover(to: s[1]);
             s.Until("n1 has promised", () => Script.Promised(s[1], 1));
@@ -81,8 +81,8 @@ internal static class ErrantScenarios
             s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
             s.Step("n1 is lost", () => Script.BreakMysqld(s[1]));
             s.Until("another one leads", () => s.Leads(s[0], 3) || s.Leads(s[2], 3));
-            s.MendData(s[1], s[0]);
-            s.MendData(s[1], s[2]);
+            s.HealData(s[1], s[0]);
+            s.HealData(s[1], s[2]);
         });
 
     /// <summary>
@@ -90,7 +90,7 @@ internal static class ErrantScenarios
     /// </summary>
     public static readonly Scenario EndedUnheard = new("what an XA transaction did on a node is known before its data is made anew", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
         s.World.Network.Cut(s[0], s[2], control: true, data: false);
         s.World.Network.Cut(s[2], s[0], control: true, data: false);
@@ -99,7 +99,7 @@ internal static class ErrantScenarios
         s.For(1);
         s.Ask(s[2], new ReinitRequest(1, s[2].Id));
         s.For(3);
-        s.World.Network.Mend(s[0], s[2], control: true, data: false);
+        s.World.Network.Restore(s[0], s[2], control: true, data: false);
         s.Until("n2 is cloned", () => s[2].Mysqld.Clones == 1 && Script.Follows(s[2], s[0]), seconds: 30);
     });
 
@@ -127,7 +127,7 @@ internal static class ErrantScenarios
     /// </summary>
     public static readonly Scenario KnownEnd = new("an applier passes the end of an XA transaction that has the same end here", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
         var told = s.World.Nodes.Select(n => branch.End(n)).ToList();
         s.Until("all said OK", () => told.TrueForAll(t => t() == true));
@@ -136,9 +136,9 @@ internal static class ErrantScenarios
     });
 
     /// <summary>n0 hands over while a session is between XA END and XA PREPARE, which no read-only server refuses.</summary>
-    public static readonly Scenario LastWord = new("no XA transaction is prepared behind a leader's last word", 3, s =>
+    public static readonly Scenario FinalSet = new("no XA transaction is prepared behind a leader's last word", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         var branch = new ScriptedBranch(s, s[0]);
         s.AskSwitchover(to: s[1]);
         s.Until("n0 reported its final set",
@@ -146,14 +146,14 @@ internal static class ErrantScenarios
         s.CutData(s[0], s[1]);
         _ = branch.Prepare();
         s.For(1);
-        s.MendData(s[0], s[1]);
+        s.HealData(s[0], s[1]);
         s.Until("n0 follows", () => Script.Follows(s[0], s[1]), seconds: 20);
     });
 
     /// <summary>A client commits an XA transaction on n0 after n0 reported its final set, so no follower acknowledges it.</summary>
     public static readonly Scenario LateEnd = new("an XA transaction that ends behind a leader's last word does not hold it up", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
         s.AskSwitchover(to: s[1]);
         s.Until("n1 leads", () => s.Leads(s[1], 2));
@@ -161,8 +161,8 @@ internal static class ErrantScenarios
         s.CutData(s[0], s[2]);
         _ = branch.End(s[0]);
         s.For(0.5);
-        s.MendData(s[0], s[1]);
-        s.MendData(s[0], s[2]);
+        s.HealData(s[0], s[1]);
+        s.HealData(s[0], s[2]);
         s.Demand("Answered", s.Within("n0 follows", () => Script.Follows(s[0], s[1]), seconds: 10),
             "n0 waits for an acknowledgement, and follows nobody");
     });
@@ -170,7 +170,7 @@ internal static class ErrantScenarios
     /// <summary>The same, and n0's agent is restarted before n0 follows.</summary>
     public static readonly Scenario LateEndUnseen = new("an agent that restarts knows that its server said its last word", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
         s.AskSwitchover(to: s[1]);
         s.Until("n1 leads", () => s.Leads(s[1], 2));
@@ -182,8 +182,8 @@ internal static class ErrantScenarios
         s.RestartAgent(s[0]);
         s[0].Mysqld.SlowStatements = TimeSpan.Zero;
         s.For(0.5);
-        s.MendData(s[0], s[1]);
-        s.MendData(s[0], s[2]);
+        s.HealData(s[0], s[1]);
+        s.HealData(s[0], s[2]);
         var follows = s.Within("n0 follows", () => Script.Follows(s[0], s[1]), seconds: 10);
         s.Demand("Answered", follows, "n0 waits for an acknowledgement, and follows nobody");
     });
@@ -194,7 +194,7 @@ internal static class ErrantScenarios
     /// </summary>
     public static readonly Scenario FollowersStillConnect = new("a clone waits for a leader whose followers still connect", 5, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
         s.AllBut(0, 3).ToList().ForEach(n => s.CutData(s[0], n));
         var unacknowledged = s.Write(s[0]);
@@ -209,18 +209,18 @@ internal static class ErrantScenarios
         var told = branch.End(s[3]);
         s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
         s.For(1);
-        s.MendData(s[1], s[4]);
+        s.HealData(s[1], s[4]);
         s.For(2);
     });
 
     /// <summary>n4's applier fails, and a client ends an XA transaction there. The next leader is slow to become writable.</summary>
     public static readonly Scenario NotWritableYet = new("a clone waits for a leader that is being promoted", 5, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
-        s[4].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        s[4].Mysqld.AddConflict(s.World.UpcomingContent);
         var commit = s.Write(s[0]);
-        s.Until("the applier of n4 fails", () => commit.Told == true && commit.IsOn(s[1]) && s[4].Mysqld.ApplierErrorNumber != 0);
+        s.Until("the applier of n4 fails", () => commit.Ok == true && commit.IsOn(s[1]) && s[4].Mysqld.ApplierErrorNumber != 0);
         Script.BreakMysqld(s[0]);
         var told = branch.End(s[4]);
         s.Demand("Answered", told() == true, "MySQL lets XA COMMIT through on a read-only server");
@@ -235,21 +235,21 @@ internal static class ErrantScenarios
     /// </summary>
     public static readonly Scenario ReportForEarlierLeader = new("the end of an XA transaction is never taken in as an empty one", 5, s =>
     {
-        WishScenarios.Tag(s, s[1], new NodeTags(Priority: 500));
-        LoseLeaderThatTookInAnEnd(s, commit: false);
+        PreferenceScenarios.Tag(s, s[1], new NodeTags(Priority: 500));
+        LoseLeaderAfterAbsorbingXa(s, commit: false);
         s.Until("n1 leads", () => s.Leads(s[1], 2), seconds: 10);
     });
 
     public static readonly Scenario TakenInAndKept = new("a node that received a taken-in XA commit leads before one that did not", 5, s =>
     {
-        LoseLeaderThatTookInAnEnd(s, commit: true);
+        LoseLeaderAfterAbsorbingXa(s, commit: true);
         s.DemandLeader(seconds: 10, s[1], s[2], s[3], s[4]);
     });
 
     /// <summary>n0 absorbs an XA outcome from n2, and all nodes except n1 receive it. Then n0 fails, and n2's agent pauses.</summary>
-    private static void LoseLeaderThatTookInAnEnd(Script s, bool commit)
+    private static void LoseLeaderAfterAbsorbingXa(Script s, bool commit)
     {
-        s.LetControl(s[3]);
+        s.MakeController(s[3]);
         var branch = ScriptedBranch.PreparedOn(s, s[0]);
         s.CutData(s[0], s[1]);
         s.Demand("Answered", branch.End(s[2], commit)() == true, "MySQL lets an XA transaction end on a read-only server");

@@ -11,15 +11,15 @@ public sealed class HealthyServerTests
     public void A_leader_whose_disk_was_full_is_not_restarted_when_it_follows_later()
     {
         var s = Founded();
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         // A leader hands over only to a follower with free disk space.
-        s.Step("the followers' disks are full", () => Note("the disk is full", s[1], s[2]));
+        s.Step("the followers' disks are full", () => ReportDisk("the disk is full", s[1], s[2]));
         s.For(1);
-        s.Step("the leader's too, for a while", () => Note("the disk is full", s[0]));
+        s.Step("the leader's too, for a while", () => ReportDisk("the disk is full", s[0]));
         s.For(1);
-        s.Step("there is room again", () => Note("", s[0]));
+        s.Step("there is room again", () => ReportDisk("", s[0]));
         s.For(1);
-        s.Step("everywhere", () => Note("", s[1], s[2]));
+        s.Step("everywhere", () => ReportDisk("", s[1], s[2]));
         s.For(1);
         s.Until("the followers were restarted, and follow", () => s.AllBut(0).All(n => Script.Follows(n, s[0])), seconds: 30);
         s.For(5);
@@ -40,7 +40,7 @@ public sealed class HealthyServerTests
         s.For(1.5);
         s.AllBut(0).ToList().ForEach(n => s.CutData(s[0], n));
         s.For(1.8); // if it was longer, another node would lead, because followers reach that one
-        s.AllBut(0).ToList().ForEach(n => s.MendData(s[0], n));
+        s.AllBut(0).ToList().ForEach(n => s.HealData(s[0], n));
         s.For(5);
         s[0].Mysqld.SlowStatements = TimeSpan.Zero;
         s.For(5);
@@ -64,7 +64,7 @@ public sealed class HealthyServerTests
         Assert.Equal(0, s[0].Mysqld.Clones);
     }
 
-    private static void Note(string problem, params SimNode[] nodes)
+    private static void ReportDisk(string problem, params SimNode[] nodes)
     {
         foreach (var node in nodes)
         {

@@ -22,32 +22,32 @@ public sealed class InvitingTests
         Assert.Equal("waits-to-be-added", waits.Code);
         Assert.Contains("mysqlha add 10.0.0.4", waits.Text, StringComparison.Ordinal);
 
-        var answer = Asked(script, script[1], new AddRequest(0, "10.0.0.4", 9638, Votes: false));
+        var answer = Ask(script, script[1], new AddRequest(0, "10.0.0.4", 9638, Votes: false));
 
         Assert.Equal((OperatorOutcome.Done, "added"), (answer.Outcome, answer.Reason.Code));
         script.Until("it follows", () => Script.Follows(node, script[0]), seconds: 30);
-        _ = Asked(script, script[1], new VotersRequest(0, 5));
+        _ = Ask(script, script[1], new VotersRequest(0, 5));
         script.For(5);
         Assert.DoesNotContain(node.Id, script.Controller!.Core!.Voters);
 
-        Assert.Equal("vote-wished", Asked(script, script[2], new VotingRequest(0, node.Id, Votes: true)).Reason.Code);
+        Assert.Equal("vote-wished", Ask(script, script[2], new VotingRequest(0, node.Id, Votes: true)).Reason.Code);
         script.Until("it votes", () => script.Controller?.Core!.Voters.Contains(node.Id) == true, seconds: 20);
     }
 
     [Fact]
-    public void Who_is_added_after_it_was_removed_is_told_what_to_do()
+    public void Adding_a_removed_node_is_refused_with_instructions()
     {
         var script = Founded();
         var node = Added(script);
-        Assert.Equal("already-member", Asked(script, script[0], Add).Reason.Code);
-        Assert.Equal("can-remove", Asked(script, script[0], new RemoveRequest(0, node.Id, DryRun: true)).Reason.Code);
+        Assert.Equal("already-member", Ask(script, script[0], Add).Reason.Code);
+        Assert.Equal("can-remove", Ask(script, script[0], new RemoveRequest(0, node.Id, DryRun: true)).Reason.Code);
         script.For(2);
         Assert.True(Script.Follows(node, script[0]));
-        Assert.Equal("removed", Asked(script, script[0], new RemoveRequest(0, node.Id)).Reason.Code);
+        Assert.Equal("removed", Ask(script, script[0], new RemoveRequest(0, node.Id)).Reason.Code);
         script.For(3);
         Assert.Contains("mysqlha add 10.0.0.4", node.Core!.View(node.LocalNow).Reasons[0].Text, StringComparison.Ordinal);
 
-        var refused = Asked(script, script[0], Add);
+        var refused = Ask(script, script[0], Add);
 
         Assert.Equal((OperatorOutcome.Refused, "removed"), (refused.Outcome, refused.Reason.Code));
         Assert.Contains("empty its data directory", refused.Reason.Text, StringComparison.Ordinal);
@@ -55,31 +55,31 @@ public sealed class InvitingTests
 
     /// <summary>Gossip still lists the former id as alive, but the request refers to the new id.</summary>
     [Fact]
-    public void Who_comes_back_with_empty_data_is_added_at_once()
+    public void A_removed_node_that_returns_with_empty_data_is_added_at_once()
     {
         var script = Founded();
         var node = Added(script);
-        Assert.Equal("removed", Asked(script, script[0], new RemoveRequest(0, node.Id)).Reason.Code);
+        Assert.Equal("removed", Ask(script, script[0], new RemoveRequest(0, node.Id)).Reason.Code);
 
         node.Retire();
         var anew = script.World.AddNode(node);
-        anew.KnowsNobody = true;
+        anew.HasNoPeers = true;
         anew.StartAgent();
 
-        Assert.Equal("added", Asked(script, script[0], Add).Reason.Code);
+        Assert.Equal("added", Ask(script, script[0], Add).Reason.Code);
         script.Until("it follows", () => Script.Follows(anew, script[0]), seconds: 30);
     }
 
     /// <summary>Gossip lists a node of another cluster in the same group. A new node joins neither cluster and reports why.</summary>
     [Fact]
-    public void Where_the_ring_holds_two_clusters_of_the_group_who_is_added_is_refused_with_both()
+    public void Adding_a_node_is_refused_if_the_ring_has_two_clusters_of_the_group()
     {
         var script = Founded();
         var facts = new MemberFacts("production", "far", "cluster-far", "");
         KeepAlive(script, new MemberRecord(NodeId.Parse($"{77:x32}"), new NodeAddress("10.0.9.1"), 1, MemberStatus.Alive, facts));
         var node = Newcomer(script);
 
-        var answer = Asked(script, script[1], Add);
+        var answer = Ask(script, script[1], Add);
 
         Assert.Equal((OperatorOutcome.Refused, "two-clusters"), (answer.Outcome, answer.Reason.Code));
         const string Both = "another cluster of the group production too (cluster-far: far (10.0.9.1))";
@@ -93,13 +93,13 @@ public sealed class InvitingTests
 
     /// <summary>Only the node's own status shows why it does not join.</summary>
     [Fact]
-    public void Who_answers_and_never_asks_to_join_is_refused_by_name()
+    public void A_node_that_answers_but_never_asks_to_join_is_refused_by_name()
     {
         var script = Founded();
         script.World.Wire = frame => frame is JoinRequest ? null : frame;
         var node = Newcomer(script);
 
-        var answer = Asked(script, script[2], Add);
+        var answer = Ask(script, script[2], Add);
 
         Assert.Equal((OperatorOutcome.Refused, "does-not-ask"), (answer.Outcome, answer.Reason.Code));
         Assert.Contains("n3 (10.0.0.4) answers, but has not asked to join for 30 s: 'mysqlha status --address 10.0.0.4'",
@@ -127,10 +127,10 @@ public sealed class InvitingTests
     }
 
     [Fact]
-    public void Where_nobody_is_nobody_is_added()
+    public void Adding_an_address_that_does_not_answer_is_refused()
     {
         var script = Founded();
-        var answer = Asked(script, script[2], new AddRequest(0, "10.0.0.9", 9638, null));
+        var answer = Ask(script, script[2], new AddRequest(0, "10.0.0.9", 9638, null));
         Assert.Equal((OperatorOutcome.Refused, "no-answer"), (answer.Outcome, answer.Reason.Code));
     }
 
@@ -139,10 +139,10 @@ public sealed class InvitingTests
     {
         var script = Founded();
         var node = script.World.AddNode();
-        node.KnowsNobody = true;
+        node.HasNoPeers = true;
         node.Mysqld.Initialise();
         node.StartAgent();
-        var answer = Asked(script, script[0], Add);
+        var answer = Ask(script, script[0], Add);
         Assert.Equal((OperatorOutcome.Refused, "foreign-data"), (answer.Outcome, answer.Reason.Code));
     }
 
@@ -150,12 +150,12 @@ public sealed class InvitingTests
     public void A_vote_that_cannot_be_given_or_taken_is_refused_with_the_reason()
     {
         var script = Founded();
-        Assert.Equal("no-substitute", Asked(script, script[0], new VotingRequest(0, script[1].Id, Votes: false)).Reason.Code);
+        Assert.Equal("no-substitute", Ask(script, script[0], new VotingRequest(0, script[1].Id, Votes: false)).Reason.Code);
         var node = script.AddFollower(script[0]);
-        Assert.Equal("vote-wished", Asked(script, script[0], new VotingRequest(0, script[1].Id, Votes: true)).Reason.Code);
-        Assert.Equal("vote-wished", Asked(script, script[0], new VotingRequest(0, script[2].Id, Votes: true)).Reason.Code);
-        Assert.Equal("no-room", Asked(script, script[0], new VotingRequest(0, node.Id, Votes: true)).Reason.Code);
-        Assert.Equal("no-member", Asked(script, script[0], new VotingRequest(0, NodeId.Parse($"{99:x32}"), Votes: true)).Reason.Code);
+        Assert.Equal("vote-wished", Ask(script, script[0], new VotingRequest(0, script[1].Id, Votes: true)).Reason.Code);
+        Assert.Equal("vote-wished", Ask(script, script[0], new VotingRequest(0, script[2].Id, Votes: true)).Reason.Code);
+        Assert.Equal("no-room", Ask(script, script[0], new VotingRequest(0, node.Id, Votes: true)).Reason.Code);
+        Assert.Equal("no-member", Ask(script, script[0], new VotingRequest(0, NodeId.Parse($"{99:x32}"), Votes: true)).Reason.Code);
     }
 
     [Theory]
@@ -165,7 +165,7 @@ public sealed class InvitingTests
     [InlineData("drill")]
     [InlineData("voters")]
     [InlineData("add")]
-    public void One_node_alone_refuses_what_needs_others_and_says_how_to_grow(string verb)
+    public void A_single_node_refuses_requests_that_need_more_nodes_and_explains_how_to_grow(string verb)
     {
         var script = new Script(nodes: 1, seed: 1, mutation: null, verbose: false);
         script.Found();
@@ -178,7 +178,7 @@ public sealed class InvitingTests
             "voters" => new VotersRequest(0, 3),
             _ => Add,
         };
-        var answer = Asked(script, script[0], request);
+        var answer = Ask(script, script[0], request);
         Assert.Equal(OperatorOutcome.Refused, answer.Outcome);
         Assert.Contains("restart its agent with topology leader", answer.Reason.Text, StringComparison.Ordinal);
         Assert.Equal(1, Script.EpochOn(script[0]));
@@ -194,7 +194,7 @@ public sealed class InvitingTests
     private static SimNode Newcomer(Script script)
     {
         var node = script.World.AddNode();
-        node.KnowsNobody = true;
+        node.HasNoPeers = true;
         node.StartAgent();
         return node;
     }
@@ -203,7 +203,7 @@ public sealed class InvitingTests
     private static SimNode Added(Script script)
     {
         var node = Newcomer(script);
-        Assert.Equal("added", Asked(script, script[0], Add).Reason.Code);
+        Assert.Equal("added", Ask(script, script[0], Add).Reason.Code);
         script.Until("it follows", () => Script.Follows(node, script[0]), seconds: 30);
         return node;
     }
@@ -222,7 +222,7 @@ public sealed class InvitingTests
         }
     }
 
-    private static OperatorAnswer Asked(Script script, SimNode at, OperatorRequest request)
+    private static OperatorAnswer Ask(Script script, SimNode at, OperatorRequest request)
     {
         var before = at.Answers.Count;
         script.Ask(at, request);

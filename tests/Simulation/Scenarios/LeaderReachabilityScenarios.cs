@@ -39,10 +39,10 @@ internal static class LeaderReachabilityScenarios
         var t = s.Write(s[0]);
         s.For(8);
         s.Demand("Undisturbed", s.Leads(s[0], 1), "n0 lost the lead though no other node is reachable by enough followers");
-        s.Demand("Undisturbed", Says(s, "data-plane-cut"), "the controller does not say that the data plane is cut");
-        s.MendData(s[0], s[1]);
-        s.Until("T is acknowledged", () => t.Told == true, 5);
-        s.Until("the problem is no longer reported", () => !Says(s, "data-plane-cut"), 5);
+        s.Demand("Undisturbed", Reports(s, "data-plane-cut"), "the controller does not say that the data plane is cut");
+        s.HealData(s[0], s[1]);
+        s.Until("T is acknowledged", () => t.Ok == true, 5);
+        s.Until("the problem is no longer reported", () => !Reports(s, "data-plane-cut"), 5);
     });
 
     /// <summary>n0 reaches n2, which is enough: losing n1 is no reason for a failover.</summary>
@@ -53,6 +53,6 @@ internal static class LeaderReachabilityScenarios
         s.Demand("Undisturbed", s.Leads(s[0], 1), "n0 lost the lead though a follower acknowledges");
     });
 
-    private static bool Says(Script s, string code) =>
+    private static bool Reports(Script s, string code) =>
         s[0].Core!.View(s[0].LocalNow).Reasons.Any(r => r.Code == code);
 }

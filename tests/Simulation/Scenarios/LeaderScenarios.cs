@@ -18,7 +18,7 @@ internal static class LeaderScenarios
         s.For(0.01);
         followers.ForEach(f => f.Mysqld.AcksLost = true);
         _ = s.Write(s[0]);
-        s.Until("the last commit of the file is acknowledged", () => last.Told == true);
+        s.Until("the last commit of the file is acknowledged", () => last.Ok == true);
         s.For(0.01);
         followers.ForEach(f => (f.Mysqld.AckDelay, f.Mysqld.AcksLost) = (TimeSpan.Zero, false));
         s.Demand("Answered", s.Within("another leads", () => followers.Any(f => s.Leads(f, 2)), 15), "writes are blocked for ever");
@@ -31,7 +31,7 @@ internal static class LeaderScenarios
     /// </summary>
     public static readonly Scenario NothingReadEarly = new("nobody reads before a marker is acknowledged", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.CutControl(s[2]);
         s.CutData(s[0], s[1]);
         s.CutData(s[0], s[2]);
@@ -40,7 +40,7 @@ internal static class LeaderScenarios
         s.Until("n0 leads again, with T", () => s.Leads(s[0], 2) && s[0].Mysqld.Rows.Contains(t.Content));
         s.For(1);
         s.Step("n0's host is lost", () => s[0].LosePower());
-        s.MendControl(s[2]);
+        s.HealControl(s[2]);
         s.DemandLeader(10, s[1], s[2]);
     });
 
@@ -50,7 +50,7 @@ internal static class LeaderScenarios
     /// </summary>
     public static readonly Scenario UnsettledUnread = new("nobody reads on a new leader what only it has", 5, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.CutControl(s[4]);
         s.AllBut(0, 1).ToList().ForEach(n => s.CutData(s[0], n));
         var t = s.Write(s[0]);
@@ -61,7 +61,7 @@ internal static class LeaderScenarios
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         s.For(0.3);
         s.Step("n1's host is lost", () => s[1].LosePower());
-        s.MendControl(s[4]);
+        s.HealControl(s[4]);
         s.DemandLeader(10, s[2], s[3], s[4]);
     });
 
@@ -71,7 +71,7 @@ internal static class LeaderScenarios
     /// </summary>
     public static readonly Scenario LostAcknowledgements = new("markers that wait for ever do not shut the clients out", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.WriteReceivedBy(s[0], s[1]);
         s.Until("n1 has applied T", () => s[1].Mysqld.Executed.Contains(s[0].Mysqld.Executed));
         s[2].Mysqld.AcksLost = true;
@@ -127,7 +127,7 @@ internal static class LeaderScenarios
         var t = s.Write(s[0]);
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         s.For(1);
-        s.Demand("NothingLost", t.Told is null, "the old leader answered a client");
+        s.Demand("NothingLost", t.Ok is null, "the old leader answered a client");
         s.DemandLeader(5, s[1]);
     });
 
@@ -143,10 +143,10 @@ internal static class LeaderScenarios
         s.CutControl(s[0]);
         s[0].StartAgent();
         s.For(0.1);
-        s.MendControl(s[0]);
+        s.HealControl(s[0]);
         s.For(5);
         s.Demand("Undisturbed", s[0].Mysqld.Life == life && s.Leads(s[0], 1), "the restart of n0's agent cost it its mysqld or its epoch");
-        s.Demand("Undisturbed", t.Told == true, "a commit during the restart of n0's agent was not acknowledged");
+        s.Demand("Undisturbed", t.Ok == true, "a commit during the restart of n0's agent was not acknowledged");
     });
 
     /// <summary>
@@ -155,7 +155,7 @@ internal static class LeaderScenarios
     /// </summary>
     public static readonly Scenario RestartAtOnce = new("an agent back before its log tells of its epoch changes nothing", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.AskFailover(to: s[1]);
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         var life = s[1].Mysqld.Life;
@@ -175,7 +175,7 @@ internal static class LeaderScenarios
         s.CutData(s[0], s[2]);
         var t = s.Write(s[0]);
         s.For(0.1);
-        s.Demand("NothingLost", t.Told is null, "a commit was confirmed although no follower has it");
+        s.Demand("NothingLost", t.Ok is null, "a commit was confirmed although no follower has it");
         s.Step("n0's host is lost", () => s[0].LosePower());
         s.DemandLeader(10, s[1], s[2]);
     });
@@ -187,8 +187,8 @@ internal static class LeaderScenarios
         var t = s.Write(s[0]);
         s.Until("n1 and n2 have T", () => t.IsOn(s[1]) && t.IsOn(s[2]));
         (s[1].Mysqld.AcksLost, s[2].Mysqld.AcksLost) = (false, false);
-        _ = s.Within("T is acknowledged", () => t.Told is not null, 3);
-        s.Demand("Answered", t.Told == true, "T's client still waits, 3 s after both followers had T");
+        _ = s.Within("T is acknowledged", () => t.Ok is not null, 3);
+        s.Demand("Answered", t.Ok == true, "T's client still waits, 3 s after both followers had T");
     });
 
     /// <summary>n0 is read-only but keeps its lease, so no other node is promoted and no client can write.</summary>
@@ -230,7 +230,7 @@ internal static class LeaderScenarios
         s.AllBut(0).ToList().ForEach(n => s.CutData(s[0], n));
         s.Until("nobody is attached", () => s[0].Mysqld.Dumps.Count == 0);
         s.ChangeAccount(s[0]);
-        s.AllBut(0).ToList().ForEach(n => s.MendData(s[0], n));
+        s.AllBut(0).ToList().ForEach(n => s.HealData(s[0], n));
         _ = s.Within("the next epoch is open", () => s.Opened(2), 10);
         s.DemandLeader(10, s[0], s[1], s[2]);
     });
@@ -241,7 +241,7 @@ internal static class LeaderScenarios
         s.AllBut(0).ToList().ForEach(n => s.CutData(s[0], n));
         s.Until("nobody is attached", () => s[0].Mysqld.Dumps.Count == 0);
         s.ChangeAccount(s[0]);
-        s.AllBut(0).ToList().ForEach(n => s.MendData(s[0], n));
+        s.AllBut(0).ToList().ForEach(n => s.HealData(s[0], n));
         s[0].Timing = Weights.Timing with { Lease = TimeSpan.FromSeconds(1.5) };
         s.RestartAgent(s[0]);
         s.DemandLeader(20, s[1], s[2]);
@@ -274,14 +274,14 @@ internal static class LeaderScenarios
         s.CutControl(s[4]);
         s.World.Nodes.Take(4).ToList().ForEach(n => s.CutData(n, s[4]));
         s.DemandLeader(10, s[1], s[2], s[3]);
-        s.World.Nodes.Take(4).ToList().ForEach(n => s.MendData(n, s[0]));
+        s.World.Nodes.Take(4).ToList().ForEach(n => s.HealData(n, s[0]));
         s[0].StartAgent();
         s.Until("n0 follows, and is whole", () => s[0].Mysqld.Receiver is { Attached: true } && Script.IsWhole(s[0]));
         s.For(1);
         s.AskSwitchover(to: s[0]);
         s.Until("n0 leads again", () => s.World.Checkers.EpochOf(s[0]) > 1 && Script.Writable(s[0]));
         var another = s.Write(s[0]);
-        s.Until("its commit is acknowledged", () => another.Told == true);
+        s.Until("its commit is acknowledged", () => another.Ok == true);
         s.For(1);
         s.AskSwitchover(to: s[1]);
         s.Until("n1 leads again", () => s.Leads(s[1], 4) && Script.Writable(s[1]));

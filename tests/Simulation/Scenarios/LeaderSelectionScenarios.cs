@@ -9,14 +9,14 @@ internal static class LeaderSelectionScenarios
     /// <summary>T is on n0 and n1. n2's promise alone does not show that it holds everything.</summary>
     public static readonly Scenario EnoughPromises = new("one promise too few opens nothing", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.WriteReceivedBy(s[0], s[1]);
         s.CutControl(s[1]);
         Script.BreakMysqld(s[0]);
         s.Until("n2 promised", () => Script.Promised(s[2], 1));
         s.For(3);
         s.Demand("WaitsForProof", !s.Opened(2), "an epoch was opened by the promise of n2 alone");
-        s.MendControl(s[1]);
+        s.HealControl(s[1]);
         s.DemandLeader(10, s[1], s[2]);
     });
 
@@ -47,15 +47,15 @@ internal static class LeaderSelectionScenarios
         s[0].Tags = new NodeTags(NoSync: true);
         s.RestartAgent(s[0]);
         s.Until("all know the tags", () => s.World.Nodes.All(n => n.Core!.State.Members[s[0].Id].Tags.NoSync));
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.AskSwitchover(to: s[1]);
         s.Until("n2 follows n1", () => Script.Follows(s[2], s[1]));
         s.CutControl(s[0]);
         s.Until("epoch 2 is open", () => Script.EpochOn(s[1]) == 2);
         s[2].Mysqld.ReceiveDelay = TimeSpan.FromSeconds(20);
         var t = s.Write(s[0]);
-        s.Until("T is acknowledged", () => t.Told == true);
-        s.MendControl(s[0]);
+        s.Until("T is acknowledged", () => t.Ok == true);
+        s.HealControl(s[0]);
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         s.Step("n1's agent is told to stop", () => s[1].Step(StopAsked.Instance));
         s.Until("n1 may stop", () => s[1].Core!.MayStop);
@@ -77,12 +77,12 @@ internal static class LeaderSelectionScenarios
     /// </summary>
     public static readonly Scenario LateMarker = new("a marker of an earlier epoch establishes nothing", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s[1].Mysqld.ReceiveDelay = TimeSpan.FromSeconds(30);
         s[2].Mysqld.AckDelay = TimeSpan.FromSeconds(0.5);
-        s[0].Mysqld.MarkersTold = TimeSpan.FromSeconds(4);
+        s[0].Mysqld.MarkerDelay = TimeSpan.FromSeconds(4);
         var t = s.Write(s[0]);
-        s.Until("T is acknowledged", () => t.Told == true);
+        s.Until("T is acknowledged", () => t.Ok == true);
         s[2].Mysqld.AckDelay = TimeSpan.Zero;
         s[2].Tags = new NodeTags(NoSync: true);
         s.RestartAgent(s[2]);
@@ -98,11 +98,11 @@ internal static class LeaderSelectionScenarios
     /// </summary>
     public static readonly Scenario DataLostAtOnce = new("who lost its data before it began does not lead", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.WriteReceivedBy(s[0], s[1]);
         Script.BreakMysqld(s[0]);
         s.Until("epoch 2 is open", () => s.Opened(2));
-        s.Step("n1's data is lost", s[1].StopAgent, s[1].Mysqld.GiveUp, s[1].StartAgent);
+        s.Step("n1's data is lost", s[1].StopAgent, s[1].Mysqld.DropData, s[1].StartAgent);
         s.For(5);
         s[0].Mysqld.CannotStart = false;
         s.DemandLeader(20, s[0], s[2]);
@@ -139,7 +139,7 @@ internal static class LeaderSelectionScenarios
     public static readonly Scenario MajorityLeads = new("three of five nodes lead on", 5, s =>
     {
         var t = s.Write(s[0]);
-        s.Until("T is acknowledged", () => t.Told == true);
+        s.Until("T is acknowledged", () => t.Ok == true);
         s[0].LosePower();
         s[1].LosePower();
         s.DemandLeader(10, s[2], s[3], s[4]);

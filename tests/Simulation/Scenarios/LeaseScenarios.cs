@@ -32,7 +32,7 @@ internal static class LeaseScenarios
     /// Grants reach n0 late, and then its requests are lost. A lease starts at the request, because the controller waits no longer than
     /// that.
     /// </summary>
-    public static readonly Scenario FromTheQuestion = new("a late answer does not stretch a lease", 3, s =>
+    public static readonly Scenario FromTheRequest = new("a late answer does not stretch a lease", 3, s =>
     {
         s.World.Network.Delay(s[0], TimeSpan.FromSeconds(0.6));
         s.For(2);
@@ -48,7 +48,7 @@ internal static class LeaseScenarios
     /// </summary>
     public static readonly Scenario LongerLease = new("a leader counts by no more than the lease of its epoch", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s[0].Timing = Weights.Timing with { Lease = Weights.Timing.Lease * 3 };
         s.RestartAgent(s[0]);
         s.For(2);
@@ -61,7 +61,7 @@ internal static class LeaseScenarios
     /// </summary>
     public static readonly Scenario ShorterLease = new("a controller waits for as long as the lease of the epoch is", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         foreach (var other in s.AllBut(0))
         {
             other.Timing = Weights.Timing with { Lease = Weights.Timing.Lease / 3 };
@@ -75,7 +75,7 @@ internal static class LeaseScenarios
     /// <summary>n0, frozen, is writable and its lease runs. Another controller does not know of it, and so waits a whole lease.</summary>
     public static readonly Scenario NewController = new("a new controller waits for leases it did not give", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.Step("the agent of n0 is frozen", () => s[0].Freeze(SimProcess.Agent, TimeSpan.FromSeconds(5)));
         s.Step("n1 hands over the controller role", () => s[1].Step(StopAsked.Instance));
         s.Until("another leads", () => s.AllBut(0).Any(n => s.Leads(n, 2)));
@@ -87,7 +87,7 @@ internal static class LeaseScenarios
     /// </summary>
     public static readonly Scenario AbsenceIsOver = new("an absence of an earlier leader does not hold the next but one up", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s[0].Step(StopAsked.Instance);
         s.Until("n0 may stop", () => s[0].Core!.MayStop);
         s.Step("n0's agent is away", s[0].StopAgent, () => s[0].RestEnds = s.World.Now + Weights.Timing.Rest);
@@ -97,7 +97,7 @@ internal static class LeaseScenarios
         s.Until("n0 follows", () => Script.Follows(s[0], s[1]));
         s.Step("n1 is out of reach", () => s.CutControl(s[1]));
         s.DemandLeader(seconds: 4, s[0], s[2]);
-        s.MendControl(s[1]);
+        s.HealControl(s[1]);
     });
 
     /// <summary>
@@ -105,19 +105,19 @@ internal static class LeaseScenarios
     /// </summary>
     public static readonly Scenario BackFromAbsence = new("a leader whose agent is back is replaced as soon as any other", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         RestartOnPurpose(s, s[0]);
         s.For(1.8);
         s.Step("n0 is out of reach", () => s.CutControl(s[0]));
         s.DemandLeader(seconds: 2.5, s[1], s[2]);
-        s.MendControl(s[0]);
+        s.HealControl(s[0]);
     });
 
     /// <summary>n0's agent is back and has renewed its lease, but its machine is busy, and it pauses for longer than a lease.</summary>
     public static readonly Scenario SlowStart = new("a leader's agent that pauses right after its restart keeps its mysqld", 3, s =>
     {
         var life = s[0].Mysqld.Life;
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         RestartOnPurpose(s, s[0]);
         s.For(0.5);
         s[0].Freeze(SimProcess.Agent, TimeSpan.FromSeconds(2));
@@ -131,7 +131,7 @@ internal static class LeaseScenarios
     public static readonly Scenario AwayAgain = new("an agent that was away before may be away again", 3, s =>
     {
         var life = s[0].Mysqld.Life;
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         RestartOnPurpose(s, s[0]);
         s.For(1);
         s[0].Step(StopAsked.Instance);
@@ -156,7 +156,7 @@ internal static class LeaseScenarios
     public static readonly Scenario AnnouncedAbsence = new("an announced absence is known to every controller", 3, s =>
     {
         var life = s[0].Mysqld.Life;
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s[0].Step(StopAsked.Instance);
         s.Until("n0 may stop", () => s[0].Core!.MayStop);
         s.Step("n0's agent is away", s[0].StopAgent, () => s[0].RestEnds = s.World.Now + Weights.Timing.Rest);
@@ -174,7 +174,7 @@ internal static class LeaseScenarios
     public static readonly Scenario AbsenceReadAgain = new("an announced absence is known to an agent that was restarted since", 3, s =>
     {
         var life = s[0].Mysqld.Life;
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s[0].Step(StopAsked.Instance);
         s.Until("n0 may stop", () => s[0].Core!.MayStop);
         s.Step("n0's agent is away", s[0].StopAgent, () => s[0].RestEnds = s.World.Now + Weights.Timing.Rest);
@@ -194,6 +194,6 @@ internal static class LeaseScenarios
         s.CutControl(s[0]);
         s.Until("another leads", () => s.AllBut(0).Any(n => s.Leads(n, 2)));
         s.For(1);
-        s.MendControl(s[0]);
+        s.HealControl(s[0]);
     }
 }

@@ -9,7 +9,7 @@ internal static class LossScenarios
     public static readonly Scenario SlowToStop = new("a receiver that stops late is no reason to kill a mysqld", 3, s =>
     {
         var lives = s.AllBut(0).ToDictionary(n => n, n => n.Mysqld.Life);
-        s.AllBut(0).ToList().ForEach(n => n.Mysqld.StopsInVain = 2);
+        s.AllBut(0).ToList().ForEach(n => n.Mysqld.StopTimeouts = 2);
         Script.BreakMysqld(s[0]);
         s.DemandLeader(10, s[1], s[2]);
         s.Demand("TheHealthyLive", lives.All(l => l.Key.Mysqld.Life == l.Value), "a healthy mysqld was killed");

@@ -27,7 +27,7 @@ internal static class MembershipScenarios
     public static readonly Scenario DiskWentBack = new("a node whose disk went back to an older copy counts no more", 3, s =>
     {
         var goBack = s[2].Disk.Copy();
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.Ask(s[1], new VotersRequest(0, 5));
         s.Until("n2 has applied it", () => s[2].Core!.State.VotersTarget == 5);
         s.Ask(s[1], new VotersRequest(0, 3));
@@ -35,7 +35,7 @@ internal static class MembershipScenarios
         s.Step("n2's machine is put back to its snapshot", s[2].LosePower, goBack);
         s.For(3);
         s[2].StartAgent();
-        s.Demand("Answered", s.Within("all say so", () => s.World.Nodes.All(n => Says(n, "disk-went-back")), 10),
+        s.Demand("Answered", s.Within("all say so", () => s.World.Nodes.All(n => Reports(n, "disk-went-back")), 10),
             "no node reports that n2's disk went back");
         s.For(2);
         s.Demand("Answered", !s[2].Mysqld.Running && s[2].Core!.RaftTerm == 0, "n2 goes on as if it had forgotten nothing");
@@ -46,7 +46,7 @@ internal static class MembershipScenarios
             () => s[0].Core!.Voters.Contains(anew.Id) && !s[0].Core!.State.Members.ContainsKey(s[2].Id), seconds: 60);
     });
 
-    private static bool Says(SimNode node, string code) => node.Core!.View(node.LocalNow).Reasons.Any(r => r.Code == code);
+    private static bool Reports(SimNode node, string code) => node.Core!.View(node.LocalNow).Reasons.Any(r => r.Code == code);
 
     /// <summary>
     /// n0 loses all persistent state except its id, including its log and votes. n2 lacks the last entry that n0 and n1 committed, so n0
@@ -54,12 +54,12 @@ internal static class MembershipScenarios
     /// </summary>
     public static readonly Scenario RecordLost = new("a voter that lost its record does not vote any more", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.CutControl(s[2]);
         s.Ask(s[1], new VotersRequest(0, 5));
         s.Until("n0 and n1 have applied it", () => s[0].Core!.State.VotersTarget == 5 && s[1].Core!.State.VotersTarget == 5);
-        s.Step("n1's agent is away, and n0's disk is lost", s[1].StopAgent, s[0].LosePower, s[0].Disk.Lose, s[0].Mysqld.GiveUp);
-        s.MendControl(s[2]);
+        s.Step("n1's agent is away, and n0's disk is lost", s[1].StopAgent, s[0].LosePower, s[0].Disk.Lose, s[0].Mysqld.DropData);
+        s.HealControl(s[2]);
         s[0].StartAgent();
         s.For(5);
         s[1].StartAgent();

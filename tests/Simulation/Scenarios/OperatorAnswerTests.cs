@@ -22,7 +22,7 @@ public sealed class OperatorAnswerTests
     }
 
     [Fact]
-    public void A_switchover_after_one_that_was_dropped_is_not_told_of_that_one()
+    public void A_switchover_does_not_report_the_outcome_of_an_earlier_dropped_one()
     {
         var script = Founded(seed: 1);
         script[1].Mysqld.ApplierStalled = true;
@@ -39,7 +39,7 @@ public sealed class OperatorAnswerTests
     public void A_switchover_that_ended_with_another_leader_is_not_called_done()
     {
         var script = Founded(seed: 1);
-        script.LetControl(script[1]);
+        script.MakeController(script[1]);
         // n1 cannot follow n2 in advance, so all nodes promise, and n2's promise is late.
         script[2].Mysqld.SetAccess([], [script[1].Id]);
         script[2].Mysqld.SlowStatements = TimeSpan.FromSeconds(1);
@@ -47,7 +47,7 @@ public sealed class OperatorAnswerTests
     }
 
     [Fact]
-    public void A_dry_run_says_what_a_switchover_would_be_told_and_changes_nothing()
+    public void A_dry_run_predicts_the_answer_to_a_switchover_and_changes_nothing()
     {
         var script = Founded(seed: 1);
         script.For(1);

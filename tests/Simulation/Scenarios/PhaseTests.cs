@@ -7,14 +7,14 @@ namespace MySqlHa.Tests.Simulation.Scenarios;
 public sealed class PhaseTests
 {
     [Fact]
-    public void A_crash_is_told_from_the_end_of_mysqld_to_the_first_client()
+    public void A_crash_is_timed_from_the_exit_of_mysqld_to_the_first_client()
     {
         var script = Founded();
         var began = script.World.Now;
         script[0].KillMysqld("killed");
         script.Until("clients are let in", () => script.World.Nodes.Any(n => script.Leads(n, 2) && Script.Writable(n)));
         var took = (script.World.Now - began).TotalMilliseconds;
-        var phases = Noted(script, 2);
+        var phases = WaitForPhases(script, 2);
         Assert.Equal(PhaseZero.MysqldEnd, phases.Zero);
         int?[] inOrder = [0, phases.Detect, phases.Close, phases.Promise, phases.Open, phases.Writable, phases.Established];
         Assert.DoesNotContain(null, inOrder);
@@ -27,29 +27,29 @@ public sealed class PhaseTests
     }
 
     [Fact]
-    public void A_leader_that_is_silent_is_told_from_when_that_was_known()
+    public void A_silent_leaders_failover_is_timed_from_detection()
     {
         var script = Founded();
         script[0].LosePower();
-        var phases = Noted(script, 2);
+        var phases = WaitForPhases(script, 2);
         Assert.Equal((PhaseZero.Known, 0), (phases.Zero, phases.Detect));
         Assert.NotNull(phases.Clients);
         Assert.StartsWith("close ", phases.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_switchover_is_told_from_the_wish()
+    public void A_switchover_is_timed_from_the_request()
     {
         var script = Founded();
         script.AskSwitchover(script[1]);
-        var phases = Noted(script, 2);
+        var phases = WaitForPhases(script, 2);
         Assert.Equal(PhaseZero.Asked, phases.Zero);
         Assert.InRange(phases.Close!.Value, 0, phases.Promise!.Value);
         Assert.InRange(phases.Writable!.Value, phases.Promise!.Value, phases.Established!.Value);
     }
 
     [Fact]
-    public void What_a_new_controller_did_not_see_is_absent()
+    public void Phases_that_a_new_controller_did_not_observe_are_absent()
     {
         var script = Founded();
         script[0].KillMysqld("killed");
@@ -63,14 +63,14 @@ public sealed class PhaseTests
     }
 
     [Fact]
-    public void What_a_new_controller_saw_as_a_follower_is_there()
+    public void Phases_that_a_new_controller_observed_as_a_follower_are_recorded()
     {
         var script = Founded();
-        script.LetControl(script[1]);
+        script.MakeController(script[1]);
         script[0].KillMysqld("killed");
         script.Until("epoch 1 is closed everywhere", () => script.World.Nodes.All(n => Script.KnowsClosed(n, 1)));
         script.RestartAgent(script[1]);
-        var phases = Noted(script, 2);
+        var phases = WaitForPhases(script, 2);
         Assert.NotNull(phases.Close);
         Assert.NotNull(phases.Clients);
     }
@@ -89,16 +89,16 @@ public sealed class PhaseTests
         script[1].Mysqld.Apply();
         script.For(1);
         script[0].KillMysqld("killed");
-        var phases = Noted(script, 2);
+        var phases = WaitForPhases(script, 2);
         Assert.InRange(phases.Clients!.Value, 0, 1500);
     }
 
-    private static EpochPhases Noted(Script script, long epoch)
+    private static EpochPhases WaitForPhases(Script script, long epoch)
     {
-        EpochPhases? There() => script.World.Nodes.Select(n => n.Core?.State.Current)
+        EpochPhases? Recorded() => script.World.Nodes.Select(n => n.Core?.State.Current)
             .FirstOrDefault(c => c is { Phases: not null } && c.Number == epoch)?.Phases;
-        script.Until("the phases are noted", () => There() is not null);
-        return There()!;
+        script.Until("the phases are noted", () => Recorded() is not null);
+        return Recorded()!;
     }
 
     private static Script Founded()

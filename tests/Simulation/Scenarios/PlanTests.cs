@@ -11,10 +11,10 @@ namespace MySqlHa.Tests.Simulation.Scenarios;
 public sealed class PlanTests
 {
     [Fact]
-    public void It_begins_at_its_time_under_another_controller_and_is_done_once()
+    public void A_plan_runs_on_time_and_only_once_after_a_controller_change()
     {
         var script = Founded();
-        script.LetControl(script[1]);
+        script.MakeController(script[1]);
         Assert.Equal("planned", Ask(script, Plan(script[2], 4000)).Reason.Code);
         var due = script.World.Now + TimeSpan.FromSeconds(4);
         script[1].StopAgent();
@@ -32,7 +32,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void What_cannot_be_planned_is_refused_with_every_reason()
+    public void An_invalid_plan_is_refused_with_every_reason()
     {
         var script = Founded();
         Assert.Equal("in-the-past", Ask(script, new PlanSwitchoverRequest(0, null, DateTimeOffset.UnixEpoch, null, false)).Reason.Code);
@@ -45,7 +45,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void It_may_be_planned_while_it_could_not_begin_and_the_dry_run_says_what_is_in_the_way()
+    public void A_currently_blocked_switchover_can_be_planned_and_the_dry_run_reports_the_obstacle()
     {
         var script = Founded();
         Script.BreakMysqld(script[1]);
@@ -57,7 +57,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void A_plan_is_cancelled_a_begun_one_too_and_nothing_is_refused()
+    public void Pending_and_started_plans_can_be_cancelled_and_cancelling_without_a_plan_is_refused()
     {
         var script = Founded();
         Assert.Equal("nothing-to-cancel", Ask(script, new CancelSwitchoverRequest(0)).Reason.Code);
@@ -79,7 +79,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void A_switchover_whose_leader_has_let_go_is_too_late_to_cancel()
+    public void A_switchover_cannot_be_cancelled_after_the_leader_released_its_epoch()
     {
         var script = Founded();
         var at = script.Controller!;
@@ -96,7 +96,7 @@ public sealed class PlanTests
     /// A paused cluster must end up with a leader whenever the cancellation arrives, although a released epoch cannot be resumed.
     /// </summary>
     [Fact]
-    public void Wherever_a_cancellation_meets_a_switchover_there_is_a_leader_in_the_end()
+    public void Cancelling_a_switchover_at_any_point_leaves_a_leader()
     {
         var cancelled = 0;
         for (var step = 0; step < 60; step++)
@@ -122,10 +122,10 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void What_is_unsafe_at_its_time_is_tried_for_a_minute_and_dropped_with_all_reasons()
+    public void An_unsafe_plan_is_retried_for_a_minute_and_dropped_with_all_reasons()
     {
         var script = Founded();
-        script.LetControl(script[1]);
+        script.MakeController(script[1]);
         Script.BreakMysqld(script[2]);
         _ = Ask(script, Plan(script[2], 2000));
         script.For(50);
@@ -139,10 +139,10 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void What_is_safe_again_within_the_minute_begins()
+    public void A_plan_that_becomes_safe_within_the_minute_starts()
     {
         var script = Founded();
-        script.LetControl(script[1]);
+        script.MakeController(script[1]);
         Script.BreakMysqld(script[2]);
         _ = Ask(script, Plan(script[2], 1000));
         script.For(5);
@@ -151,7 +151,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void Hours_later_nothing_begins_and_the_history_says_so()
+    public void A_long_overdue_plan_does_not_start_and_the_history_records_it()
     {
         var script = Founded();
         _ = Ask(script, Plan(script[1], 5000));
@@ -168,13 +168,13 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void Under_a_controller_whose_clock_is_an_hour_ahead_it_is_dropped_and_not_begun()
+    public void A_controller_whose_clock_is_an_hour_ahead_drops_the_plan()
     {
         var script = Founded();
-        script.LetControl(script[1]);
+        script.MakeController(script[1]);
         _ = Ask(script, Plan(null, 60_000));
         script[2].WallAhead = 3_600_000;
-        script.LetControl(script[2]);
+        script.MakeController(script[2]);
         script.For(1);
         Assert.True(script.Leads(script[0], 1));
         Assert.Single(script[0].Core!.State.Current!.PlansDropped);

@@ -13,7 +13,7 @@ internal static class PromiseScenarios
     /// </summary>
     public static readonly Scenario KeptPromise = new("an agent that comes back to an older state keeps its promise", 5, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.Step("n2, n3 and n4 are slow to promise, n4 most of all",
             () => s[2].Mysqld.SlowStatements = TimeSpan.FromMilliseconds(50),
             () => s[3].Mysqld.SlowStatements = TimeSpan.FromMilliseconds(50),
@@ -50,8 +50,8 @@ internal static class PromiseScenarios
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         s.AskFailover(to: s[0]);
         _ = s.Within("n0 leads again", () => s.Leads(s[0], 3), 5);
-        s.MendData(s[0], s[1]);
-        s.MendData(s[0], s[2]);
+        s.HealData(s[0], s[1]);
+        s.HealData(s[0], s[2]);
         s.For(2);
     });
 

@@ -8,7 +8,7 @@ internal static class ReaderScenarios
     {
         s.Step("readers keep their locks", () => s[1].Mysqld.HoldByReader(), () => s[2].Mysqld.HoldByReader());
         var commit = s.Write(s[0]);
-        s.Until("T is acknowledged", () => commit.Told == true);
+        s.Until("T is acknowledged", () => commit.Ok == true);
         s[0].LosePower();
         s.DemandLeader(3, s[1], s[2]);
     });
@@ -51,7 +51,7 @@ internal static class ReaderScenarios
     /// <summary>T conflicts with data on n1, so n1 can never apply it.</summary>
     public static readonly Scenario Collision = new("who cannot apply what it received is cloned", 3, s =>
     {
-        s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        s[1].Mysqld.AddConflict(s.World.UpcomingContent);
         _ = s.Write(s[0]);
     });
 
@@ -60,45 +60,45 @@ internal static class ReaderScenarios
     {
         s[2].LosePower();
         s.For(2);
-        s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        s[1].Mysqld.AddConflict(s.World.UpcomingContent);
         _ = s.Write(s[0]);
         s.Until("n1 stops receiving", () => !Script.Follows(s[1], s[0]));
         _ = s.Write(s[0]);
         s.Demand("Answered", s.Within("n1 follows", () => Script.Follows(s[1], s[0]), 30), "n1 never gets new data");
         s.For(1);
         var commit = s.Write(s[0]);
-        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 5), "commits wait for a node that was cloned");
+        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Ok == true, 5), "commits wait for a node that was cloned");
     });
 
     /// <summary>The same in a paused cluster, where no node is cloned.</summary>
     public static readonly Scenario PausedAcker = new("a node that cannot apply acknowledges nothing until it is repaired", 3, s =>
     {
         s.Pause(paused: true);
-        s[2].Mysqld.PutInTheWayOf(s.World.ContentToCome);
-        s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        s[2].Mysqld.AddConflict(s.World.UpcomingContent);
+        s[1].Mysqld.AddConflict(s.World.UpcomingContent);
         _ = s.Write(s[0]);
         s.For(5);
         var commit = s.Write(s[0]);
         s.For(5);
-        s.Demand("Applicable", commit.Told is null, "a commit was acknowledged by a node that cannot apply it");
-        s[1].Mysqld.ClearTheWay();
-        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 30), "a repaired node does not follow again");
+        s.Demand("Applicable", commit.Ok is null, "a commit was acknowledged by a node that cannot apply it");
+        s[1].Mysqld.ClearConflicts();
+        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Ok == true, 30), "a repaired node does not follow again");
         s.Pause(paused: false);
     });
 
     /// <summary>Both appliers fail, and n1's next start would succeed. No data is given up for an error that happens once.</summary>
     public static readonly Scenario FailedOnce = new("a node acknowledges nothing from the first error of its applier", 3, s =>
     {
-        s[2].Mysqld.PutInTheWayOf(s.World.ContentToCome);
-        s[1].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        s[2].Mysqld.AddConflict(s.World.UpcomingContent);
+        s[1].Mysqld.AddConflict(s.World.UpcomingContent);
         _ = s.Write(s[0]);
         s.Until("both appliers have failed", () => s.AllBut(0).All(n => n.Mysqld.ApplierErrorNumber != 0));
         s.For(s[1].Timing.Probe.TotalSeconds * 1.5);
         var commit = s.Write(s[0]);
         s.For(0.03);
-        s.Demand("Applicable", commit.Told is null, "a commit was acknowledged by a node whose applier has failed");
-        s[1].Mysqld.ClearTheWay();
-        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Told == true, 2), "a repaired node does not follow again");
+        s.Demand("Applicable", commit.Ok is null, "a commit was acknowledged by a node whose applier has failed");
+        s[1].Mysqld.ClearConflicts();
+        s.Demand("Answered", s.Within("it is acknowledged", () => commit.Ok == true, 2), "a repaired node does not follow again");
         s.Demand("Undisturbed", s[1].Mysqld.Clones == 0, "n1 was cloned for a transient error");
     });
 }

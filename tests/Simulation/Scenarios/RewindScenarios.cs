@@ -41,7 +41,7 @@ internal static class RewindScenarios
     /// </summary>
     public static readonly Scenario PromisedAtRest = new("a crashed leader is not started to promise", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.CutControl(s[2]);
         s.For(2);
         _ = WriteAlone(s);
@@ -57,7 +57,7 @@ internal static class RewindScenarios
     public static readonly Scenario SlowStart = new("others lead where the chosen leader's mysqld takes long to start", 3, s =>
     {
         s[0].Mysqld.SlowStart = TimeSpan.FromSeconds(40);
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.CutControl(s[2]);
         s.For(2);
         _ = WriteAlone(s);
@@ -96,7 +96,7 @@ internal static class RewindScenarios
         s.DemandLeader(10, s[1], s[2]);
         s.World.Network.Heal();
         s[0].StartAgent();
-        DemandNamed(s);
+        DemandArchived(s);
     });
 
     /// <summary>
@@ -109,7 +109,7 @@ internal static class RewindScenarios
         s.DemandLeader(10, s[1], s[2]);
         s.World.Network.Heal();
         s[0].StartAgent();
-        DemandNamed(s);
+        DemandArchived(s);
     });
 
     /// <summary>T is cut, and a row stays behind that no transaction accounts for: the checksum differs, and n0 is cloned.</summary>
@@ -121,13 +121,13 @@ internal static class RewindScenarios
         s.Until("T is cut", () => !t.IsOn(s[0]));
         s[0].Mysqld.KeepStray();
         s.World.Network.Heal();
-        DemandNamed(s);
+        DemandArchived(s);
         s.For(6);
         s.Demand("Converges", s[0].Mysqld.Clones == 1, "n0 follows with other data than the leader's");
     });
 
     /// <summary>An XA transaction that all nodes have precedes T in n0's binary log.</summary>
-    public static readonly Scenario BehindXa = new("a tail is cut behind an XA transaction that stays", 3, s =>
+    public static readonly Scenario AfterXa = new("a tail is cut behind an XA transaction that stays", 3, s =>
     {
         _ = s[0].Mysqld.Branches.Begin("x", s.World.NextContent());
         s[0].Mysqld.Branches.Prepare("x", _ => { });
@@ -172,7 +172,7 @@ internal static class RewindScenarios
         return s.Write(s[0]);
     }
 
-    private static void DemandNamed(Script s)
+    private static void DemandArchived(Script s)
     {
         s.Until("n0 follows", () => s[0].Mysqld.Receiver is { Attached: true });
         s.For(1);
@@ -182,7 +182,7 @@ internal static class RewindScenarios
 
     private static void DemandRewound(Script s, ScriptedCommit t)
     {
-        DemandNamed(s);
+        DemandArchived(s);
         s.Demand("Rewound", s[0].Mysqld.Clones == 0 && !t.IsOn(s[0]), "n0 was cloned, though cutting T off was enough");
     }
 }

@@ -20,7 +20,7 @@ public sealed partial class RollingScenarioTests
     [InlineData("rolling", null, false)]
     [InlineData("rolling", 40, false)]
     [InlineData("rolling", 620, true)]
-    public void A_client_that_stays_busy_is_named_and_is_ended_only_as_the_operator_chose(string verb, int? seconds, bool force)
+    public void A_busy_client_is_reported_and_is_killed_only_as_the_operator_chose(string verb, int? seconds, bool force)
     {
         var s = Dumping();
         var (life, answers) = (s[1].Mysqld.Life, s[2].Answers.Count);
@@ -47,7 +47,7 @@ public sealed partial class RollingScenarioTests
     [InlineData("restart")]
     [InlineData("reinit")]
     [InlineData("rolling")]
-    public void A_request_that_waits_goes_on_as_soon_as_the_client_is_done(string verb)
+    public void A_waiting_request_continues_as_soon_as_the_client_is_done(string verb)
     {
         var s = Dumping();
         var life = s[1].Mysqld.Life;
@@ -75,7 +75,7 @@ public sealed partial class RollingScenarioTests
     [InlineData("restart")]
     [InlineData("reinit")]
     [InlineData("rolling")]
-    public void With_an_older_agent_only_a_request_that_is_to_wait_is_refused(string verb)
+    public void With_an_older_agent_only_requests_that_wait_for_clients_are_refused(string verb)
     {
         var s = Waiting(3);
         var older = s.World.Nodes.First(n => n != s.Controller).Id;

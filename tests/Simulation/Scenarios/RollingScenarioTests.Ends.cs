@@ -14,7 +14,7 @@ public sealed partial class RollingScenarioTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Asked_right_behind_a_change_it_restarts_all_that_wait_for_one(bool unsettled)
+    public void A_request_right_after_a_change_restarts_all_nodes_that_need_it(bool unsettled)
     {
         var mutation = new Mutation { Controller = new ControllerRules { LookBeforeNextRestart = !unsettled } };
         var s = new Script(3, seed: 7, mutation, verbose: false);
@@ -41,7 +41,7 @@ public sealed partial class RollingScenarioTests
     [InlineData("n1 is down")]
     [InlineData("n1 is up again")]
     [InlineData("n1 is done")]
-    public void A_change_meanwhile_is_waited_for_by_none_when_it_is_over(string moment)
+    public void A_change_during_a_rolling_restart_is_applied_everywhere_by_its_end(string moment)
     {
         var s = Waiting(3);
         var life = s[1].Mysqld.Life;
@@ -62,7 +62,7 @@ public sealed partial class RollingScenarioTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void In_a_pause_the_leader_does_not_hand_over_for_it(bool blindly)
+    public void A_paused_leader_does_not_hand_over_for_a_rolling_restart(bool blindly)
     {
         var s = Waiting(3, new Mutation { Controller = new ControllerRules { RestartOnlyWhenSafe = !blindly } });
         _ = Ask(s, new RollingRequest(0, false, false));
@@ -81,7 +81,7 @@ public sealed partial class RollingScenarioTests
     }
 
     [Fact]
-    public void Of_one_that_was_told_when_a_pause_begins_nobody_says_that_it_is_not_restarted()
+    public void The_outcome_is_unknown_if_a_pause_begins_after_a_restart_was_ordered()
     {
         var s = Waiting(3);
         _ = Ask(s, new RollingRequest(0, false, false));
@@ -97,7 +97,7 @@ public sealed partial class RollingScenarioTests
     }
 
     [Fact]
-    public void Of_a_node_that_is_back_in_a_young_epoch_it_is_not_said_that_it_waits_still()
+    public void A_node_that_returns_in_a_new_epoch_is_not_reported_as_still_pending()
     {
         var s = Waiting(3);
         _ = Ask(s, new RollingRequest(0, false, false));
@@ -133,7 +133,7 @@ public sealed partial class RollingScenarioTests
     }
 
     [Fact]
-    public void Another_is_not_restarted_by_hand_beside_the_step_under_way()
+    public void A_manual_restart_of_another_node_is_refused_during_a_step()
     {
         var s = Waiting(3);
         _ = Ask(s, new RollingRequest(0, false, false));
@@ -149,7 +149,7 @@ public sealed partial class RollingScenarioTests
     /// Each update of the record resets the timeout, so cancelling in a loop could otherwise prolong the restart for ever.
     /// </summary>
     [Fact]
-    public void What_is_cancelled_twice_does_not_wait_longer_for_that()
+    public void A_second_cancellation_does_not_extend_the_timeout()
     {
         var s = Down();
         Assert.Equal("cancelled", Ask(s, new StopRollingRequest(0)).Reason.Code);
@@ -163,7 +163,7 @@ public sealed partial class RollingScenarioTests
     [Theory]
     [InlineData(false, "continues with the remaining nodes")]
     [InlineData(true, "restarts all nodes")]
-    public void What_comes_of_asking_again_is_told_as_it_is(bool all, string told)
+    public void The_status_explains_what_a_repeated_request_would_do(bool all, string told)
     {
         var s = Waiting(3);
         _ = Ask(s, new RollingRequest(0, all, false));

@@ -12,7 +12,7 @@ public sealed partial class RollingScenarioTests
     private const string AtStart = SimMysqld.AtStart + "x";
 
     [Fact]
-    public void All_that_wait_are_restarted_one_by_one_and_the_leader_last_behind_a_switchover()
+    public void Pending_nodes_are_restarted_one_by_one_and_the_leader_last_after_a_switchover()
     {
         var s = Waiting(5);
         var lives = s.World.Nodes.ToDictionary(n => n, n => n.Mysqld.Life);
@@ -48,7 +48,7 @@ public sealed partial class RollingScenarioTests
     }
 
     [Fact]
-    public void A_leader_that_was_not_to_be_first_is_not_restarted_while_it_leads()
+    public void A_leader_that_does_not_hand_over_first_is_not_restarted()
     {
         var s = Waiting(3, new Mutation { Controller = new ControllerRules { HandOverBeforeRestart = false } });
         _ = Ask(s, new RollingRequest(0, false, false));
@@ -59,10 +59,10 @@ public sealed partial class RollingScenarioTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Where_whoever_drove_it_is_lost_it_ends_behind_the_step_under_way_and_says_so(bool goesOn)
+    public void If_its_controller_is_lost_a_rolling_restart_stops_after_the_current_step_and_reports_it(bool goesOn)
     {
         var s = Waiting(5, new Mutation { Controller = new ControllerRules { StopWithLostDriver = !goesOn } });
-        s.LetControl(s[4]);
+        s.MakeController(s[4]);
         _ = Ask(s, new RollingRequest(0, false, false));
         s.Until("n1 is being restarted", () => !s[1].Mysqld.Running);
         s.Step("the controller loses power", s[4].LosePower);
@@ -99,7 +99,7 @@ public sealed partial class RollingScenarioTests
     public void A_node_that_is_lost_in_its_own_step_is_not_waited_for(int driver, string code)
     {
         var s = Waiting(5);
-        s.LetControl(s[driver]);
+        s.MakeController(s[driver]);
         _ = Ask(s, new RollingRequest(0, false, false));
         s.Until("n1 is being restarted", () => !s[1].Mysqld.Running);
         s.Step("it loses power", s[1].LosePower);
@@ -114,13 +114,13 @@ public sealed partial class RollingScenarioTests
     }
 
     [Fact]
-    public void A_controller_that_hands_its_part_over_leaves_the_rolling_restart_to_the_next()
+    public void A_rolling_restart_continues_after_a_controller_hand_over()
     {
         var s = Waiting(5);
-        s.LetControl(s[4]);
+        s.MakeController(s[4]);
         _ = Ask(s, new RollingRequest(0, false, false));
         s.Until("n2 is being restarted", () => !s[2].Mysqld.Running, seconds: 30);
-        s.LetControl(s[3]);
+        s.MakeController(s[3]);
         s.Until("it is over", () => Known(s) is { EndedAt: > 0 }, seconds: 120);
         Assert.Equal("rolled", Known(s)!.End!.Reason.Code);
         Assert.Equal(5, Known(s)!.Done.Count());
@@ -130,7 +130,7 @@ public sealed partial class RollingScenarioTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void It_stops_before_a_mysqld_that_cannot_be_done_without(bool blindly)
+    public void A_rolling_restart_stops_before_an_indispensable_mysqld(bool blindly)
     {
         var s = Waiting(3, new Mutation { Controller = new ControllerRules { RestartOnlyWhenSafe = !blindly } });
         Script.BreakMysqld(s[2]);
@@ -148,7 +148,7 @@ public sealed partial class RollingScenarioTests
     }
 
     [Fact]
-    public void An_operator_ends_it_behind_the_step_under_way()
+    public void A_cancellation_takes_effect_after_the_current_step()
     {
         var s = Waiting(5);
         _ = Ask(s, new RollingRequest(0, true, false));
@@ -161,7 +161,7 @@ public sealed partial class RollingScenarioTests
     }
 
     [Fact]
-    public void It_stops_where_what_waited_waits_all_the_same()
+    public void A_rolling_restart_stops_if_a_setting_is_still_pending_after_a_restart()
     {
         var s = Waiting(3, value: SimMysqld.Deadly);
         _ = Ask(s, new RollingRequest(0, false, false));
@@ -171,7 +171,7 @@ public sealed partial class RollingScenarioTests
     }
 
     [Fact]
-    public void In_a_pause_none_begins()
+    public void A_rolling_restart_is_refused_during_a_pause()
     {
         var s = Waiting(3);
         _ = Ask(s, new PauseRequest(0, true));

@@ -38,7 +38,7 @@ internal sealed class Script
     public SimNode? Controller => World.Nodes.Where(n => n.Core?.IsController == true).Take(2).ToList() is [var one] ? one : null;
 
     /// <summary>Hands the controller role over until this node has it. Each node passes it to the lowest other node except n0.</summary>
-    public void LetControl(SimNode node)
+    public void MakeController(SimNode node)
     {
         while (Controller is { } other && other != node)
         {
@@ -126,8 +126,8 @@ internal sealed class Script
         var led = Within("a majority leads", () => among.Any(n => Writable(n)), seconds);
         Demand("MajorityLeads", led, $"{string.Join(", ", among.Select(n => $"n{n.Number}"))} are up and reach each other, but none leads");
         var commit = Write(among.First(Writable));
-        _ = Within("a commit is acknowledged", () => commit.Told is not null, seconds);
-        Demand("MajorityLeads", commit.Told == true, "there is a leader, but its commit is not acknowledged");
+        _ = Within("a commit is acknowledged", () => commit.Ok is not null, seconds);
+        Demand("MajorityLeads", commit.Ok == true, "there is a leader, but its commit is not acknowledged");
     }
 
     /// <summary>Writable, open to clients, and in its lease.</summary>
@@ -147,7 +147,7 @@ internal sealed class Script
     {
         var commit = new ScriptedCommit(World.NextContent());
         var epoch = World.Checkers.EpochOf(on);
-        on.WhenAwake(SimProcess.Mysqld, () => statement(commit.Content, ok => Tell(on, commit, epoch, ok)));
+        on.WhenAwake(SimProcess.Mysqld, () => statement(commit.Content, ok => Reply(on, commit, epoch, ok)));
         return commit;
     }
 
@@ -167,7 +167,7 @@ internal sealed class Script
         }
 
         var commit = Write(leader);
-        Until("T is acknowledged", () => commit.Told == true);
+        Until("T is acknowledged", () => commit.Ok == true);
         return commit;
     }
 
@@ -190,10 +190,10 @@ internal sealed class Script
     public void CutOutgoing(SimNode node) =>
         AllBut(node.Number).ToList().ForEach(n => World.Network.Cut(node, n, control: true, data: false));
 
-    public void MendControl(SimNode node) =>
-        AllBut(node.Number).ToList().ForEach(n => World.Network.Mend(node, n, control: true, data: false));
+    public void HealControl(SimNode node) =>
+        AllBut(node.Number).ToList().ForEach(n => World.Network.Restore(node, n, control: true, data: false));
 
-    public void MendData(SimNode a, SimNode b) => World.Network.Mend(a, b, control: false, data: true);
+    public void HealData(SimNode a, SimNode b) => World.Network.Restore(a, b, control: false, data: true);
 
     public void RestartAgent(SimNode node)
     {
@@ -233,7 +233,7 @@ internal sealed class Script
         foreach (var node in World.Nodes)
         {
             (node.Mysqld.CannotStart, node.Mysqld.LogUnreadable, node.Mysqld.SlowStart) = (false, false, TimeSpan.Zero);
-            (node.Mysqld.AcksLost, node.Mysqld.MarkersTold) = (false, TimeSpan.Zero);
+            (node.Mysqld.AcksLost, node.Mysqld.MarkerDelay) = (false, TimeSpan.Zero);
             (node.Mysqld.AckDelay, node.Mysqld.ReceiveDelay, node.Mysqld.SlowStatements) = (TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero);
         }
 
@@ -246,9 +246,9 @@ internal sealed class Script
         World.Network.Cut(b, a, control, data);
     }
 
-    private void Tell(SimNode on, ScriptedCommit commit, long epoch, bool ok)
+    private void Reply(SimNode on, ScriptedCommit commit, long epoch, bool ok)
     {
-        commit.Told = ok;
+        commit.Ok = ok;
         World.Log(on, $"client of row {commit.Content} gets {(ok ? "OK" : "nothing: its connection is lost")}");
         if (ok)
         {

@@ -4,7 +4,7 @@ namespace MySqlHa.Tests.Simulation.Scenarios;
 internal sealed class ScriptedCommit(long content)
 {
     public long Content => content;
-    public bool? Told { get; set; }
+    public bool? Ok { get; set; }
 
     /// <summary>Whether a node has it, in its relay log or its binary log; applied or not.</summary>
     public bool IsOn(SimNode node) => node.Mysqld.Binlog.Concat(node.Mysqld.Relay).Any(t => t.Content == content);

@@ -12,14 +12,14 @@ public sealed class SettingsScenarioTests
     private const string AtStart = SimMysqld.AtStart + "x";
 
     [Fact]
-    public void What_can_be_set_live_is_and_the_rest_waits_for_a_restart_that_is_asked_for()
+    public void Dynamic_settings_are_applied_at_once_and_the_rest_wait_for_a_requested_restart()
     {
         var s = Founded();
         var answer = Ask(s, Set(("live", "1"), (AtStart, "2")));
         Assert.Equal((OperatorOutcome.Done, "configuration"), (answer.Outcome, answer.Reason.Code));
         Assert.Contains(AtStart, answer.Reason.Text, StringComparison.Ordinal);
         s.Until("all have what can be set live", () => s.World.Nodes.All(n => n.Mysqld.Variables.GetValueOrDefault("live") == "1"));
-        s.Until("all report the pending setting", () => s.World.Nodes.All(n => Told(s, n).PendingRestart.SequenceEqual([AtStart])));
+        s.Until("all report the pending setting", () => s.World.Nodes.All(n => ViewOf(s, n).PendingRestart.SequenceEqual([AtStart])));
         Assert.All(s.World.Nodes, n => Assert.DoesNotContain(AtStart, n.Mysqld.Variables.Keys));
         var pid = s[1].Mysqld.Life;
         var done = Ask(s, new RestartRequest(0, s[1].Id), seconds: 20);
@@ -27,18 +27,18 @@ public sealed class SettingsScenarioTests
         Assert.NotEqual(pid, s[1].Mysqld.Life);
         Assert.Equal("2", s[1].Mysqld.Variables[AtStart]);
         Assert.Equal("1", s[1].Mysqld.Variables["live"]);
-        s.Until("nothing waits there", () => Told(s, s[1]).PendingRestart.IsEmpty);
+        s.Until("nothing waits there", () => ViewOf(s, s[1]).PendingRestart.IsEmpty);
         Assert.True(s.Leads(s[0], 1));
 
         // After unsetting, the other nodes match their start values again. Only n1, which has the setting, needs a restart.
         _ = Ask(s, new ConfigRequest(0, null, [AtStart, "live"], null, false));
         s.Until("it is unset live", () => s.World.Nodes.All(n => !n.Mysqld.Variables.ContainsKey("live")));
-        s.Until("only n1 waits", () => s.World.Nodes.All(n => Told(s, n).PendingRestart.IsEmpty == (n != s[1])));
+        s.Until("only n1 waits", () => s.World.Nodes.All(n => ViewOf(s, n).PendingRestart.IsEmpty == (n != s[1])));
         Settle(s);
     }
 
     [Fact]
-    public void What_the_leader_would_not_take_is_refused_and_nothing_is_changed()
+    public void A_value_that_the_leader_rejects_is_refused_and_nothing_is_changed()
     {
         var s = Founded();
         Assert.Equal("bad-value", Ask(s, Set(("live", "bad"), ("other", "1"))).Reason.Code);
@@ -60,7 +60,7 @@ public sealed class SettingsScenarioTests
     }
 
     [Fact]
-    public void A_dry_run_without_a_token_is_judged_by_the_rules_and_no_server_is_asked()
+    public void A_dry_run_without_a_token_is_validated_without_querying_a_server()
     {
         var s = Founded();
         var nobody = new Caller("", "", "10.9.9.9");
@@ -74,7 +74,7 @@ public sealed class SettingsScenarioTests
     }
 
     [Fact]
-    public void A_mysqld_that_does_not_start_with_it_is_started_with_what_it_had()
+    public void A_mysqld_that_fails_to_start_with_new_settings_falls_back_to_the_previous_ones()
     {
         var s = Founded();
         _ = Ask(s, Set((AtStart, "good")));
@@ -82,10 +82,10 @@ public sealed class SettingsScenarioTests
         _ = Ask(s, Set((AtStart, SimMysqld.Deadly), ("live", "2")));
         s.Until("all have what can be set live", () => s.World.Nodes.All(n => n.Mysqld.Variables.GetValueOrDefault("live") == "2"));
         s.Ask(s.Controller!, new RestartRequest(0, s[1].Id));
-        s.Until("n1 reports the failed start", () => Told(s, s[1]).Problems.Any(p => p.Code == "configuration-refused"), seconds: 30);
+        s.Until("n1 reports the failed start", () => ViewOf(s, s[1]).Problems.Any(p => p.Code == "configuration-refused"), seconds: 30);
         s.Until("it follows", () => Script.Follows(s[1], s[0]), seconds: 20);
         Assert.Equal("good", s[1].Mysqld.Variables[AtStart]);
-        s.Until("n1 reports the pending setting", () => Told(s, s[1]).PendingRestart.Contains(AtStart));
+        s.Until("n1 reports the pending setting", () => ViewOf(s, s[1]).PendingRestart.Contains(AtStart));
 
         // The fallback survives an agent restart, and the next version of the configuration is tried.
         s.RestartAgent(s[1]);
@@ -95,12 +95,12 @@ public sealed class SettingsScenarioTests
         _ = Ask(s, Set((AtStart, "better")));
         Assert.Equal("restarted", Ask(s, new RestartRequest(0, s[1].Id), seconds: 20).Reason.Code);
         Assert.Equal("better", s[1].Mysqld.Variables[AtStart]);
-        s.Until("nothing is wrong", () => Told(s, s[1]) is { Problems.IsEmpty: true, PendingRestart.IsEmpty: true });
+        s.Until("nothing is wrong", () => ViewOf(s, s[1]) is { Problems.IsEmpty: true, PendingRestart.IsEmpty: true });
         Settle(s);
     }
 
     [Fact]
-    public void Without_the_rule_it_stays_down()
+    public void Without_the_fallback_mysqld_stays_down()
     {
         var s = Founded(new Mutation { Core = new NodeRules { FallBackToGoodSettings = false } });
         _ = Ask(s, Set((AtStart, SimMysqld.Deadly)));
@@ -110,7 +110,7 @@ public sealed class SettingsScenarioTests
     }
 
     [Fact]
-    public void A_nodes_own_settings_are_its_own()
+    public void A_nodes_own_settings_override_the_clusters()
     {
         var s = Founded();
         s[2].OwnSettings = ["live"];
@@ -119,23 +119,23 @@ public sealed class SettingsScenarioTests
         _ = Ask(s, Set(("live", "1"), ("else", "2")));
         s.Until("all have the other", () => s.World.Nodes.All(n => n.Mysqld.Variables.GetValueOrDefault("else") == "2"));
         Assert.False(s[2].Mysqld.Variables.ContainsKey("live"));
-        s.Until("it says so", () => Told(s, s[2]).Own.SequenceEqual(["live"]));
+        s.Until("it says so", () => ViewOf(s, s[2]).Own.SequenceEqual(["live"]));
         Settle(s);
     }
 
     [Fact]
-    public void What_one_server_cannot_take_is_told_and_tried_again()
+    public void A_value_that_a_server_rejects_is_reported_and_tried_again()
     {
         var s = Founded();
         _ = Ask(s, Set(("live", SimMysqld.NotHere)));
-        s.Until("all say so", () => s.World.Nodes.All(n => Told(s, n).Problems.Any(p => p.Code == "bad-value")));
+        s.Until("all say so", () => s.World.Nodes.All(n => ViewOf(s, n).Problems.Any(p => p.Code == "bad-value")));
         _ = Ask(s, Set(("live", "1")));
         s.Until("all have it", () => s.World.Nodes.All(n => n.Mysqld.Variables.GetValueOrDefault("live") == "1"));
         Settle(s);
     }
 
     [Fact]
-    public void A_restart_that_would_hurt_is_refused()
+    public void An_unsafe_restart_is_refused()
     {
         var s = Founded();
         Assert.Equal("leads", Ask(s, new RestartRequest(0, s[0].Id)).Reason.Code);
@@ -154,7 +154,7 @@ public sealed class SettingsScenarioTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Two_that_are_asked_for_at_once_do_not_leave_the_leader_without_a_follower(bool together)
+    public void Two_simultaneous_restarts_do_not_leave_the_leader_without_a_follower(bool together)
     {
         var s = Founded(new Mutation { Controller = new ControllerRules { RestartOneAtATime = !together } });
         // A controller knows of its own restart at once.
@@ -172,13 +172,13 @@ public sealed class SettingsScenarioTests
     }
 
     [Fact]
-    public void One_alone_is_restarted_where_it_is_asked_for_by_name_and_keeps_what_it_acknowledged()
+    public void A_single_node_restarts_only_on_explicit_request_and_keeps_its_commits()
     {
         var s = Founded(nodes: 1);
         var commit = s.Write(s[0]);
-        s.Until("it is acknowledged", () => commit.Told == true);
+        s.Until("it is acknowledged", () => commit.Ok == true);
         _ = Ask(s, Set((AtStart, "2")));
-        s.Until("it waits", () => Told(s, s[0]).PendingRestart.SequenceEqual([AtStart]));
+        s.Until("it waits", () => ViewOf(s, s[0]).PendingRestart.SequenceEqual([AtStart]));
         Assert.Equal("leads-alone", Ask(s, new RestartRequest(0, s[0].Id)).Reason.Code);
         Assert.Equal("leads-alone", Ask(s, new RollingRequest(0, false, false)).Reason.Code);
         _ = Ask(s, new PauseRequest(0, true));
@@ -259,7 +259,7 @@ public sealed class SettingsScenarioTests
     }
 
     /// <summary>The controller's view of the node's configuration.</summary>
-    private static MemberConfigurationView Told(Script script, SimNode node) =>
+    private static MemberConfigurationView ViewOf(Script script, SimNode node) =>
         script.Controller is { Core: { } core } at
             ? core.View(at.LocalNow).Configuration!.Member(node.Id)!
             : new() { Number = 0, Id = node.Id, Name = "" };

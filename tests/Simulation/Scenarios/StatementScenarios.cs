@@ -17,7 +17,7 @@ internal static class StatementScenarios
         {
             var commit = s.Write(s[0]);
             s.For(0.2);
-            s.Demand("Undisturbed", commit.Told == true && s[0].Mysqld.StatementSince is not null,
+            s.Demand("Undisturbed", commit.Ok == true && s[0].Mysqld.StatementSince is not null,
                 "clients are disturbed by a switchover that cannot proceed");
         }
 

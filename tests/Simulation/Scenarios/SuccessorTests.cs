@@ -32,7 +32,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
-    public void Nobody_is_named_in_a_switchover_for_which_not_all_is_in_place()
+    public void No_successor_is_announced_unless_the_switchover_is_fully_prepared()
     {
         var script = Founded();
         script.CutData(script[1], script[2]);
@@ -45,7 +45,7 @@ public sealed class SuccessorTests
     }
 
     [Fact]
-    public void A_node_that_hears_nothing_does_not_keep_the_old_leader_from_stopping()
+    public void An_unreachable_node_does_not_keep_the_old_leader_from_stopping()
     {
         var script = Founded();
         script.AskSwitchover(script[1]);
@@ -62,7 +62,7 @@ public sealed class SuccessorTests
     public void A_killed_leader_does_not_wait_for_a_first_commit_that_needs_its_acknowledgement()
     {
         var script = Founded();
-        script.LetControl(script[1]);
+        script.MakeController(script[1]);
         script[2].LosePower();
         script.For(3);
         var killed = script.World.Now;

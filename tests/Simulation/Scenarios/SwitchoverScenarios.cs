@@ -11,7 +11,7 @@ internal static class SwitchoverScenarios
     /// </summary>
     public static readonly Scenario LateStatement = new("a late statement of an agent that is gone opens nothing", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         var former = s[0].AgentLife;
         s.CutControl(s[2]);
         s.AskSwitchover(to: s[1]);
@@ -30,7 +30,7 @@ internal static class SwitchoverScenarios
     /// </summary>
     public static readonly Scenario HangingDemotion = new("read-only is done when the statement returned", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.CutData(s[0], s[1]);
         s.CutData(s[0], s[2]);
         s.Write(s[0]);
@@ -38,7 +38,7 @@ internal static class SwitchoverScenarios
         s.AskSwitchover(to: s[1]);
         s.Until("n0 closes", () => s[0].Mysqld.ReadOnly);
         _ = s.Within("n1 leads in the log", () => Script.EpochOn(s[1]) == 2, 1);
-        s.MendData(s[0], s[2]);
+        s.HealData(s[0], s[2]);
         s.For(1);
         s.Until("n1 leads, or n0 leads on", () => s.Leads(s[1], 2) || s.Leads(s[0], 1));
     });
@@ -49,7 +49,7 @@ internal static class SwitchoverScenarios
     /// </summary>
     public static readonly Scenario UnseenDemotion = new("who did not see a demotion return does not trust it", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.CutData(s[0], s[1]);
         s.CutData(s[0], s[2]);
         s.AskSwitchover(to: s[1]);
@@ -58,7 +58,7 @@ internal static class SwitchoverScenarios
         s.CutControl(s[2]);
         s.RestartAgent(s[0]);
         s.Until("n1 leads in the log", () => s.Opened(2));
-        s.MendData(s[0], s[2]);
+        s.HealData(s[0], s[2]);
         s.For(1);
         s.Until("one of them leads", () => s.Leads(s[1], 2) || s.Leads(s[0], 2));
     });
@@ -67,15 +67,15 @@ internal static class SwitchoverScenarios
     /// n2 follows n1, and epoch 2 is open for n1. n0 does not learn of it and keeps serving within its lease, with n1 acknowledging. n1
     /// waits for n0's final set, which never arrives, so epoch 2 is abandoned.
     /// </summary>
-    public static readonly Scenario WordThatDoesNotCome = new("who takes over waits for the old leader's last word", 3, s =>
+    public static readonly Scenario MissingFinalSet = new("who takes over waits for the old leader's last word", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.AskSwitchover(to: s[1]);
         s.Until("n2 follows n1, and n0 is ready", () => Script.Announces(s[2]));
         s.CutControl(s[0]);
         s.Until("epoch 2 is open", () => Script.EpochOn(s[1]) == 2);
         var commit = s.Write(s[0]);
-        s.Until("n0 serves on", () => commit.Told == true, 0.5);
+        s.Until("n0 serves on", () => commit.Ok == true, 0.5);
         s.Until("one of the others leads", () => Script.Writable(s[1]) || Script.Writable(s[2]));
         s.Demand("Undisturbed", s.World.Checkers.EpochOf(s[1]) != 2, "n1 led epoch 2, though n0 had not reported its final set");
     });
@@ -83,15 +83,15 @@ internal static class SwitchoverScenarios
     /// <summary>n1 has acknowledged T, but its applier is stalled when n0 reports its final set. n1 leads only after applying T.</summary>
     public static readonly Scenario LastTransactions = new("who takes over applies the old leader's last transactions first", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.AskSwitchover(to: s[1]);
         s.Until("n2 follows n1, and n0 is ready", () => Script.Announces(s[2]));
         s.CutControl(s[0]);
         s.Until("epoch 2 is open", () => Script.EpochOn(s[1]) == 2);
         s[1].Mysqld.ApplierStalled = true;
         var commit = s.Write(s[0]);
-        s.Until("T is acknowledged", () => commit.Told == true);
-        s.MendControl(s[0]);
+        s.Until("T is acknowledged", () => commit.Ok == true);
+        s.HealControl(s[0]);
         s.For(0.2);
         s.Step("n1 applies again", () => s[1].Mysqld.ApplierStalled = false, s[1].Mysqld.Apply);
         s.Until("n1 leads", () => s.Leads(s[1], 2));
@@ -101,12 +101,12 @@ internal static class SwitchoverScenarios
     /// n2 has acknowledged T, which is still in transit to n1. Then n2 follows n1, epoch 2 opens for n1, and n0 fails before reporting its
     /// final set. n1's promise covers only epoch 2, which has no commits, so n2, which holds T, leads epoch 3.
     /// </summary>
-    public static readonly Scenario LostBeforeItsWord = new("an epoch that was handed over proves nothing about the one before", 3, s =>
+    public static readonly Scenario LostBeforeFinalSet = new("an epoch that was handed over proves nothing about the one before", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s[1].Mysqld.ReceiveDelay = TimeSpan.FromSeconds(3);
         var commit = s.Write(s[0]);
-        s.Until("T is acknowledged", () => commit.Told == true);
+        s.Until("T is acknowledged", () => commit.Ok == true);
         s.AskSwitchover(to: s[1]);
         s.Until("epoch 2 is open", () => s.Opened(2));
         Script.BreakMysqld(s[0]);
@@ -116,9 +116,9 @@ internal static class SwitchoverScenarios
     /// <summary>As above, and n0's mysqld restarts. The first set of epoch 2 is unknown, so no rewind is based on it.</summary>
     public static readonly Scenario BackInAHandOver = new("nothing is cut by an epoch whose first set is not known", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         var commit = s.Write(s[0]);
-        s.Until("T is acknowledged", () => commit.Told == true);
+        s.Until("T is acknowledged", () => commit.Ok == true);
         s.AskSwitchover(to: s[1]);
         s.Until("epoch 2 is open", () => s.Opened(2));
         s[0].KillMysqld("killed");
@@ -133,12 +133,12 @@ internal static class SwitchoverScenarios
     public static readonly Scenario DarkInAHandOver = new(
         "behind a hand-over that came to nothing the leader before is the witness", 3, s =>
         {
-            s.LetControl(s[2]);
+            s.MakeController(s[2]);
             s.AskSwitchover(to: s[1]);
             s.Until("n1 leads, and all follow", () => s.Leads(s[1], 2) && s.AllBut(1).All(n => Script.Follows(n, s[1])));
             s.For(3);
             var commit = s.Write(s[1]);
-            s.Until("T is acknowledged", () => commit.Told == true);
+            s.Until("T is acknowledged", () => commit.Ok == true);
             s.AskSwitchover(to: s[0]);
             s.Until("epoch 3 is open", () => s.Opened(3));
             s.Step("the power fails", s.World.Nodes.Select(n => (Action)n.LosePower));
@@ -149,33 +149,33 @@ internal static class SwitchoverScenarios
     /// <summary>n0 has handed over to n1, and n2, which was to acknowledge, is lost: n1's commits wait for n0.</summary>
     public static readonly Scenario NeededAtOnce = new("who handed over follows at once where its acknowledgement is needed", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.AskSwitchover(to: s[1]);
         s.Until("epoch 2 is open", () => s.Opened(2));
         Script.BreakMysqld(s[2]);
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         var commit = s.Write(s[1]);
-        _ = s.Within("a commit is acknowledged", () => commit.Told is not null, 1);
-        s.Demand("Answered", commit.Told == true, "a commit waits for a node that is up");
+        _ = s.Within("a commit is acknowledged", () => commit.Ok is not null, 1);
+        s.Demand("Answered", commit.Ok == true, "a commit waits for a node that is up");
     });
 
     /// <summary>n0 has handed over to n1; n2 is attached, and none of its acknowledgements arrives: n1's commits need n0's.</summary>
     public static readonly Scenario AttachedOnly = new("who handed over does not wait for one that only counts as attached", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s.AskSwitchover(to: s[1]);
         s.Until("epoch 2 is open", () => s.Opened(2));
         s[2].Mysqld.AcksLost = true;
         s.Until("n1 leads", () => s.Leads(s[1], 2));
         var commit = s.Write(s[1]);
-        _ = s.Within("a commit is acknowledged", () => commit.Told is not null, 2);
-        s.Demand("Answered", commit.Told == true, "a commit waits for a node that is up");
+        _ = s.Within("a commit is acknowledged", () => commit.Ok is not null, 2);
+        s.Demand("Answered", commit.Ok == true, "a commit waits for a node that is up");
     });
 
     /// <summary>The other follower cannot attach to n1 in advance. The switchover takes the slow path, and n1 still leads.</summary>
     public static readonly Scenario OutOfPlace = new("a follower that cannot get behind the next leader does not stop a switchover", 3, s =>
     {
-        s.LetControl(s[2]);
+        s.MakeController(s[2]);
         s[1].Mysqld.SetAccess([], [s[2].Id]);
         s.AskSwitchover(to: s[1]);
         s.Demand("Answered", s.Within("n1 leads", () => s.Leads(s[1], 2), 10), "the switchover waits for a follower that cannot attach");
@@ -198,7 +198,7 @@ internal static class SwitchoverScenarios
     /// </summary>
     public static readonly Scenario LastToHear = new("who hands over stops when nobody sends it clients any more", 3, s =>
     {
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.World.Network.Delay(s[2], TimeSpan.FromMilliseconds(2));
         s.AskSwitchover(to: s[1]);
         s.Until("n0 stops", () => s[0].Mysqld.ReadOnly);

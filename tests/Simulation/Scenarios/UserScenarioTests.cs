@@ -12,7 +12,7 @@ public sealed class UserScenarioTests
     private static readonly AddUserRequest Backup = new(0, "dumps", UserRules.Backup, null);
 
     [Fact]
-    public void The_leader_makes_it_and_only_who_asked_is_told_the_password()
+    public void The_leader_creates_the_account_and_only_the_caller_gets_the_password()
     {
         var s = Founded();
         foreach (var node in s.World.Nodes)
@@ -30,7 +30,7 @@ public sealed class UserScenarioTests
     }
 
     [Fact]
-    public void It_is_refused_while_nobody_leads_or_the_epoch_is_another()
+    public void A_request_is_refused_without_a_leader_or_for_another_epoch()
     {
         var s = Founded();
         Assert.Equal("other-epoch", Ask(s, s[1], Backup with { SeenEpoch = 7 }).Reason.Code);

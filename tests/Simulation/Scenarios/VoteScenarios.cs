@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Simulation.Scenarios;
 internal static class VoteScenarios
 {
     /// <summary>n3 takes the vote of a node that was not set to vote, and returns it. The number of voters stays the same.</summary>
-    public static readonly Scenario AsWished = new("who is wished to vote votes, who is not does not", 3, s =>
+    public static readonly Scenario AsRequested = new("who is wished to vote votes, who is not does not", 3, s =>
     {
         var added = s.AddFollower(s[0]);
         s.Ask(s.Controller!, new VotingRequest(0, added.Id, Votes: true));

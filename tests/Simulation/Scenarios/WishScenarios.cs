@@ -4,7 +4,7 @@ using MySqlHa.Failover;
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>R13: tags, maintenance and pauses only select among safe options.</summary>
-internal static class WishScenarios
+internal static class PreferenceScenarios
 {
     /// <summary>Without the tag, n1 would rank above n2.</summary>
     public static readonly Scenario NotTheTagged = new("who is tagged nofailover is passed over", 3, s =>
@@ -45,8 +45,8 @@ internal static class WishScenarios
         s.CutData(s[0], s[2]);
         var commit = s.Write(s[0]);
         s.For(1);
-        s.Demand("WishesKept", commit.Told is null, "a commit was acknowledged by n1, which is tagged nosync");
-        s.MendData(s[0], s[2]);
+        s.Demand("WishesKept", commit.Ok is null, "a commit was acknowledged by n1, which is tagged nosync");
+        s.HealData(s[0], s[2]);
     });
 
     /// <summary>n2, the only acker, fails. n1 acknowledges again despite its tag.</summary>
@@ -60,7 +60,7 @@ internal static class WishScenarios
         var counts = s.Within("an epoch counts on both", CountsOnBoth, seconds: 30);
         s.Demand("MajorityLeads", counts, "commits wait for n2 alone, which is gone");
         s.DemandLeader(seconds: 10, s[0], s[1]);
-        s.Demand("Answered", commit.Told is not true || s[1].Mysqld.Rows.Contains(commit.Content), "a commit was acknowledged by nobody");
+        s.Demand("Answered", commit.Ok is not true || s[1].Mysqld.Rows.Contains(commit.Content), "a commit was acknowledged by nobody");
     });
 
     /// <summary>
@@ -70,12 +70,12 @@ internal static class WishScenarios
     {
         Tag(s, s[1], new NodeTags(NoSync: true));
         s.Until("an epoch counts on n2 alone", () => Ackers(s) is [var only] && only == s[2].Id);
-        s[2].Mysqld.PutInTheWayOf(s.World.ContentToCome);
+        s[2].Mysqld.AddConflict(s.World.UpcomingContent);
         for (var i = 0; i < 5000 && s[2].Mysqld.Clones == 0; i++)
         {
             s.Until("n0 is writable", () => Script.Writable(s[0]));
             var commit = s.Write(s[0]);
-            s.Demand("Answered", s.Within("it is answered", () => commit.Told is not null, 0.5), "commits wait for a node that is cloned");
+            s.Demand("Answered", s.Within("it is answered", () => commit.Ok is not null, 0.5), "commits wait for a node that is cloned");
             s.For(0.001);
         }
 
@@ -101,7 +101,7 @@ internal static class WishScenarios
     {
         Tag(s, s[1], new NodeTags(NoSync: true));
         s.Until("an epoch counts on n2 alone", () => Ackers(s) is [var only] && only == s[2].Id);
-        s.LetControl(s[1]);
+        s.MakeController(s[1]);
         s.AskSwitchover(to: s[2]);
         s.Until("n2 leads", () => s.Leads(s[2], 3));
         s.Demand("WishesKept", s[1].Core!.State.Current is { Established: false, Ackers: [var only] } && only == s[0].Id,

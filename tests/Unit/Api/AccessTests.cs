@@ -34,7 +34,7 @@ public sealed class AccessTests : IDisposable
     [InlineData(Reader, 403, "role-missing")]
     [InlineData(Admin, 200, null)]
     [InlineData(RunningApi.Token, 200, null)]
-    public async Task A_change_needs_the_token_of_an_admin_though_it_comes_from_here(string? token, int status, string? code)
+    public async Task A_change_needs_an_admin_token_even_from_localhost(string? token, int status, string? code)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, Options);
         foreach (var path in new[] { "/operator", "/v1/step-down" })
@@ -52,7 +52,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public async Task The_name_of_the_token_and_the_address_go_along_with_the_request()
+    public async Task The_token_name_and_the_address_are_passed_with_the_request()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, Options);
         _ = await SendAsync(api, HttpMethod.Put, "/v1/pause", Admin);
@@ -64,7 +64,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_dry_run_changes_nothing_and_needs_no_more_than_a_look()
+    public async Task A_dry_run_changes_nothing_and_needs_only_read_access()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, Options);
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Post, "/v1/switchover", null, """{"dryRun":true}""")).Status);
@@ -89,14 +89,14 @@ public sealed class AccessTests : IDisposable
     [InlineData("/leader", "nonsense", 200)]
     [InlineData("/v1/openapi.json", null, 200)]
     [InlineData("/", null, 200)]
-    public async Task Where_reading_asks_for_a_token_load_balancers_need_none(string path, string? token, int status)
+    public async Task Health_checks_need_no_token_even_if_reading_does(string path, string? token, int status)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, Options with { ReadNeedsToken = true });
         Assert.Equal(status, (await SendAsync(api, HttpMethod.Get, path, token)).Status);
     }
 
     [Fact]
-    public async Task Where_it_is_not_said_everybody_reads_but_a_token_that_is_sent_has_to_be_one()
+    public async Task Reading_needs_no_token_by_default_but_an_invalid_token_is_refused()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, Options);
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Get, "/v1/cluster", null)).Status);
@@ -104,10 +104,10 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public async Task The_file_is_read_again_and_a_token_that_was_taken_out_is_refused_at_once()
+    public async Task The_token_file_is_reloaded_and_a_removed_token_is_refused_at_once()
     {
-        var told = new List<string>();
-        var options = Options with { OnProblem = told.Add };
+        var problems = new List<string>();
+        var options = Options with { OnProblem = problems.Add };
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, options);
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", Admin)).Status);
 
@@ -118,16 +118,16 @@ public sealed class AccessTests : IDisposable
         Write($"{TokenText.Line("bert", "admin", "mha_other")}\nmha_pasted_by_mistake\n");
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", "mha_other")).Status);
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", RunningApi.Token)).Status);
-        await UntilAsync(() => told.Count == 1);
-        Assert.Contains("line 2 is not a token entry", told[0], StringComparison.Ordinal);
-        Assert.Contains("1 loaded earlier and the ring's stay valid", told[0], StringComparison.Ordinal);
-        Assert.DoesNotContain("pasted", told[0], StringComparison.Ordinal);
+        await UntilAsync(() => problems.Count == 1);
+        Assert.Contains("line 2 is not a token entry", problems[0], StringComparison.Ordinal);
+        Assert.Contains("1 loaded earlier and the ring's stay valid", problems[0], StringComparison.Ordinal);
+        Assert.DoesNotContain("pasted", problems[0], StringComparison.Ordinal);
 
         File.Delete(_directory.File("tokens"));
         Assert.Equal(200, (await SendAsync(api, HttpMethod.Put, "/v1/pause", "mha_other")).Status);
         Write("");
         Assert.Equal(401, (await SendAsync(api, HttpMethod.Put, "/v1/pause", "mha_other")).Status);
-        await UntilAsync(() => told[^1].Length == 0);
+        await UntilAsync(() => problems[^1].Length == 0);
     }
 
     [Theory]
@@ -137,7 +137,7 @@ public sealed class AccessTests : IDisposable
     [InlineData("127.0.0.1", false, null)]
     [InlineData("::ffff:127.0.0.3", false, null)]
     [InlineData("::1", false, null)]
-    public async Task A_token_that_came_over_a_wire_in_plain_is_not_taken(string remote, bool tls, int? status)
+    public async Task A_token_sent_unencrypted_over_the_network_is_refused(string remote, bool tls, int? status)
     {
         var context = new DefaultHttpContext();
         context.Connection.RemoteIpAddress = IPAddress.Parse(remote);
@@ -157,7 +157,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public void Who_guesses_is_logged_once_and_counted()
+    public void Token_guessing_is_logged_once_and_counted()
     {
         var refused = new RefusedCallers(NullLogger.Instance, TimeProvider.System);
         for (var i = 0; i < 10_000; i++)
@@ -173,7 +173,7 @@ public sealed class AccessTests : IDisposable
     [InlineData("anna chief sha256:0000000000000000000000000000000000000000000000000000000000000000", "line 1: the role is not allowed")]
     [InlineData("ring admin sha256:0000000000000000000000000000000000000000000000000000000000000000", "line 1: the name is not allowed")]
     [InlineData("\n#x\na;b read sha256:0000000000000000000000000000000000000000000000000000000000000000", "line 3: the name is not allowed")]
-    public void A_line_that_is_wrong_is_named_and_not_quoted(string text, string says) =>
+    public void An_invalid_line_is_reported_by_number_and_not_quoted(string text, string says) =>
         Assert.Contains(says, Assert.Throws<FormatException>(() => TokenFile.Parse(text)).Message, StringComparison.Ordinal);
 
     private static async Task UntilAsync(Func<bool> condition)

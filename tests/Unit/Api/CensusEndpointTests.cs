@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Unit.Api;
 public sealed class CensusEndpointTests
 {
     [Fact]
-    public async Task A_reader_of_Habitats_census_finds_every_field_where_Habitat_has_it()
+    public async Task The_census_has_every_field_of_Habitats_census()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -50,7 +50,7 @@ public sealed class CensusEndpointTests
     }
 
     [Fact]
-    public async Task A_member_of_the_population_has_every_field_that_Habitats_has()
+    public async Task A_member_has_every_field_of_a_Habitat_member()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -82,7 +82,7 @@ public sealed class CensusEndpointTests
     }
 
     [Fact]
-    public async Task What_Habitat_does_not_know_is_there_too()
+    public async Task The_census_also_has_fields_that_Habitat_lacks()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -115,7 +115,7 @@ public sealed class CensusEndpointTests
     [InlineData(ElectionStatus.None, "None", false, false)]
     [InlineData(ElectionStatus.Running, "ElectionInProgress", true, false)]
     [InlineData(ElectionStatus.NoQuorum, "ElectionNoQuorum", false, true)]
-    public async Task Without_a_leader_the_census_says_how_far_the_election_is_and_why(
+    public async Task Without_a_leader_the_census_shows_the_election_status_and_reason(
         ElectionStatus status, string word, bool running, bool noQuorum)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower.WithoutLeader() with { Election = status });
@@ -137,7 +137,7 @@ public sealed class CensusEndpointTests
     [InlineData(MemberLiveness.Suspect, "suspect")]
     [InlineData(MemberLiveness.Confirmed, "confirmed")]
     [InlineData(MemberLiveness.Departed, "departed")]
-    public async Task Exactly_one_of_Habitats_four_states_of_life_is_true(MemberLiveness liveness, string name)
+    public async Task Exactly_one_of_Habitats_four_liveness_flags_is_true(MemberLiveness liveness, string name)
     {
         var view = SampleCluster.SeenByFollower.With(SampleCluster.Id3, m => m with { Liveness = liveness });
         await using var api = await RunningApi.StartAsync(view);
@@ -167,7 +167,7 @@ public sealed class CensusEndpointTests
     }
 
     [Fact]
-    public async Task The_root_sends_a_browser_to_the_census_and_tells_a_program_what_there_is()
+    public async Task The_root_redirects_browsers_to_the_census_and_lists_resources_for_programs()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 

@@ -13,18 +13,18 @@ public sealed class EventStreamTests
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     [Fact]
-    public async Task Events_come_as_they_happen_and_a_stream_is_resumed_where_it_ended()
+    public async Task Events_are_streamed_live_and_a_stream_resumes_after_its_last_id()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
-        Tell(api, "first");
+        Publish(api, "first");
         using (var stream = await OpenAsync(api))
         {
             Assert.Equal("first", await NextAsync(stream));
-            Tell(api, "second");
+            Publish(api, "second");
             Assert.Equal("second", await NextAsync(stream));
         }
 
-        Tell(api, "third");
+        Publish(api, "third");
         using var resumed = await OpenAsync(api, lastId: 2);
         Assert.Equal("third", await NextAsync(resumed));
         Assert.Equal("[]", (await api.SendAsync(HttpMethod.Get, "/v1/events?after=3")).Body);
@@ -32,13 +32,13 @@ public sealed class EventStreamTests
     }
 
     [Fact]
-    public async Task There_are_so_many_streams_and_no_more_and_one_that_ends_makes_room()
+    public async Task The_number_of_streams_is_limited_and_closing_one_frees_a_slot()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         var open = new List<StreamReader>();
         try
         {
-            for (var i = 0; i < EventsEndpoint.MostStreams; i++)
+            for (var i = 0; i < EventsEndpoint.MaxStreams; i++)
             {
                 open.Add(await OpenAsync(api));
             }
@@ -68,13 +68,13 @@ public sealed class EventStreamTests
 
     /// <summary>Without events the node cannot detect whether clients read, so a new stream evicts the oldest.</summary>
     [Fact]
-    public async Task Streams_that_nobody_reads_keep_nobody_out_and_who_lost_its_place_goes_on_where_it_was()
+    public async Task A_new_stream_evicts_the_oldest_idle_stream()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, streamTimeout: TimeSpan.FromSeconds(1));
         var open = new List<StreamReader>();
         try
         {
-            for (var i = 0; i < EventsEndpoint.MostStreams; i++)
+            for (var i = 0; i < EventsEndpoint.MaxStreams; i++)
             {
                 open.Add(await OpenAsync(api));
             }
@@ -92,7 +92,7 @@ public sealed class EventStreamTests
                 }
             }
 
-            Tell(api, "first");
+            Publish(api, "first");
             Assert.Equal("the end", await NextAsync(open[0]));
             Assert.Equal("first", await NextAsync(open[1]));
             Assert.Equal("first", await NextAsync(open[^1]));
@@ -105,7 +105,7 @@ public sealed class EventStreamTests
 
     /// <summary>The client requests the stream but never reads, so its socket buffers fill up.</summary>
     [Fact]
-    public async Task A_connection_that_takes_nothing_is_closed()
+    public async Task A_connection_that_does_not_read_is_closed()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, streamTimeout: TimeSpan.FromSeconds(1));
         using var client = new TcpClient();
@@ -114,7 +114,7 @@ public sealed class EventStreamTests
         await stream.WriteAsync(Encoding.ASCII.GetBytes(
             $"GET /v1/events HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {RunningApi.Token}\r\nAccept: {EventsEndpoint.Stream}\r\n\r\n"));
         var text = new string('x', 100_000);
-        api.Book.Add(DateTimeOffset.UnixEpoch, Enumerable.Repeat(new ClusterEvent("long", text, EventScope.Cluster), 300));
+        api.EventLog.Add(DateTimeOffset.UnixEpoch, Enumerable.Repeat(new ClusterEvent("long", text, EventScope.Cluster), 300));
 
         // A write fails after the server has closed the connection, so the test detects the close without reading.
         using var deadline = new CancellationTokenSource(Deadline);
@@ -129,7 +129,7 @@ public sealed class EventStreamTests
     }
 
     [Fact]
-    public async Task A_stream_whose_token_was_taken_out_tells_nothing_of_what_happens_then()
+    public async Task A_stream_gets_no_more_events_after_its_token_is_removed()
     {
         using var directory = new TemporaryDirectory();
         var options = new AccessOptions { RingTokens = [RunningApi.Token], TokensPath = directory.File("tokens") };
@@ -137,25 +137,25 @@ public sealed class EventStreamTests
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, options);
         api.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", "mha_reader");
         using var stream = await OpenAsync(api);
-        Tell(api, "before");
+        Publish(api, "before");
         Assert.Equal("before", await NextAsync(stream));
 
         await File.WriteAllTextAsync(options.TokensPath, "");
-        Tell(api, "behind");
+        Publish(api, "behind");
         Assert.Equal("the end", await NextAsync(stream));
     }
 
     [Fact]
-    public async Task Who_comes_from_another_node_with_an_id_of_that_one_begins_anew()
+    public async Task An_event_id_from_another_node_starts_the_stream_from_the_beginning()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
-        Tell(api, "first");
+        Publish(api, "first");
         using var stream = await OpenAsync(api, lastId: 1_795_409_798_382_027);
         Assert.Equal("first", await NextAsync(stream));
     }
 
-    private static void Tell(RunningApi api, string code) =>
-        api.Book.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent(code, $"{code} happened", EventScope.Cluster)]);
+    private static void Publish(RunningApi api, string code) =>
+        api.EventLog.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent(code, $"{code} happened", EventScope.Cluster)]);
 
     private static async Task<StreamReader> OpenAsync(RunningApi api, long lastId = 0)
     {

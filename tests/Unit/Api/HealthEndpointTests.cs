@@ -11,7 +11,7 @@ public sealed class HealthEndpointTests
         ["/health", "/primary", "/replica", "/replica?lag=1", "/read-only", "/read-only?lag=1", "/readiness"];
 
     /// <summary>Aliases of these paths.</summary>
-    private static readonly Dictionary<string, string[]> Names = new()
+    private static readonly Dictionary<string, string[]> Aliases = new()
     {
         ["/primary"] = ["/leader", "/master", "/read-write"],
         ["/replica"] = ["/follower"],
@@ -19,7 +19,7 @@ public sealed class HealthEndpointTests
         ["/read-only?lag=1"] = ["/readiness?lag=1"],
     };
 
-    private static readonly bool[] Nowhere = new bool[7];
+    private static readonly bool[] AllFail = new bool[7];
 
     private static readonly bool[] AsLeader = [true, true, false, false, true, true, true];
 
@@ -32,14 +32,14 @@ public sealed class HealthEndpointTests
     private static readonly Dictionary<string, (ClusterView View, double Lease, bool[] Well, string Reason)> States = new()
     {
         ["a leader with a lease"] = (SampleCluster.SeenByLeader, 0.8, AsLeader, "not-a-follower"),
-        ["a leader whose lease ran out"] = (SampleCluster.SeenByLeader, 0, Nowhere, "no-lease"),
+        ["a leader whose lease ran out"] = (SampleCluster.SeenByLeader, 0, AllFail, "no-lease"),
         ["a leader that is not writable"] =
-            (Leader(m => m with { Writable = false }), 0.8, Nowhere, "not-writable"),
+            (Leader(m => m with { Writable = false }), 0.8, AllFail, "not-writable"),
         ["a leader without mysqld"] =
-            (Leader(m => m with { Mysqld = MysqldState.Stopped, Writable = false }), 0.8, Nowhere, "mysqld-not-running"),
+            (Leader(m => m with { Mysqld = MysqldState.Stopped, Writable = false }), 0.8, AllFail, "mysqld-not-running"),
         ["a critical leader"] =
             (Leader(m => m with { Health = MemberHealth.Critical }), 0.8, [false, true, false, false, true, true, true], "health-critical"),
-        ["a leader of a closed epoch"] = (SampleCluster.SeenByLeader with { EpochOpen = false }, 0.8, Nowhere, "no-leader"),
+        ["a leader of a closed epoch"] = (SampleCluster.SeenByLeader with { EpochOpen = false }, 0.8, AllFail, "no-leader"),
         ["a follower"] = (SampleCluster.SeenByFollower, 0, AsFollower, "not-the-leader"),
         ["a follower that claims a lease"] = (SampleCluster.SeenByFollower, 0.8, AsFollower, "not-the-leader"),
         ["a follower 2.5 s behind"] = (SampleCluster.SeenByLeader with { Self = SampleCluster.Id3 }, 0, AsLateFollower, "lag-too-high"),
@@ -47,35 +47,35 @@ public sealed class HealthEndpointTests
         ["a follower that catches up"] = (
             Follower(m => m with { LagSeconds = null, Problems = [new Reason("catching-up", "not all yet")] }),
             0,
-            Nowhere,
+            AllFail,
             "catching-up"),
-        ["a follower that lets nobody in yet"] = (Follower(m => m with { Readable = false }), 0, Nowhere, "closed"),
-        ["a follower that receives nothing"] = (Follower(m => m with { ReceiverRunning = false }), 0, Nowhere, "receiver-stopped"),
-        ["a follower that applies nothing"] = (Follower(m => m with { ApplierRunning = false }), 0, Nowhere, "applier-stopped"),
+        ["a follower that lets nobody in yet"] = (Follower(m => m with { Readable = false }), 0, AllFail, "closed"),
+        ["a follower that receives nothing"] = (Follower(m => m with { ReceiverRunning = false }), 0, AllFail, "receiver-stopped"),
+        ["a follower that applies nothing"] = (Follower(m => m with { ApplierRunning = false }), 0, AllFail, "applier-stopped"),
         ["a follower with a warning"] =
             (Follower(m => m with { Health = MemberHealth.Warning }), 0, AsFollower, "not-the-leader"),
         ["a critical follower"] = (
             Follower(m => m with { Health = MemberHealth.Critical, Problems = [new Reason("disk-full", "the disk is full")] }),
             0,
-            Nowhere,
+            AllFail,
             "disk-full"),
-        ["a follower without mysqld"] = (Follower(m => m with { Mysqld = MysqldState.Stopped }), 0, Nowhere, "mysqld-not-running"),
+        ["a follower without mysqld"] = (Follower(m => m with { Mysqld = MysqldState.Stopped }), 0, AllFail, "mysqld-not-running"),
         ["who followed, while nobody leads"] =
             (Leaderless(m => m), 0, [true, false, true, false, true, false, false], "receiver-stopped"),
-        ["who followed and was restarted, while nobody leads"] = (Leaderless(m => m with { Readable = false }), 0, Nowhere, "no-role"),
-        ["who led, while nobody leads"] = (Leaderless(m => m with { ApplierRunning = false }), 0, Nowhere, "waiting-for-quorum"),
-        ["who followed, and is writable"] = (Leaderless(m => m with { Writable = true }), 0, Nowhere, "no-role"),
+        ["who followed and was restarted, while nobody leads"] = (Leaderless(m => m with { Readable = false }), 0, AllFail, "no-role"),
+        ["who led, while nobody leads"] = (Leaderless(m => m with { ApplierRunning = false }), 0, AllFail, "waiting-for-quorum"),
+        ["who followed, and is writable"] = (Leaderless(m => m with { Writable = true }), 0, AllFail, "no-role"),
         ["who followed, and reaches no majority"] =
-            (Leaderless(m => m) with { Election = ElectionStatus.NoQuorum }, 0, Nowhere, "waiting-for-quorum"),
-        ["a node without a role"] = (Follower(m => m with { Role = MemberRole.None }), 0, Nowhere, "no-role"),
-        ["a node that knows nobody"] = (SampleCluster.SeenByLeader.WithoutLeader() with { Members = [] }, 0, Nowhere, "no-role"),
+            (Leaderless(m => m) with { Election = ElectionStatus.NoQuorum }, 0, AllFail, "waiting-for-quorum"),
+        ["a node without a role"] = (Follower(m => m with { Role = MemberRole.None }), 0, AllFail, "no-role"),
+        ["a node that knows nobody"] = (SampleCluster.SeenByLeader.WithoutLeader() with { Members = [] }, 0, AllFail, "no-role"),
     };
 
     public static TheoryData<string> StateNames => [.. States.Keys];
 
     [Theory]
     [MemberData(nameof(StateNames))]
-    public async Task Each_state_has_its_status_codes_on_every_method_and_by_every_name(string state)
+    public async Task Each_state_has_its_status_codes_for_every_method_and_alias(string state)
     {
         var (view, lease, well, reason) = States[state];
         await using var api = await RunningApi.StartAsync(view);
@@ -84,7 +84,7 @@ public sealed class HealthEndpointTests
         {
             foreach (var (path, expected) in Paths.Zip(well))
             {
-                foreach (var name in Names.GetValueOrDefault(path, []).Prepend(path))
+                foreach (var name in Aliases.GetValueOrDefault(path, []).Prepend(path))
                 {
                     Assert.Equal((method, name, expected ? 200 : 503), (method, name, (await api.SendAsync(method, name)).Status));
                 }
@@ -103,7 +103,7 @@ public sealed class HealthEndpointTests
 
     /// <summary>A check is useless if it never fails, or if it agrees with another check in every state.</summary>
     [Fact]
-    public void Each_question_tells_states_apart_that_no_other_question_tells()
+    public void Each_check_can_pass_and_fail_and_differs_from_all_others()
     {
         var answers = Paths.Select((path, i) => (path, Said: string.Concat(States.Values.Select(s => s.Well[i] ? '1' : '0')))).ToList();
         Assert.All(answers, a => Assert.True(a.Said.Contains('0') && a.Said.Contains('1'), a.path));
@@ -117,7 +117,7 @@ public sealed class HealthEndpointTests
     [InlineData(false, 1.1, 200)]
     [InlineData(false, 2.0, 200)]
     [InlineData(false, 2.1, 503)]
-    public async Task A_loop_that_is_held_up_for_a_lease_or_two_is_not_alive(bool leads, double sinceStep, int expected)
+    public async Task Liveness_fails_if_the_loop_stalls_for_one_or_two_leases(bool leads, double sinceStep, int expected)
     {
         await using var api = await RunningApi.StartAsync(leads ? SampleCluster.SeenByLeader : SampleCluster.SeenByFollower);
         api.SinceStep = TimeSpan.FromSeconds(sinceStep);
@@ -126,8 +126,8 @@ public sealed class HealthEndpointTests
             Assert.Equal(expected, (await api.SendAsync(method, "/liveness")).Status);
         }
 
-        var told = (await api.SendAsync(HttpMethod.Get, "/liveness")).Body.Contains("loop-held-up", StringComparison.Ordinal);
-        Assert.Equal(expected == 503, told);
+        var reported = (await api.SendAsync(HttpMethod.Get, "/liveness")).Body.Contains("loop-held-up", StringComparison.Ordinal);
+        Assert.Equal(expected == 503, reported);
     }
 
     [Theory]
@@ -140,7 +140,7 @@ public sealed class HealthEndpointTests
     [InlineData("/leader?x", "no parameter 'x'; it takes no parameters")]
     [InlineData("/health?lag=5s", "no parameter 'lag'; it takes no parameters")]
     [InlineData("/liveness?ttl=3", "no parameter 'ttl'; it takes no parameters")]
-    public async Task What_is_not_understood_is_refused_and_no_limit_is_lost_by_a_typo(string path, string words)
+    public async Task Unknown_or_invalid_parameters_are_refused(string path, string words)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -189,7 +189,7 @@ public sealed class HealthEndpointTests
     }
 
     [Fact]
-    public async Task A_head_has_no_body()
+    public async Task A_HEAD_response_has_no_body()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 

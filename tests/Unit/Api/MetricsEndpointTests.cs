@@ -22,7 +22,7 @@ public sealed partial class MetricsEndpointTests
     }
 
     [Fact]
-    public async Task No_sample_is_there_twice()
+    public async Task No_sample_is_duplicated()
     {
         var (samples, _) = await ScrapeAsync(SampleCluster.SeenByLeader);
 
@@ -30,7 +30,7 @@ public sealed partial class MetricsEndpointTests
     }
 
     [Fact]
-    public async Task The_numbers_are_those_of_the_view()
+    public async Task Values_match_the_view()
     {
         var (samples, _) = await ScrapeAsync(SampleCluster.SeenByLeader);
 
@@ -58,7 +58,7 @@ public sealed partial class MetricsEndpointTests
     }
 
     [Fact]
-    public async Task What_is_not_known_is_left_out_and_not_zero()
+    public async Task Unknown_values_are_omitted_instead_of_zero()
     {
         var view = SampleCluster.SeenByFollower.WithoutLeader().With(SampleCluster.Id3, m => m with { LagSeconds = null });
         var (samples, types) = await ScrapeAsync(view);
@@ -68,7 +68,7 @@ public sealed partial class MetricsEndpointTests
     }
 
     [Fact]
-    public async Task A_change_of_leader_is_in_a_histogram_whose_buckets_hold_all_below_them()
+    public async Task A_leader_change_is_recorded_in_a_cumulative_histogram()
     {
         var phases = new EpochPhases { Zero = PhaseZero.MysqldEnd, Detect = 3, Writable = 130, Clients = 140 };
         var (samples, _) = await ScrapeAsync(SampleCluster.SeenByLeader with
@@ -89,7 +89,7 @@ public sealed partial class MetricsEndpointTests
     }
 
     [Fact]
-    public async Task Reasons_problems_and_the_outlook_are_there_and_so_is_the_process()
+    public async Task Reasons_problems_failover_readiness_and_process_metrics_are_exported()
     {
         var view = SampleCluster.SeenByLeader.With(
             SampleCluster.Id3, m => m with { Problems = [new("disk-full", "x"), new("disk-full", "y")] });
@@ -108,7 +108,7 @@ public sealed partial class MetricsEndpointTests
     }
 
     [Fact]
-    public async Task A_node_that_is_alone_on_purpose_does_not_say_that_no_failover_is_possible()
+    public async Task A_standalone_node_omits_the_failover_readiness_metrics()
     {
         var (samples, _) = await ScrapeAsync(SampleCluster.SeenByLeader with { Standalone = true });
         Assert.DoesNotContain(

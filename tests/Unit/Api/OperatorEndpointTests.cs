@@ -31,7 +31,7 @@ public sealed class OperatorEndpointTests
 
     [Theory]
     [MemberData(nameof(Requests))]
-    public async Task A_request_reaches_the_cluster_as_it_was_written(string json, OperatorRequest expected)
+    public async Task A_request_reaches_the_cluster_unchanged(string json, OperatorRequest expected)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -46,7 +46,7 @@ public sealed class OperatorEndpointTests
     [InlineData(OperatorOutcome.Done, 200)]
     [InlineData(OperatorOutcome.Refused, 409)]
     [InlineData(OperatorOutcome.Unknown, 504)]
-    public async Task The_outcome_is_in_the_status(OperatorOutcome outcome, int expected)
+    public async Task The_outcome_determines_the_status_code(OperatorOutcome outcome, int expected)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
         api.Answer = new OperatorAnswer(outcome, new Reason("because", "of something"));
@@ -65,7 +65,7 @@ public sealed class OperatorEndpointTests
     [InlineData("/operator", StepDown, OperatorOutcome.Unknown, 504, "Outcome unknown")]
     [InlineData("/v1/step-down", "{}", OperatorOutcome.Refused, 409, "Refused")]
     [InlineData("/v1/step-down", "{}", OperatorOutcome.Unknown, 504, "Outcome unknown")]
-    public async Task What_was_not_done_is_a_problem_that_has_the_outcome_and_the_reason_too(
+    public async Task A_failed_request_returns_a_problem_with_outcome_and_reason(
         string path, string json, OperatorOutcome outcome, int status, string title)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
@@ -99,7 +99,7 @@ public sealed class OperatorEndpointTests
     [InlineData("""{"verb":"plan-switchover","seenEpoch":7}""")]
     [InlineData("""{"verb":"plan-switchover","seenEpoch":7,"at":"2026-03-01T14:00:00Z","inMilliseconds":5}""")]
     [InlineData("""{"verb":"plan-switchover","seenEpoch":7,"at":"2026-03-01T14:00:00"}""")]
-    public async Task What_is_no_request_is_refused_before_anybody_sees_it(string json)
+    public async Task An_invalid_request_is_refused_before_it_reaches_the_cluster(string json)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -115,7 +115,7 @@ public sealed class OperatorEndpointTests
     [InlineData("text/plain", null, 415, "not-json")]
     [InlineData("application/x-www-form-urlencoded", null, 415, "not-json")]
     [InlineData("application/json", "http://evil.example", 403, "other-site")]
-    public async Task What_a_page_of_another_site_makes_a_browser_send_is_refused_even_with_a_token(
+    public async Task A_cross_site_request_is_refused_even_with_a_token(
         string type, string? origin, int status, string code)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
@@ -132,7 +132,7 @@ public sealed class OperatorEndpointTests
     [InlineData("PUT")]
     [InlineData("DELETE")]
     [InlineData("OPTIONS")]
-    public async Task Only_post_asks(string method)
+    public async Task Only_POST_is_allowed(string method)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -141,7 +141,7 @@ public sealed class OperatorEndpointTests
     }
 
     [Fact]
-    public async Task A_body_without_end_is_refused()
+    public async Task An_oversized_body_is_refused()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 

@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Unit.Api;
 public sealed class OtherGroupsTests
 {
     [Fact]
-    public async Task The_census_has_all_groups_of_the_ring_the_own_one_in_full_and_the_others_by_gossip()
+    public async Task The_census_shows_the_local_group_in_full_and_other_groups_from_gossip()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower.InRing());
 
@@ -33,7 +33,7 @@ public sealed class OtherGroupsTests
     }
 
     [Fact]
-    public async Task Who_asks_for_the_service_of_another_group_is_told_where_it_is()
+    public async Task A_request_for_another_groups_service_returns_its_address()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower.InRing());
 
@@ -47,7 +47,7 @@ public sealed class OtherGroupsTests
     }
 
     [Fact]
-    public async Task Services_lists_the_groups_and_one_of_them_member_by_member()
+    public async Task Services_lists_all_groups_or_the_members_of_one()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower.InRing());
 
@@ -74,7 +74,7 @@ public sealed class OtherGroupsTests
     }
 
     [Fact]
-    public async Task Alone_in_its_ring_a_group_is_shown_as_before()
+    public async Task A_ring_with_one_group_shows_no_other_groups()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 

@@ -9,33 +9,33 @@ namespace MySqlHa.Tests.Unit.Api;
 public sealed class QuotationTests
 {
     private const string Secret = "S3CRET";
-    private static readonly Reason Said = new("unsuitable", $"it ended with 3: {Quoted.Of(Secret)}");
+    private static readonly Reason Quote = new("unsuitable", $"it ended with 3: {Quoted.Of(Secret)}");
 
     private static readonly string[] Paths =
     [
-        .. V1.All.Where(o => o.Look is not null).Select(o => o.Path.Replace("{member}", "db1", StringComparison.Ordinal)),
+        .. V1.All.Where(o => o.Read is not null).Select(o => o.Path.Replace("{member}", "db1", StringComparison.Ordinal)),
         "/view", "/history", "/explain", "/census", "/services", "/services/mysql/production", "/services/mysql/production/health",
         "/health", "/leader", "/follower", "/read-only", "/readiness", "/liveness", "/raft/status", "/metrics", "/",
     ];
 
     /// <summary>A view with the quotation in every field that can hold one.</summary>
-    private static readonly ClusterView Talkative = SampleCluster.SeenByLeader.WithoutLeader().With(SampleCluster.Id1, m => m with
+    private static readonly ClusterView ViewWithQuotes = SampleCluster.SeenByLeader.WithoutLeader().With(SampleCluster.Id1, m => m with
     {
         Health = MemberHealth.Critical,
-        Problems = [Said],
-        Activity = Said.Text,
+        Problems = [Quote],
+        Activity = Quote.Text,
     }) with
     {
-        Reasons = [Said],
-        Explanation = SampleCluster.SeenByLeader.Explanation! with { Obstacles = [Said], Why = Said },
-        Audit = [new AuditView(1, DateTimeOffset.UnixEpoch, "anna", "admin", "10.0.0.5", "db1", "pause", OperatorOutcome.Refused, Said)],
-        History = [SampleCluster.SeenByLeader.History[0] with { CloseReason = Said.Text }],
+        Reasons = [Quote],
+        Explanation = SampleCluster.SeenByLeader.Explanation! with { Obstacles = [Quote], Why = Quote },
+        Audit = [new AuditView(1, DateTimeOffset.UnixEpoch, "anna", "admin", "10.0.0.5", "db1", "pause", OperatorOutcome.Refused, Quote)],
+        History = [SampleCluster.SeenByLeader.History[0] with { CloseReason = Quote.Text }],
     };
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Nobody_reads_the_words_of_others_without_a_token(bool readNeedsToken)
+    public async Task Quoted_output_is_hidden_without_a_token(bool readNeedsToken)
     {
         await using var api = await StartAsync(readNeedsToken);
         api.Client.DefaultRequestHeaders.Authorization = null;
@@ -72,7 +72,7 @@ public sealed class QuotationTests
     [InlineData("/v1/events")]
     [InlineData("/census")]
     [InlineData("/explain")]
-    public async Task Who_shows_a_token_reads_them(string path)
+    public async Task Quoted_output_is_shown_with_a_valid_token(string path)
     {
         await using var api = await StartAsync(readNeedsToken: true);
         var (_, body, _) = await api.SendAsync(HttpMethod.Get, path);
@@ -85,8 +85,8 @@ public sealed class QuotationTests
     private static async Task<RunningApi> StartAsync(bool readNeedsToken)
     {
         var access = new AccessOptions { RingTokens = [RunningApi.Token], ReadNeedsToken = readNeedsToken };
-        var api = await RunningApi.StartAsync(Talkative, access);
-        api.Book.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent("suitability", Said.Text, EventScope.Node)]);
+        var api = await RunningApi.StartAsync(ViewWithQuotes, access);
+        api.EventLog.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent("suitability", Quote.Text, EventScope.Node)]);
         return api;
     }
 }

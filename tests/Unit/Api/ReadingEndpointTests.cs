@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Unit.Api;
 public sealed class ReadingEndpointTests
 {
     [Fact]
-    public async Task The_view_comes_back_as_it_was()
+    public async Task The_view_round_trips()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         var (_, body, _) = await api.SendAsync(HttpMethod.Get, "/view");
@@ -25,7 +25,7 @@ public sealed class ReadingEndpointTests
     }
 
     [Fact]
-    public async Task History_is_the_epochs_oldest_first()
+    public async Task History_lists_the_epochs_oldest_first()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
 
@@ -36,7 +36,7 @@ public sealed class ReadingEndpointTests
     }
 
     [Fact]
-    public async Task An_explanation_is_a_document_for_programs_and_words_for_people()
+    public async Task An_explanation_is_available_as_JSON_and_as_text()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -76,7 +76,7 @@ public sealed class ReadingEndpointTests
     }
 
     [Fact]
-    public async Task Services_are_the_one_service_of_this_node()
+    public async Task Services_lists_the_single_service_of_this_node()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -100,7 +100,7 @@ public sealed class ReadingEndpointTests
     [InlineData("/services")]
     [InlineData("/services/mysql/production")]
     [InlineData("/health")]
-    public async Task A_reading_resource_takes_head_and_refuses_every_verb_that_changes(string path)
+    public async Task A_read_only_resource_accepts_HEAD_and_refuses_modifying_methods(string path)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
 
@@ -121,7 +121,7 @@ public sealed class ReadingEndpointTests
     [InlineData("/nothing")]
     [InlineData("/census/extra")]
     [InlineData("/services/mysql")]
-    public async Task What_is_not_there_is_a_problem_that_says_so(string path)
+    public async Task An_unknown_path_returns_a_404_problem(string path)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
 
@@ -141,7 +141,7 @@ public sealed class ReadingEndpointTests
     }
 
     [Fact]
-    public async Task A_port_that_is_taken_is_named_with_its_address()
+    public async Task The_error_for_a_port_in_use_names_the_address()
     {
         using var other = new TcpListener(System.Net.IPAddress.Parse("127.0.61.11"), 0);
         other.Start();
@@ -155,7 +155,7 @@ public sealed class ReadingEndpointTests
     }
 
     [Fact]
-    public async Task An_address_of_another_machine_is_named()
+    public async Task The_error_for_a_non_local_address_names_it()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
 

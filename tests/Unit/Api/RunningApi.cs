@@ -51,7 +51,7 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
     /// <summary>The callers of the requests, in order.</summary>
     public List<Caller> Callers { get; } = [];
 
-    public EventHistory Book { get; } = new(1);
+    public EventHistory EventLog { get; } = new(1);
 
     public static async Task<RunningApi> StartAsync(
         ClusterView view, AccessOptions? access = null, TimeSpan? streamTimeout = null, string host = "127.0.61.10", int port = 0)
@@ -71,7 +71,7 @@ internal sealed class RunningApi : IClusterPort, IAsyncDisposable
         return api;
     }
 
-    public IEventSource Events => Book;
+    public IEventSource Events => EventLog;
 
     public Task<OperatorAnswer> AskAsync(OperatorRequest request, Caller caller, CancellationToken cancellation)
     {

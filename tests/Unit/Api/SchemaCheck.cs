@@ -17,7 +17,7 @@ internal sealed class SchemaCheck(JsonElement document)
     ];
 
     /// <summary>Returns the violations, each with its path; empty if the value is valid.</summary>
-    public IReadOnlyList<string> Against(JsonElement schema, JsonElement value, string place = "$")
+    public IReadOnlyList<string> Validate(JsonElement schema, JsonElement value, string place = "$")
     {
         if (schema.ValueKind == JsonValueKind.True)
         {
@@ -26,7 +26,7 @@ internal sealed class SchemaCheck(JsonElement document)
 
         if (schema.TryGetProperty("$ref", out var reference))
         {
-            return Against(Resolve(reference.GetString()!), value, place);
+            return Validate(Resolve(reference.GetString()!), value, place);
         }
 
         if (schema.EnumerateObject().FirstOrDefault(p => !Known.Contains(p.Name)) is { Value.ValueKind: not JsonValueKind.Undefined } odd)
@@ -36,7 +36,7 @@ internal sealed class SchemaCheck(JsonElement document)
 
         if (schema.TryGetProperty("anyOf", out var any))
         {
-            return any.EnumerateArray().Any(one => Against(one, value, place).Count == 0) ? [] : [$"{place} is none of anyOf"];
+            return any.EnumerateArray().Any(one => Validate(one, value, place).Count == 0) ? [] : [$"{place} is none of anyOf"];
         }
 
         if (schema.TryGetProperty("enum", out var words) && !words.EnumerateArray().Any(w => JsonElement.DeepEquals(w, value)))
@@ -51,9 +51,9 @@ internal sealed class SchemaCheck(JsonElement document)
 
         return value.ValueKind switch
         {
-            JsonValueKind.Object => [.. OfObject(schema, value, place)],
+            JsonValueKind.Object => [.. ValidateObject(schema, value, place)],
             JsonValueKind.Array when schema.TryGetProperty("items", out var items) =>
-                [.. value.EnumerateArray().SelectMany((v, i) => Against(items, v, $"{place}[{i}]"))],
+                [.. value.EnumerateArray().SelectMany((v, i) => Validate(items, v, $"{place}[{i}]"))],
             JsonValueKind.String when schema.TryGetProperty("pattern", out var pattern)
                 && !Regex.IsMatch(value.GetString()!, pattern.GetString()!) =>
                 [$"{place}: {value} does not match {pattern}"],
@@ -66,7 +66,7 @@ internal sealed class SchemaCheck(JsonElement document)
     public JsonElement Resolve(string reference) =>
         reference[2..].Split('/').Aggregate(document, (at, step) => at.GetProperty(step));
 
-    private IEnumerable<string> OfObject(JsonElement schema, JsonElement value, string place)
+    private IEnumerable<string> ValidateObject(JsonElement schema, JsonElement value, string place)
     {
         if (schema.TryGetProperty("required", out var required))
         {
@@ -98,7 +98,7 @@ internal sealed class SchemaCheck(JsonElement document)
                 continue;
             }
 
-            foreach (var wrong in Against(known, property.Value, $"{place}.{property.Name}"))
+            foreach (var wrong in Validate(known, property.Value, $"{place}.{property.Name}"))
             {
                 yield return wrong;
             }

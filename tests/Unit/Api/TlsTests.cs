@@ -13,13 +13,13 @@ public sealed class TlsTests
 {
     private static readonly RingKey Key = RingKey.Create("tls");
 
-    private static AccessOptions OfRing() =>
+    private static AccessOptions RingAccess() =>
         new() { RingTokens = [Key.ApiToken], RingCertificate = ApiCertificate.Mint(Key, ["127.0.61.10", "db1", "not a name"]) };
 
     [Fact]
-    public async Task One_port_answers_both_and_the_ring_s_key_knows_the_certificate()
+    public async Task One_port_serves_TLS_and_HTTP_and_the_ring_key_verifies_the_certificate()
     {
-        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, OfRing());
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, RingAccess());
         var (seen, certificate) = await AskAsync(api, "/v1/step-down", HttpMethod.Post, Key.ApiToken);
 
         Assert.Equal(200, seen);
@@ -31,9 +31,9 @@ public sealed class TlsTests
 
     /// <summary>Verifies host name, authority and validity dates, like curl with --cacert.</summary>
     [Fact]
-    public async Task The_ring_s_authority_alone_is_enough_for_others()
+    public async Task Other_clients_can_verify_the_certificate_with_the_ring_CA_alone()
     {
-        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, OfRing());
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, RingAccess());
         var (_, shown) = await AskAsync(api, "/v1/cluster", HttpMethod.Get, null);
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
@@ -47,9 +47,9 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task Where_TLS_is_required_only_load_balancers_are_answered_in_plain()
+    public async Task If_TLS_is_required_only_health_checks_are_served_over_HTTP()
     {
-        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, OfRing() with { TlsRequired = true });
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, RingAccess() with { TlsRequired = true });
         Assert.Equal(200, (await AskAsync(api, "/view", HttpMethod.Get, null)).Status);
         Assert.Equal(200, (await api.SendAsync(HttpMethod.Get, "/leader")).Status);
         var (status, body, _) = await api.SendAsync(HttpMethod.Get, "/view");
@@ -58,16 +58,16 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task A_certificate_of_one_s_own_is_read_again_and_a_broken_one_leaves_the_last_in_force()
+    public async Task A_custom_certificate_is_reloaded_and_an_invalid_one_is_ignored()
     {
         using var directory = new TemporaryDirectory();
-        var told = new List<string>();
-        var options = OfRing() with
+        var problems = new List<string>();
+        var options = RingAccess() with
         {
             CertificatePath = directory.File("api.crt"),
             KeyPath = directory.File("api.key"),
             RingServerName = ApiCertificate.ServerName,
-            OnProblem = told.Add,
+            OnProblem = problems.Add,
         };
         var first = Write(directory, "first");
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, options);
@@ -79,32 +79,32 @@ public sealed class TlsTests
         await UntilAsync(async () => await ThumbprintAsync(api) == second);
 
         File.WriteAllText(options.CertificatePath!, "nonsense");
-        await UntilAsync(() => Task.FromResult(told.Count == 1));
-        Assert.Contains("active certificate: the previous one", told[0], StringComparison.Ordinal);
+        await UntilAsync(() => Task.FromResult(problems.Count == 1));
+        Assert.Contains("active certificate: the previous one", problems[0], StringComparison.Ordinal);
         Assert.Equal(second, await ThumbprintAsync(api));
 
         var third = Write(directory, "third");
         await UntilAsync(async () => await ThumbprintAsync(api) == third);
-        Assert.Equal("", told[^1]);
+        Assert.Equal("", problems[^1]);
     }
 
     [Fact]
-    public async Task A_certificate_that_cannot_be_used_at_the_start_leaves_the_ring_s()
+    public async Task An_unusable_certificate_at_startup_falls_back_to_the_ring_certificate()
     {
         using var directory = new TemporaryDirectory();
         _ = Write(directory, "one");
         var key = File.ReadAllText(directory.File("api.key"));
         _ = Write(directory, "another");
         File.WriteAllText(directory.File("api.key"), key);
-        var told = new List<string>();
-        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, OfRing() with
+        var problems = new List<string>();
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, RingAccess() with
         {
             CertificatePath = directory.File("api.crt"),
             KeyPath = directory.File("api.key"),
-            OnProblem = told.Add,
+            OnProblem = problems.Add,
         });
         Assert.True(Key.Vouches((await AskAsync(api, "/view", HttpMethod.Get, null)).Shown));
-        Assert.Contains("active certificate: the ring's own", Assert.Single(told), StringComparison.Ordinal);
+        Assert.Contains("active certificate: the ring's own", Assert.Single(problems), StringComparison.Ordinal);
     }
 
     private static string Write(TemporaryDirectory directory, string name)

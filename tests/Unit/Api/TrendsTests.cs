@@ -11,18 +11,18 @@ public sealed class TrendsTests
     private static readonly DateTimeOffset Start = new(2026, 3, 1, 10, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public async Task It_tells_writes_a_second_the_worst_lag_all_connections_and_the_fullest_disk()
+    public async Task A_point_has_writes_per_second_worst_lag_total_connections_and_fullest_disk()
     {
         await using var api = await RunningApi.StartAsync(PageViews.Of(3, 3));
         var trends = new Trends(api);
-        trends.Note(Seen(executed: 100), Start);
-        trends.Note(Seen(executed: 400), Start.AddSeconds(10));
+        trends.Note(ViewWith(executed: 100), Start);
+        trends.Note(ViewWith(executed: 400), Start.AddSeconds(10));
         Trend[] wanted = [new(Start, null, 0.4, 60, 0.75), new(Start.AddSeconds(10), 30, 0.4, 60, 0.75)];
         Assert.Equal(wanted, trends.Points.ToArray());
     }
 
     [Fact]
-    public async Task What_nobody_reports_is_not_known_and_an_hour_is_kept()
+    public async Task Unreported_values_are_null_and_one_hour_is_kept()
     {
         await using var api = await RunningApi.StartAsync(PageViews.Of(3, 3));
         var trends = new Trends(api);
@@ -33,12 +33,12 @@ public sealed class TrendsTests
 
         Assert.Equal(360, trends.Points.Length);
         Assert.Equal(new Trend(Start.AddSeconds(4990), null, null, null, null), trends.Points[^1]);
-        trends.Note(Seen(executed: 100), Start.AddSeconds(5000));
-        trends.Note(Seen(executed: 90), Start.AddSeconds(5010));
+        trends.Note(ViewWith(executed: 100), Start.AddSeconds(5000));
+        trends.Note(ViewWith(executed: 90), Start.AddSeconds(5010));
         Assert.Null(trends.Points[^1].Writes); // a new leader lacks the rolled-back transactions
     }
 
-    private static ClusterView Seen(int executed)
+    private static ClusterView ViewWith(int executed)
     {
         var view = PageViews.Of(3, 3);
         return view with

@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Unit.Api;
 public sealed class V1Tests
 {
     // Commands that act on the local machine or only process data that they read.
-    private static readonly string[] WithoutTwin =
+    private static readonly string[] CliOnly =
     [
         "install", "agent", "guard", "list", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
         "restore", "restore-schema", "adopt-check", // used before an agent runs
@@ -42,7 +42,7 @@ public sealed class V1Tests
     };
 
     [Fact]
-    public async Task Every_operation_answers_as_the_document_says()
+    public async Task Every_operation_responds_as_documented()
     {
         await using var api = await StartAsync();
         var document = await api.JsonAsync("/v1/openapi.json");
@@ -106,7 +106,7 @@ public sealed class V1Tests
                     $"{place} does not document status {status}");
                 var schema = promised.GetProperty("content").GetProperty(response.Content.Headers.ContentType!.MediaType!)
                     .GetProperty("schema");
-                Assert.Empty(check.Against(schema, JsonDocument.Parse(text).RootElement, place));
+                Assert.Empty(check.Validate(schema, JsonDocument.Parse(text).RootElement, place));
             }
         }
 
@@ -114,7 +114,7 @@ public sealed class V1Tests
     }
 
     [Fact]
-    public async Task What_is_not_in_the_document_is_not_there()
+    public async Task Undocumented_methods_and_paths_are_refused()
     {
         await using var api = await StartAsync();
         var document = await api.JsonAsync("/v1/openapi.json");
@@ -134,14 +134,14 @@ public sealed class V1Tests
     }
 
     [Fact]
-    public async Task Every_verb_of_the_command_line_has_its_twin()
+    public async Task Every_CLI_command_has_an_API_operation()
     {
         await using var api = await StartAsync();
         var twins = Operations(await api.JsonAsync("/v1/openapi.json"))
             .Where(o => o.Operation.TryGetProperty("x-mysqlha-command", out _))
             .Select(o => o.Operation.GetProperty("x-mysqlha-command").GetString()!.Split(' ')[0]);
         var commands = MysqlhaCommand.Build((_, _) => Task.FromResult(0), (_, _) => 0).Subcommands.Select(c => c.Name);
-        Assert.Equal(commands.Except(WithoutTwin).Order(), twins.Distinct().Order());
+        Assert.Equal(commands.Except(CliOnly).Order(), twins.Distinct().Order());
     }
 
     [Theory]
@@ -160,7 +160,7 @@ public sealed class V1Tests
         "RollingRequest { SeenEpoch = 0, All = False, DryRun = False, WaitMilliseconds = 5, Force = True }")]
     [InlineData("PUT", "/v1/voters", """{"count":5}""", "VotersRequest { SeenEpoch = 0, Count = 5 }")]
     [InlineData("DELETE", "/v1/pause", "", "PauseRequest { SeenEpoch = 0, Paused = False }")]
-    public async Task What_is_asked_reaches_the_cluster(string method, string path, string body, string expected)
+    public async Task A_request_reaches_the_cluster(string method, string path, string body, string expected)
     {
         await using var api = await StartAsync();
         Assert.Equal(200, await SendAsync(api, method, path, body));
@@ -177,7 +177,7 @@ public sealed class V1Tests
     [InlineData("PUT", "/v1/voters", "")]
     [InlineData("PUT", "/v1/voters", """{"count":4}""")]
     [InlineData("PUT", "/v1/pause", """{"paused":true}""")]
-    public async Task What_is_not_wholly_understood_is_no_request(string method, string path, string body)
+    public async Task An_invalid_request_body_is_refused(string method, string path, string body)
     {
         await using var api = await StartAsync();
         Assert.Equal(400, await SendAsync(api, method, path, body));
@@ -185,13 +185,13 @@ public sealed class V1Tests
     }
 
     [Fact]
-    public void A_document_that_says_something_else_is_found()
+    public void The_schema_check_detects_violations()
     {
         var doctored = JsonDocument.Parse("""
             {"s":{"type":"object","properties":{"a":{"type":["string","null"]},"n":{"$ref":"#/w"}},"required":["a"]},"w":{"enum":["x"]}}
             """).RootElement;
         var check = new SchemaCheck(doctored);
-        string[] Against(string json) => [.. check.Against(doctored.GetProperty("s"), JsonDocument.Parse(json).RootElement)];
+        string[] Against(string json) => [.. check.Validate(doctored.GetProperty("s"), JsonDocument.Parse(json).RootElement)];
         Assert.Empty(Against("""{"a":null,"n":"x"}"""));
         Assert.Equal("$: a is missing", Assert.Single(Against("{}")));
         Assert.Equal("$: b is not in the schema", Assert.Single(Against("""{"a":"","b":1}""")));
@@ -203,9 +203,9 @@ public sealed class V1Tests
     private static async Task<RunningApi> StartAsync()
     {
         var api = await RunningApi.StartAsync(View);
-        api.Book.Add(
+        api.EventLog.Add(
             DateTimeOffset.UnixEpoch, [new ClusterEvent("epoch-opened", "db1 leads", EventScope.Cluster, SampleCluster.Id1, 7)]);
-        api.Book.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent("started", "it did", EventScope.Node)]);
+        api.EventLog.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent("started", "it did", EventScope.Node)]);
         return api;
     }
 

@@ -14,22 +14,22 @@ public sealed class ArchiveEndTests
     public ArchiveEndTests() => _vault = new BackupVault(_storage, new BackupKeys([BackupKey.Make()]), "cluster");
 
     [Fact]
-    public async Task Nothing_is_found_where_nothing_was_archived() =>
+    public async Task An_empty_archive_has_no_end() =>
         Assert.Null(await ArchiveEnd.FindAsync(_vault, 7, CancellationToken.None));
 
     /// <summary>Copied machines elect their own leader in a later epoch.</summary>
     [Fact]
-    public async Task A_copied_cluster_that_archives_here_too_is_noticed()
+    public async Task A_copied_cluster_that_writes_to_the_same_archive_is_detected()
     {
         await ArchiveAsync(epoch: 7, GtidSet.Of(Uuid, 1, 10));
-        Assert.False(await ArchiveEnd.IsPassedAsync(_vault, 7, CancellationToken.None));
+        Assert.False(await ArchiveEnd.HasLaterEpochAsync(_vault, 7, CancellationToken.None));
         await ArchiveAsync(epoch: 8, GtidSet.Of(Uuid, 1, 10));
-        Assert.True(await ArchiveEnd.IsPassedAsync(_vault, 7, CancellationToken.None));
-        Assert.False(await ArchiveEnd.IsPassedAsync(_vault, 8, CancellationToken.None));
+        Assert.True(await ArchiveEnd.HasLaterEpochAsync(_vault, 7, CancellationToken.None));
+        Assert.False(await ArchiveEnd.HasLaterEpochAsync(_vault, 8, CancellationToken.None));
     }
 
     [Fact]
-    public async Task A_base_copy_needs_nothing_that_an_operator_gave_up()
+    public async Task A_base_copy_need_not_hold_transactions_that_an_operator_discarded()
     {
         await ArchiveAsync(epoch: 1, GtidSet.Of(Uuid, 1, 10));
         Assert.Equal(GtidSet.Of(Uuid, 1, 10), await ArchiveEnd.RequiredAsync(_vault, 1, CancellationToken.None));
@@ -46,7 +46,7 @@ public sealed class ArchiveEndTests
     [InlineData(900, 5, "2:5")]
     [InlineData(900, 3, "2:5 899:3")]
     [InlineData(900, 33, "2:5 880:7 891:33 901:2")]
-    public async Task The_newest_object_is_found_without_a_list_of_all(long epoch, long last, string objects)
+    public async Task The_newest_object_is_found_without_listing_all_objects(long epoch, long last, string objects)
     {
         foreach (var (of, count) in objects.Split(' ').Select(o => o.Split(':')).Select(o => (long.Parse(o[0]), int.Parse(o[1]))))
         {

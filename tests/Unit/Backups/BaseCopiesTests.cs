@@ -15,7 +15,7 @@ public sealed class BaseCopiesTests
     public BaseCopiesTests() => Vault = new BackupVault(_storage, new BackupKeys([BackupKey.Make()]), "c");
 
     [Fact]
-    public async Task A_copy_without_a_manifest_is_none_and_the_others_come_oldest_first()
+    public async Task Copies_are_listed_oldest_first_and_those_without_a_manifest_are_ignored()
     {
         var day = new DateTimeOffset(2026, 3, 1, 12, 30, 15, TimeSpan.Zero);
         var later = await WriteAsync(Vault, day.AddDays(1), GtidSet.Empty, parts: 1);
@@ -31,7 +31,7 @@ public sealed class BaseCopiesTests
     [InlineData("{}")]
     [InlineData("""{"format":2}""")]
     [InlineData("nonsense")]
-    public async Task A_manifest_that_says_something_else_is_damaged(string text)
+    public async Task An_invalid_manifest_is_reported_as_damaged(string text)
     {
         await Vault.WriteAsync(ObjectNames.Manifest("x"), System.Text.Encoding.UTF8.GetBytes(text), CancellationToken.None);
         var e = await Assert.ThrowsAsync<BackupDamagedException>(() => BaseCopies.ListAsync(Vault, CancellationToken.None));

@@ -24,7 +24,7 @@ public sealed class CopyingPagesTests
     }
 
     [Fact]
-    public void Empty_pages_are_good_and_a_cut_file_is_not()
+    public void Empty_pages_are_valid_and_a_truncated_file_is_not()
     {
         var pages = new PageCheck(Size);
         Assert.Null(pages.FirstBroken("undo_001", 0, new byte[2 * Size]));
@@ -33,7 +33,7 @@ public sealed class CopyingPagesTests
     }
 
     [Fact]
-    public void What_has_other_checksums_is_named_and_not_called_broken()
+    public void Files_with_other_checksum_formats_are_reported_as_unchecked()
     {
         var pages = new PageCheck(Size);
         var (rows, page, none) = (File(3), File(3), File(3));
@@ -48,7 +48,7 @@ public sealed class CopyingPagesTests
     }
 
     [Fact]
-    public void Copies_of_pages_that_servers_before_8_0_20_left_in_the_system_file_do_not_count()
+    public void Doublewrite_pages_of_servers_before_8_0_20_are_ignored()
     {
         var page = File(1);
         page[100] ^= 1;
@@ -68,7 +68,7 @@ public sealed class CopyingPagesTests
     [InlineData("undo_shop/old_99.sdi", false, "undo_shop/old_99.sdi")]
     [InlineData("ibdata_shop/old_99.sdi", false, "ibdata_shop/old_99.sdi")]
     [InlineData("#innodb_redo/#ib_redo7", false, "#innodb_redo/#ib_redo7")]
-    public void Files_with_pages_are_known_and_named_as_people_know_them(string path, bool pages, string name)
+    public void Tablespace_files_are_recognised_and_given_readable_names(string path, bool pages, string name)
     {
         Assert.Equal(pages, PageCheck.HasPages(path));
         Assert.Equal(name, CopiedFiles.NameOf(path));

@@ -19,7 +19,7 @@ public sealed class CopyingPartsTests : IDisposable
 
     private string Store => Directory.CreateDirectory(Path.Combine(_root, "store")).FullName;
 
-    private string Back => Path.Combine(_root, "back");
+    private string Target => Path.Combine(_root, "back");
 
     private BackupVault Vault => new(new FolderStorage(Store), _keys, "c1");
 
@@ -31,7 +31,7 @@ public sealed class CopyingPartsTests : IDisposable
     [InlineData(100)]
     [InlineData(1 << 20)]
     [InlineData(100, BaseCopy.WithBrotli)]
-    public async Task Files_come_back_byte_by_byte_whatever_the_length_of_a_part(int partLength, int format = BaseCopy.WithZstandard)
+    public async Task Files_are_restored_byte_for_byte_with_any_part_length(int partLength, int format = BaseCopy.WithZstandard)
     {
         _format = format;
         var before = Files(
@@ -39,21 +39,21 @@ public sealed class CopyingPartsTests : IDisposable
         var copy = await SendAsync(before, partLength);
         Assert.Equal((384 + partLength - 1) / partLength, copy.Parts.Length);
         var reports = new Reports();
-        await CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, reports, CancellationToken.None);
-        Assert.Equal(before, Read(Back));
+        await CopyWriter.RestoreAsync(Vault, Id, copy, Target, rate: 0, reports, CancellationToken.None);
+        Assert.Equal(before, Read(Target));
         Assert.Equal(new CopyProgress(CopyStep.Fetch, 384, 384), reports.All[^1]);
         Assert.Equal(reports.All.OrderBy(r => r.Done), reports.All);
     }
 
     [Fact]
-    public async Task A_restore_with_a_rate_limit_is_not_faster_than_that()
+    public async Task A_restore_obeys_its_rate_limit()
     {
         var before = Files(("ibdata1", 3 << 20));
         var copy = await SendAsync(before, 1 << 20);
         var since = Stopwatch.GetTimestamp();
-        await CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 2, new Reports(), CancellationToken.None);
+        await CopyWriter.RestoreAsync(Vault, Id, copy, Target, rate: 2, new Reports(), CancellationToken.None);
         Assert.True(Stopwatch.GetElapsedTime(since).TotalSeconds > 0.9, "the third MiB is due after one second");
-        Assert.Equal(before, Read(Back));
+        Assert.Equal(before, Read(Target));
     }
 
     [Theory]
@@ -121,7 +121,7 @@ public sealed class CopyingPartsTests : IDisposable
         await RefusedAsync(copy, "00000002", "is not a part");
 
         await File.WriteAllBytesAsync(Part(2), good);
-        await CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, new Reports(), CancellationToken.None);
+        await CopyWriter.RestoreAsync(Vault, Id, copy, Target, rate: 0, new Reports(), CancellationToken.None);
     }
 
     [Theory]
@@ -135,18 +135,18 @@ public sealed class CopyingPartsTests : IDisposable
     [InlineData("")]
     [InlineData("ä")]
     [InlineData("a\\b")]
-    public async Task A_manifest_that_leads_elsewhere_is_refused_before_anything_is_written(string path)
+    public async Task A_manifest_with_an_unsafe_path_is_refused_before_anything_is_written(string path)
     {
         var copy = await SendAsync(Files(("a", 10)), 100);
         var forged = copy with { Files = [new CopiedFile(path, 10)] };
         var refused = await Assert.ThrowsAsync<BackupDamagedException>(
-            () => CopyWriter.RestoreAsync(Vault, Id, forged, Back, rate: 0, new Reports(), CancellationToken.None));
+            () => CopyWriter.RestoreAsync(Vault, Id, forged, Target, rate: 0, new Reports(), CancellationToken.None));
         Assert.Contains("not a valid path in a data directory", refused.Message, StringComparison.Ordinal);
-        Assert.False(Directory.Exists(Back));
+        Assert.False(Directory.Exists(Target));
     }
 
     [Fact]
-    public void A_manifest_that_does_not_fit_together_is_refused()
+    public void An_inconsistent_manifest_is_refused()
     {
         var good = Manifest([new CopiedFile("a", 10), new CopiedFile("b/c", 0)], ["00"], 10);
         Assert.Equal(good.Files.AsEnumerable(), Parse(good).Files);
@@ -185,35 +185,35 @@ public sealed class CopyingPartsTests : IDisposable
             }
         }
 
-        await using var storage = new Nowhere();
+        await using var storage = new NullStorage();
         var before = GC.GetTotalMemory(forceFullCollection: true);
         var sender = new PartSender(new BackupVault(storage, _keys, "c1"), Id, data, [new CopiedFile("large.ibd", length)], 16 << 20)
         {
             Format = _format,
         };
         Assert.Equal(25, (await sender.SendAsync(new Reports(), CancellationToken.None)).Length);
-        Assert.InRange(storage.MostMemory - before, 16 << 20, 320 << 20);
+        Assert.InRange(storage.PeakMemory - before, 16 << 20, 320 << 20);
     }
 
     [Fact]
-    public async Task A_folder_with_something_in_it_is_left_alone()
+    public async Task A_non_empty_target_folder_is_left_unchanged()
     {
         var copy = await SendAsync(Files(("a", 10)), 100);
-        _ = Directory.CreateDirectory(Back);
-        await File.WriteAllTextAsync(Path.Combine(Back, "mine"), "mine");
+        _ = Directory.CreateDirectory(Target);
+        await File.WriteAllTextAsync(Path.Combine(Target, "mine"), "mine");
         var refused = await Assert.ThrowsAsync<CopyException>(
-            () => CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, new Reports(), CancellationToken.None));
+            () => CopyWriter.RestoreAsync(Vault, Id, copy, Target, rate: 0, new Reports(), CancellationToken.None));
         Assert.Equal(CopyProblem.Occupied, refused.Problem);
-        Assert.Equal(["mine"], Read(Back).Keys);
+        Assert.Equal(["mine"], Read(Target).Keys);
     }
 
     private async Task RefusedAsync(BaseCopy copy, string part, string why)
     {
         var refused = await Assert.ThrowsAsync<BackupDamagedException>(
-            () => CopyWriter.RestoreAsync(Vault, Id, copy, Back, rate: 0, new Reports(), CancellationToken.None));
+            () => CopyWriter.RestoreAsync(Vault, Id, copy, Target, rate: 0, new Reports(), CancellationToken.None));
         Assert.EndsWith(part, refused.Name, StringComparison.Ordinal);
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
-        Directory.Delete(Back, recursive: true);
+        Directory.Delete(Target, recursive: true);
     }
 
     private static SortedDictionary<string, string> Files(params (string Path, int Length)[] files) => new(
@@ -222,7 +222,7 @@ public sealed class CopyingPartsTests : IDisposable
         StringComparer.Ordinal);
 
     private async Task<BaseCopy> SendAsync(
-        SortedDictionary<string, string> files, int partLength, Action<CopyPiece, ReadOnlySpan<byte>>? look = null)
+        SortedDictionary<string, string> files, int partLength, Action<CopyPiece, ReadOnlySpan<byte>>? inspect = null)
     {
         var data = Path.Combine(_root, "data");
         foreach (var (path, content) in files)
@@ -232,7 +232,7 @@ public sealed class CopyingPartsTests : IDisposable
         }
 
         ImmutableArray<CopiedFile> listed = [.. files.Select(f => new CopiedFile(f.Key, f.Value.Length / 2))];
-        var sender = new PartSender(Vault, Id, data, listed, partLength) { Look = look ?? ((_, _) => { }), Format = _format };
+        var sender = new PartSender(Vault, Id, data, listed, partLength) { Inspect = inspect ?? ((_, _) => { }), Format = _format };
         var copy = Manifest(listed, await sender.SendAsync(new Reports(), CancellationToken.None), partLength) with { Format = _format };
         await CopyManifests.WriteAsync(Vault, Id, copy, CancellationToken.None);
         return (await BaseCopies.ReadAsync(Vault, Id, CancellationToken.None))!;
@@ -249,15 +249,15 @@ public sealed class CopyingPartsTests : IDisposable
             f => Path.GetRelativePath(folder, f), f => Convert.ToHexString(File.ReadAllBytes(f))), StringComparer.Ordinal);
 
     /// <summary>Discards all writes.</summary>
-    private sealed class Nowhere : IBackupStorage
+    private sealed class NullStorage : IBackupStorage
     {
-        public long MostMemory { get; private set; }
+        public long PeakMemory { get; private set; }
 
         public string Place => "nowhere";
 
         public Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
         {
-            MostMemory = Math.Max(MostMemory, GC.GetTotalMemory(forceFullCollection: true));
+            PeakMemory = Math.Max(PeakMemory, GC.GetTotalMemory(forceFullCollection: true));
             return Task.FromResult(true);
         }
 

@@ -13,7 +13,7 @@ public sealed class KeptKeyTests
     private string Id => _keys.First.Id;
 
     [Fact]
-    public async Task Who_has_the_key_answers_once_and_is_not_asked_again()
+    public async Task A_correctly_answered_challenge_is_not_repeated()
     {
         var question = (await KeptKey.QuestionAsync(Vault, Id, CancellationToken.None))!.Value;
         Assert.Equal(question.Sealed, (await KeptKey.QuestionAsync(Vault, Id, CancellationToken.None))!.Value.Sealed);
@@ -27,7 +27,7 @@ public sealed class KeptKeyTests
     }
 
     [Fact]
-    public async Task Another_key_cannot_answer_and_a_new_key_is_asked_for_anew()
+    public async Task Another_key_cannot_answer_and_a_new_key_gets_a_new_challenge()
     {
         var question = (await KeptKey.QuestionAsync(Vault, Id, CancellationToken.None))!.Value;
         var other = new BackupKeys([BackupKey.Make()]);

@@ -25,7 +25,7 @@ public sealed class ProvingPointTests
     }
 
     [Fact]
-    public async Task What_is_not_archived_is_refused_and_named()
+    public async Task A_set_with_unarchived_transactions_is_refused_and_they_are_listed()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);

@@ -14,7 +14,7 @@ public sealed class ProvingRecordTests
     public ProvingRecordTests() => Vault = new BackupVault(_storage, new BackupKeys([BackupKey.Make()]), "c");
 
     [Fact]
-    public async Task The_newest_of_thirty_is_the_one_that_counts()
+    public async Task Thirty_records_are_kept_and_the_newest_is_returned()
     {
         Assert.Null(await ProofRecords.NewestAsync(Vault, CancellationToken.None));
         var begun = new DateTimeOffset(2026, 3, 1, 12, 30, 15, TimeSpan.Zero);
@@ -33,11 +33,11 @@ public sealed class ProvingRecordTests
     [InlineData("{}")]
     [InlineData("""{"format":2}""")]
     [InlineData("nonsense")]
-    public void Something_else_is_no_result(string text) =>
+    public void An_invalid_record_is_reported_as_damaged(string text) =>
         Assert.Throws<BackupDamagedException>(() => ProofRecords.Parse(System.Text.Encoding.UTF8.GetBytes(text), "proof/x"));
 
     [Fact]
-    public void A_difference_and_a_problem_each_disprove()
+    public void A_difference_or_a_problem_fails_the_proof()
     {
         var record = Record(DateTimeOffset.UnixEpoch);
         Assert.True((record with { NotCompared = [new UncomparedTable("shop.a", "it was altered meanwhile")] }).Holds);

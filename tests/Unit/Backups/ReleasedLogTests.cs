@@ -20,13 +20,13 @@ public sealed class ReleasedLogTests
     public void The_end_of_an_archive_of_version_0_2_is_found()
     {
         var head = LogObjectFormat.ReadHead("log/1", Object(Released));
-        Assert.Equal(GtidSet.Parse("3e11fa47-71ca-11e1-9e33-c80aa9429562:1-6"), ArchiveEnd.Behind(head, []).Transactions);
-        Assert.True(ArchiveEnd.Behind(head, []).Lost.IsEmpty);
+        Assert.Equal(GtidSet.Parse("3e11fa47-71ca-11e1-9e33-c80aa9429562:1-6"), ArchiveEnd.After(head, []).Transactions);
+        Assert.True(ArchiveEnd.After(head, []).Lost.IsEmpty);
     }
 
     /// <summary>The sample has the keys that this version writes, except those added later.</summary>
     [Fact]
-    public void The_sample_has_the_names_that_are_written()
+    public void The_sample_has_the_keys_that_this_version_writes()
     {
         var written = LogObjectFormat.Write(new LogObject(LogObjectFormat.ReadHead("log/1", Object(Released)), []));
         var names = JsonNode.Parse(written.AsSpan(4, BitConverter.ToInt32(written)))!.AsObject().Select(p => p.Key).Order();

@@ -19,7 +19,7 @@ public sealed class RetirementTests
     [InlineData(8, 7, 0, 0)]
     [InlineData(3, 7, 0, 0)]
     [InlineData(0, 7, 0, 0)]
-    public async Task Only_what_no_promised_moment_needs_is_deleted(int days, int keep, int copies, int logs)
+    public async Task Only_objects_that_the_retention_period_does_not_need_are_deleted(int days, int keep, int copies, int logs)
     {
         await ArchiveAsync(days);
         Assert.Equal((copies, logs), await Retirement.RunAsync(_vault, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
@@ -56,7 +56,7 @@ public sealed class RetirementTests
     }
 
     [Fact]
-    public async Task Costs_are_those_of_what_is_stored_and_of_the_last_days_writes()
+    public async Task Costs_are_computed_from_the_stored_size_and_the_last_days_writes()
     {
         Assert.Equal(230 + 1296, StoredObjects.MonthlyCents(100L << 30, 86_400));
         await ArchiveAsync(days: 20);
@@ -90,7 +90,7 @@ public sealed class RetirementTests
             var at = Now.AddDays(-days).AddHours(hour);
             var head = new LogHead
             {
-                Epoch = 1, Number = hour, Previous = "", Before = Up(hour - 1), Holds = GtidSet.Of(Uuid, hour), Server = "8.4.7",
+                Epoch = 1, Number = hour, Previous = "", Before = UpTo(hour - 1), Holds = GtidSet.Of(Uuid, hour), Server = "8.4.7",
                 Until = at,
             };
             await _vault.WriteAsync(ObjectNames.Log(1, hour), LogObjectFormat.Write(new LogObject(head, [])), CancellationToken.None);
@@ -98,9 +98,9 @@ public sealed class RetirementTests
 
         for (var day = 1; day <= days; day++)
         {
-            await BaseCopiesTests.WriteAsync(_vault, Now.AddDays(day - days), Up(day * 24), parts: 2);
+            await BaseCopiesTests.WriteAsync(_vault, Now.AddDays(day - days), UpTo(day * 24), parts: 2);
         }
     }
 
-    private static GtidSet Up(long to) => to == 0 ? GtidSet.Empty : GtidSet.Of(Uuid, 1, to);
+    private static GtidSet UpTo(long to) => to == 0 ? GtidSet.Empty : GtidSet.Of(Uuid, 1, to);
 }

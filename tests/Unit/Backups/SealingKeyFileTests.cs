@@ -17,7 +17,7 @@ public sealed class SealingKeyFileTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void A_file_that_was_made_is_read_again_and_never_written_over()
+    public void A_created_file_can_be_read_and_is_never_overwritten()
     {
         BackupKeyFile.Create(Path, _keys);
         Assert.Equal(Private, File.GetUnixFileMode(Path));
@@ -40,7 +40,7 @@ public sealed class SealingKeyFileTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Saved))]
-    public void Files_are_read_as_people_save_them(string how, string text)
+    public void Common_encodings_line_endings_and_comments_are_accepted(string how, string text)
     {
         var lines = BackupKeyText.Of(_keys).Split('\n');
         // A random key may have "K2" in it.
@@ -61,7 +61,7 @@ public sealed class SealingKeyFileTests : IDisposable
     [InlineData("MYSQLHA-BACKUP-KEY-1 0123456789abcdef", "2 words instead of 3")]
     [InlineData("MYSQLHA-BACKUP-KEY-1 0123456789abcdef c2VjcmV0", "damaged")]
     [InlineData("MYSQLHA-BACKUP-KEY-1 0123456789abcdef AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=", "damaged")]
-    public void A_wrong_file_is_refused_by_its_path_without_a_secret(string text, string why)
+    public void The_error_for_an_invalid_file_has_its_path_and_no_secret(string text, string why)
     {
         var first = BackupKeyText.Of(_keys).Split('\n')[0];
         Write(Path, Encoding.UTF8.GetBytes(text.Replace("K1", first, StringComparison.Ordinal)));
@@ -73,7 +73,7 @@ public sealed class SealingKeyFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_others_can_read_is_missing_or_endless_is_refused()
+    public void A_file_is_refused_if_missing_too_large_or_readable_by_others()
     {
         Assert.Contains("does not exist", Refused(Path), StringComparison.Ordinal);
         BackupKeyFile.Create(Path, _keys);

@@ -17,12 +17,12 @@ public sealed class SealingTests
     private static readonly byte[] Salt = [.. Enumerable.Range(64, 32).Select(i => (byte)i)];
 
     [Fact]
-    public void A_key_has_its_id_for_ever() => Assert.Equal("f14d5724d2f19cff", Key.Id);
+    public void The_id_of_a_key_never_changes() => Assert.Equal("f14d5724d2f19cff", Key.Id);
 
     [Theory]
     [InlineData("", "6d4563424b45fb0522c0e10bd9c63034")]
     [InlineData("hello", "653ca5e80dcb366c34b3288b683f3ade95250036a2")]
-    public void Small_objects_are_sealed_as_others_compute_it(string content, string expected)
+    public void Small_objects_match_the_reference_vectors(string content, string expected)
     {
         var made = SealedObject.Seal(Key, Name, Encoding.UTF8.GetBytes(content), Salt);
         Assert.Equal("4d484231" + Key.Id + Convert.ToHexStringLower(Salt) + expected, Convert.ToHexStringLower(made));
@@ -33,7 +33,7 @@ public sealed class SealingTests
     [InlineData(Chunk, "91b9d09b6fd671ed26078e82a85cd033a0c3d84761ba826870f76c31cd7f5039")]
     [InlineData(Chunk + 1, "5ea8015d27bfa76e2b118e6410dbba247f8418ba9788657ef3622c532a9eab78")]
     [InlineData((2 * Chunk) + 12345, "1bf82e430bcf2da0392457c57f198bc103247cde734921dae9aae54767680724")]
-    public void Objects_of_several_chunks_are_sealed_as_others_compute_it(int length, string hash)
+    public void Objects_of_several_chunks_match_the_reference_vectors(int length, string hash)
     {
         var content = Content(length);
         var made = SealedObject.Seal(Key, Name, content, Salt);
@@ -42,13 +42,13 @@ public sealed class SealingTests
     }
 
     [Fact]
-    public void The_same_content_is_sealed_otherwise_each_time()
+    public void The_same_content_is_sealed_differently_each_time()
     {
         Assert.NotEqual(SealedObject.Seal(Keys, Name, [1]), SealedObject.Seal(Keys, Name, [1]));
     }
 
     [Fact]
-    public void Every_changed_byte_and_every_cut_is_refused()
+    public void Every_changed_byte_and_every_truncation_is_refused()
     {
         var made = SealedObject.Seal(Key, Name, Content(20), Salt);
         for (var i = 0; i < made.Length; i++)

@@ -65,7 +65,7 @@ public sealed class StorageFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_killed_write_left_is_not_listed_and_is_cleaned_up_later()
+    public async Task Leftovers_of_a_killed_write_are_not_listed_and_are_cleaned_up_later()
     {
         Assert.True(await PutAsync("c/1", "one"));
         var (old, fresh) = (_directory.File($"{FolderStorage.Unfinished}/old"), _directory.File($"{FolderStorage.Unfinished}/fresh"));
@@ -81,7 +81,7 @@ public sealed class StorageFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_many_writers_of_one_name_one_has_written_it()
+    public async Task Exactly_one_concurrent_writer_of_a_name_succeeds()
     {
         for (var round = 0; round < 20; round++)
         {
@@ -95,7 +95,7 @@ public sealed class StorageFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task Writing_and_deleting_beside_each_other_never_fails()
+    public async Task Concurrent_writes_and_deletes_never_fail()
     {
         await Task.WhenAll(Enumerable.Range(0, 4).Select(i => Task.Run(async () =>
         {
@@ -110,7 +110,7 @@ public sealed class StorageFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_that_is_missing_is_told_and_not_made()
+    public async Task A_missing_folder_is_reported_and_not_created()
     {
         var path = _directory.File("not-mounted");
         var storage = new FolderStorage(path);
@@ -120,39 +120,39 @@ public sealed class StorageFolderTests : IDisposable
         ];
         foreach (var call in calls)
         {
-            var told = await Assert.ThrowsAsync<BackupStorageException>(call);
-            Assert.Equal(StorageProblem.Missing, told.Problem);
-            Assert.Contains(path, told.Message, StringComparison.Ordinal);
+            var error = await Assert.ThrowsAsync<BackupStorageException>(call);
+            Assert.Equal(StorageProblem.Missing, error.Problem);
+            Assert.Contains(path, error.Message, StringComparison.Ordinal);
         }
 
         Assert.False(Directory.Exists(path));
     }
 
     [RootFact]
-    public async Task A_full_disk_is_told_and_nothing_is_left_on_it()
+    public async Task A_full_disk_is_reported_and_no_partial_file_remains()
     {
         using var disk = new SmallDisk(_directory.File("disk"), 1);
         var storage = new FolderStorage(disk.Directory);
         Assert.True(await storage.PutAsync("c/small", new byte[1], default));
-        var told = await Assert.ThrowsAsync<BackupStorageException>(() => storage.PutAsync("c/big", new byte[2 << 20], default));
-        Assert.Equal(StorageProblem.Full, told.Problem);
-        Assert.Contains("no space is left", told.Message, StringComparison.Ordinal);
+        var error = await Assert.ThrowsAsync<BackupStorageException>(() => storage.PutAsync("c/big", new byte[2 << 20], default));
+        Assert.Equal(StorageProblem.Full, error.Problem);
+        Assert.Contains("no space is left", error.Message, StringComparison.Ordinal);
         Assert.Null(await storage.GetAsync("c/big", default));
         Assert.Empty(Directory.GetFiles(Path.Combine(disk.Directory, FolderStorage.Unfinished)));
         Assert.True(await storage.PutAsync("c/fits", new byte[500_000], default));
     }
 
     [RootFact]
-    public async Task A_disk_that_can_only_be_read_is_told()
+    public async Task A_read_only_disk_is_reported()
     {
         using var disk = new SmallDisk(_directory.File("disk"), 1);
         var storage = new FolderStorage(disk.Directory);
         Assert.True(await storage.PutAsync("c/1", new byte[1], default));
         using var mount = Process.Start("mount", ["-o", "remount,ro", disk.Directory]);
         await mount.WaitForExitAsync();
-        var told = await Assert.ThrowsAsync<BackupStorageException>(() => storage.PutAsync("c/2", new byte[1], default));
-        Assert.Equal(StorageProblem.Denied, told.Problem);
-        Assert.Contains("is read-only", told.Message, StringComparison.Ordinal);
+        var error = await Assert.ThrowsAsync<BackupStorageException>(() => storage.PutAsync("c/2", new byte[1], default));
+        Assert.Equal(StorageProblem.Denied, error.Problem);
+        Assert.Contains("is read-only", error.Message, StringComparison.Ordinal);
         Assert.Single((await storage.GetAsync("c/1", default))!);
     }
 
@@ -164,7 +164,7 @@ public sealed class StorageFolderTests : IDisposable
     [InlineData("c/.x")]
     [InlineData("c/x\n")]
     [InlineData("")]
-    public async Task Names_that_lead_elsewhere_are_refused(string name)
+    public async Task Unsafe_names_are_refused(string name)
     {
         await Assert.ThrowsAsync<ArgumentException>(() => PutAsync(name, "x"));
         await Assert.ThrowsAsync<ArgumentException>(() => _storage.GetAsync(name, default));
@@ -172,14 +172,14 @@ public sealed class StorageFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_system_that_hangs_gets_an_end_and_few_threads()
+    public async Task Calls_to_a_hung_file_system_time_out_and_block_few_threads()
     {
         using var hung = new ManualResetEventSlim();
         var calls = new FolderCalls("/mnt/gone") { Timeout = TimeSpan.FromMilliseconds(50) };
         for (var i = 0; i < 4; i++)
         {
-            var told = await Assert.ThrowsAsync<BackupStorageException>(() => calls.RunAsync("read 'x'", 0, Wait, default));
-            Assert.Equal("/mnt/gone: cannot read 'x': the file system did not answer within 0.1 s", told.Message);
+            var error = await Assert.ThrowsAsync<BackupStorageException>(() => calls.RunAsync("read 'x'", 0, Wait, default));
+            Assert.Equal("/mnt/gone: cannot read 'x': the file system did not answer within 0.1 s", error.Message);
         }
 
         var refused = await Assert.ThrowsAsync<BackupStorageException>(() => calls.RunAsync("read 'x'", 0, () => true, default));

@@ -43,13 +43,13 @@ public sealed class StorageSettingsTests
         Assert.Contains(why, Assert.Throws<FormatException>(() => BackupAddress.Parse(text)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Paths_count_from_the_file_and_the_rest_has_defaults()
+    public void Paths_are_relative_to_the_file_and_other_settings_have_defaults()
     {
         var backup = Read("{to: ../copies, key: backup.key}")!;
         Assert.Equal(("/etc/copies", "/etc/mysqlha/backup.key"), (backup.To.Path, backup.Key));
         Assert.Equal((TimeSpan.FromDays(1), TimeSpan.FromDays(7), null), (backup.Every, backup.Keep, backup.Rate));
         Assert.Equal(new S3Options(), backup.S3);
-        Assert.Null(AgentOptionsFile.Read(Least, "/etc/mysqlha/agent.yaml", NoFlags).Backup);
+        Assert.Null(AgentOptionsFile.Read(Minimal, "/etc/mysqlha/agent.yaml", NoFlags).Backup);
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class StorageSettingsTests
     [InlineData("{to: /b, key: /k, scratch: /var/lib/mysqlha/mysql}", "backup", "deleted when the node is cloned", "outside")]
     [InlineData("{to: /b, key: /k, keep-weekly: 4w}", "backup.keep-weekly", "4w", "from 0 to 520")]
     [InlineData("{to: /b, key: /k, keep-monthly: 521}", "backup.keep-monthly", "521", "from 0 to 520")]
-    public void A_wrong_value_is_refused_by_its_key(string yaml, string key, string shown, string allowed)
+    public void The_error_for_an_invalid_value_names_its_key(string yaml, string key, string shown, string allowed)
     {
         var problem = Assert.Single(Assert.Throws<ConfigurationException>(() => Read(yaml)).Problems);
         Assert.Equal(key, problem.Key);
@@ -116,7 +116,7 @@ public sealed class StorageSettingsTests
     }
 
     [Fact]
-    public void A_key_that_cannot_be_used_stops_the_start()
+    public void An_unusable_key_prevents_startup()
     {
         using var directory = new TemporaryDirectory();
         var key = directory.File("backup.key");
@@ -130,10 +130,10 @@ public sealed class StorageSettingsTests
         Assert.Contains("chmod 600", Assert.Single(settings.Problems()).ToString(), StringComparison.Ordinal);
     }
 
-    private const string Least = "listen: 10.0.0.11\ndata: /var/lib/mysqlha\nring-key: /etc/mysqlha/ring.key\npeers: [10.0.0.12]\n";
+    private const string Minimal = "listen: 10.0.0.11\ndata: /var/lib/mysqlha\nring-key: /etc/mysqlha/ring.key\npeers: [10.0.0.12]\n";
 
     private static readonly Dictionary<string, IReadOnlyList<string>> NoFlags = [];
 
     private static BackupSettings? Read(string yaml) =>
-        AgentOptionsFile.Read($"{Least}backup: {yaml}", "/etc/mysqlha/agent.yaml", NoFlags).Backup;
+        AgentOptionsFile.Read($"{Minimal}backup: {yaml}", "/etc/mysqlha/agent.yaml", NoFlags).Backup;
 }

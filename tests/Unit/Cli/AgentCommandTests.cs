@@ -19,7 +19,7 @@ public sealed class AgentCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
-    public async Task Flags_alone_start_an_agent_and_its_exit_code_is_the_programs()
+    public async Task Flags_alone_start_an_agent_and_its_exit_code_is_returned()
     {
         var run = await CommandLineRun.OfAsync(
             "agent", "--group", "production", "--topology", "leader", "--listen", "127.0.61.1", "--peer", "127.0.61.2",
@@ -66,7 +66,7 @@ public sealed class AgentCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_configuration_that_cannot_be_used_ends_with_all_its_mistakes_and_starts_nothing()
+    public async Task An_invalid_configuration_lists_all_errors_and_starts_nothing()
     {
         var run = await CommandLineRun.OfAsync("agent", "--listen", "here", "--voters", "4", "--peer", "127.0.61.2");
 
@@ -79,7 +79,7 @@ public sealed class AgentCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task What_only_this_machine_knows_is_checked_before_the_start()
+    public async Task Local_addresses_and_files_are_checked_before_startup()
     {
         var run = await CommandLineRun.OfAsync(
             "agent", "--listen", "192.0.2.7", "--peer", "127.0.61.2", "--data", _directory,

@@ -14,7 +14,7 @@ public sealed class AppointmentTextTests
     [InlineData("+1h30m", 5_400_000)]
     [InlineData(" +90s", 90_000)]
     [InlineData("+2d1s", 172_801_000)]
-    public void A_span_stays_a_span(string text, long milliseconds) =>
+    public void A_relative_time_is_kept_as_a_duration(string text, long milliseconds) =>
         Assert.Equal(new AppointmentText(null, milliseconds), AppointmentText.Parse(text, Now, Berlin, out _));
 
     [Theory]
@@ -25,7 +25,7 @@ public sealed class AppointmentTextTests
     [InlineData("14:30", "2026-10-25T13:30:00Z")]
     [InlineData("2:30", "2026-10-25T00:30:00Z")]
     [InlineData("23:59:59", "2026-10-24T21:59:59Z")]
-    public void A_time_is_the_one_that_is_meant(string text, string expected) =>
+    public void An_absolute_or_local_time_is_converted_to_UTC(string text, string expected) =>
         Assert.Equal(new AppointmentText(At(expected), null), AppointmentText.Parse(text, Now, Berlin, out _));
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class AppointmentTextTests
     [InlineData("25:00")]
     [InlineData("14:61")]
     [InlineData("2026-13-01T00:00Z")]
-    public void What_is_no_time_is_refused_with_what_is_allowed(string text)
+    public void An_invalid_time_is_refused_with_the_allowed_forms(string text)
     {
         Assert.Null(AppointmentText.Parse(text, Now, Berlin, out var why));
         Assert.StartsWith($"'{text}' is not a valid time", why, StringComparison.Ordinal);
@@ -50,14 +50,14 @@ public sealed class AppointmentTextTests
     [InlineData("2026-10-24T14:00:00", "without its offset from UTC, or Z")]
     [InlineData("2026-10-24T12:30:00Z", "is in the past: it is 2026-10-24 12:30:00Z now")]
     [InlineData("+32d", "more than 31 days away")]
-    public void What_is_past_or_too_far_or_undecided_is_refused(string text, string says)
+    public void A_past_too_distant_or_ambiguous_time_is_refused(string text, string says)
     {
         Assert.Null(AppointmentText.Parse(text, Now, Berlin, out var why));
         Assert.Contains(says, why, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_time_that_the_clocks_leave_out_is_refused()
+    public void A_time_skipped_by_daylight_saving_is_refused()
     {
         Assert.Null(AppointmentText.Parse("2:30", At("2026-03-28T12:00Z"), Berlin, out var why));
         Assert.Contains("does not exist on 2026-03-29", why, StringComparison.Ordinal);

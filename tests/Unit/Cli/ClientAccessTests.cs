@@ -27,7 +27,7 @@ public sealed class ClientAccessTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task With_the_ring_key_at_hand_nothing_else_is_needed()
+    public async Task The_ring_key_alone_is_enough()
     {
         await using var api = await StartAsync("127.0.61.10");
 
@@ -38,11 +38,11 @@ public sealed class ClientAccessTests : IDisposable
     }
 
     [Fact]
-    public async Task The_ring_key_does_where_the_node_has_a_certificate_that_nobody_here_knows()
+    public async Task The_ring_key_works_even_if_the_node_has_an_untrusted_custom_certificate()
     {
-        using var strange = ApiCertificate.Mint(RingKey.Create("other"), ["db1"]);
-        File.WriteAllText(_directory.File("api.crt"), strange.ExportCertificatePem());
-        File.WriteAllText(_directory.File("api.key"), strange.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        using var untrusted = ApiCertificate.Mint(RingKey.Create("other"), ["db1"]);
+        File.WriteAllText(_directory.File("api.crt"), untrusted.ExportCertificatePem());
+        File.WriteAllText(_directory.File("api.key"), untrusted.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader, new AccessOptions
         {
             RingTokens = [_key.ApiToken],
@@ -70,7 +70,7 @@ public sealed class ClientAccessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_of_another_ring_is_told_nothing()
+    public async Task No_request_is_sent_to_a_node_of_another_ring()
     {
         await using var api = await StartAsync("127.0.61.10");
 
@@ -84,7 +84,7 @@ public sealed class ClientAccessTests : IDisposable
     [Theory]
     [InlineData("127.0.61.10", 0)]
     [InlineData("192.0.2.7", 1)]
-    public async Task A_token_and_an_authority_do_as_well_where_the_certificate_names_the_node(string named, int code)
+    public async Task A_token_and_a_CA_work_if_the_certificate_names_the_node(string named, int code)
     {
         await using var api = await StartAsync(named);
 
@@ -95,7 +95,7 @@ public sealed class ClientAccessTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_either_one_may_look_and_a_change_is_refused_by_the_node()
+    public async Task Without_credentials_reading_works_and_the_node_refuses_changes()
     {
         await using var api = await StartAsync("127.0.61.10");
 
@@ -109,7 +109,7 @@ public sealed class ClientAccessTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_speaks_no_TLS_gets_no_token_and_can_be_looked_at_in_plain()
+    public async Task A_node_without_TLS_gets_no_token_and_can_be_read_with_plain()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
 
@@ -124,7 +124,7 @@ public sealed class ClientAccessTests : IDisposable
     [Theory]
     [InlineData("status", "--token-file")]
     [InlineData("election status --user u", "--password-file")]
-    public async Task A_secret_where_its_file_belongs_is_not_shown(string command, string option)
+    public async Task A_secret_passed_instead_of_a_file_name_is_not_shown(string command, string option)
     {
         const string Secret = "mha_0123456789abcdef";
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
@@ -152,7 +152,7 @@ public sealed class ClientAccessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_new_token_is_printed_once_and_its_line_is_taken_by_a_node()
+    public async Task A_new_token_is_printed_once_and_a_node_accepts_its_line()
     {
         var run = await CommandLineRun.OfAsync("token", "new", "--name", "anna", "--role", "admin");
         run.Expect(0);
@@ -170,7 +170,7 @@ public sealed class ClientAccessTests : IDisposable
     }
 
     [Fact]
-    public async Task The_ring_s_authority_is_printed_and_not_its_key()
+    public async Task Ring_ca_prints_the_certificate_without_its_key()
     {
         var run = await CommandLineRun.OfAsync("ring", "ca", "--ring-key", _directory.File("ring.key"));
         run.Expect(0);

@@ -14,13 +14,13 @@ internal sealed record CommandLineRun(int Code, string Output, string Error, Age
     public const string Collection = "command line";
 
     // Built once: a shared option keeps a list of every command it was added to, and each run scans that list.
-    public static readonly RootCommand Root = Made();
+    public static readonly RootCommand Root = BuildRoot();
 
     private static AgentOptions? _started;
 
-    private static RootCommand Made()
+    private static RootCommand BuildRoot()
     {
-        Confirmation.Person = () => null; // never prompt, even if the tests run in a terminal
+        Confirmation.TerminalInput = () => null; // never prompt, even if the tests run in a terminal
         return MysqlhaCommand.Build((options, _) =>
         {
             _started = options;

@@ -25,7 +25,7 @@ public sealed class ConfigCommandTests
     };
 
     [Fact]
-    public async Task What_is_set_is_shown_with_what_waits_and_why()
+    public async Task Settings_are_shown_with_pending_restarts_and_problems()
     {
         await using var api = await RunningApi.StartAsync(View with
         {
@@ -60,7 +60,7 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
-    public async Task Where_nothing_was_set_that_is_said_and_of_an_older_agent_too()
+    public async Task An_empty_configuration_and_an_older_agent_are_reported()
     {
         await using var api = await RunningApi.StartAsync(View with { Configuration = new ConfigurationView() });
         Assert.Contains("nothing was ever set", (await CommandLineRun.AgainstAsync(api, "config")).Output, StringComparison.Ordinal);
@@ -117,7 +117,7 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
-    public async Task All_that_is_wrong_with_a_file_is_told_at_once_and_nobody_is_asked()
+    public async Task All_errors_in_a_file_are_reported_together_and_no_request_is_sent()
     {
         await using var api = await RunningApi.StartAsync(View);
         using var directory = new TemporaryDirectory();
@@ -126,7 +126,7 @@ public sealed class ConfigCommandTests
             file, "set:\n  max_connections: [1, 2]\n  3x: 1\n  a-b: 5\n  a_b: 6\n  back_log: 1\n  sql_mode:\nunset: [back_log]\nsett: 1\n");
         var run = await CommandLineRun.AgainstAsync(api, "config", "apply", file);
         run.Expect(2);
-        string[] told =
+        string[] errors =
         [
             "max_connections: '[1, 2]' is not one value (settings.yaml line 2); allowed: one value, a line of at most 500 characters",
             "3x: is not a setting name (settings.yaml line 3); allowed: ",
@@ -135,7 +135,7 @@ public sealed class ConfigCommandTests
             "sql_mode: has no value (settings.yaml line 7); allowed: a value, '' for an empty one; or its name under 'unset'",
             "sett: is not known (settings.yaml line 9); allowed: ",
         ];
-        Assert.All(told, t => Assert.Contains(t, run.Error, StringComparison.Ordinal));
+        Assert.All(errors, t => Assert.Contains(t, run.Error, StringComparison.Ordinal));
         await File.WriteAllTextAsync(file, "");
         var empty = await CommandLineRun.AgainstAsync(api, "config", "apply", file);
         Assert.Contains("has nothing to set or unset", empty.Error, StringComparison.Ordinal);
@@ -168,7 +168,7 @@ public sealed class ConfigCommandTests
     [InlineData("restart --rolling --cancel --all")]
     [InlineData("restart --rolling --interrupt-writes")]
     [InlineData("restart 2 --yes")]
-    public async Task Wrong_words_ask_nobody(string command)
+    public async Task Invalid_arguments_send_no_request(string command)
     {
         await using var api = await RunningApi.StartAsync(View);
         (await CommandLineRun.AgainstAsync(api, command.Split(' '))).Expect(2);
@@ -176,7 +176,7 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
-    public async Task A_rolling_restart_is_asked_for_once_and_told_step_by_step()
+    public async Task A_rolling_restart_is_requested_once_and_reported_step_by_step()
     {
         await using var api = await RunningApi.StartAsync(View);
         api.Answer = Done("can-roll", "would be restarted, in this order: db3, db1 (leads; hands over first)");
@@ -221,7 +221,7 @@ public sealed class ConfigCommandTests
     [InlineData(OperatorOutcome.Refused, "paused", 1, 1)]
     [InlineData(OperatorOutcome.Refused, "still-waits", 0, 1)]
     [InlineData(OperatorOutcome.Unknown, "not-back", 0, 5)]
-    public async Task How_a_rolling_restart_stopped_is_told(OperatorOutcome outcome, string code, int ended, int exit)
+    public async Task A_stopped_rolling_restart_reports_the_reason(OperatorOutcome outcome, string code, int ended, int exit)
     {
         await using var api = await RunningApi.StartAsync(View);
         api.Answer = Done("rolling-restart", "it begins");
@@ -235,7 +235,7 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
-    public async Task Of_one_for_all_it_is_not_said_that_it_goes_on_where_it_stopped()
+    public async Task A_stopped_restart_of_all_nodes_is_not_reported_as_resumable()
     {
         await using var api = await RunningApi.StartAsync(View);
         api.Answer = Done("rolling-restart", "it begins");
@@ -247,7 +247,7 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
-    public async Task Who_cannot_look_on_any_more_does_not_know_how_it_ends()
+    public async Task The_outcome_is_unknown_if_the_watched_node_becomes_unreachable()
     {
         var api = await RunningApi.StartAsync(View);
         api.Answer = Done("rolling-restart", "it begins");
@@ -269,7 +269,7 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
-    public async Task Who_looks_on_without_a_majority_gives_up()
+    public async Task Watching_times_out_without_a_majority()
     {
         await using var api = await RunningApi.StartAsync(View);
         api.Answer = Done("rolling-restart", "it begins");
@@ -283,7 +283,7 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
-    public async Task What_is_refused_or_whose_beginning_nobody_sees_is_told_as_such()
+    public async Task A_refused_or_unconfirmed_rolling_restart_is_reported_as_such()
     {
         await using var api = await RunningApi.StartAsync(View with { Rolling = Rolling(4, 4) });
         api.Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("rolling-restart", "a rolling restart is under way already"));

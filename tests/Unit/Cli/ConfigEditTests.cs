@@ -27,7 +27,7 @@ public sealed class ConfigEditTests : IDisposable
     [Theory]
     [InlineData("sed -i -e '$a back_log: 90' -e s/500/700/ -e /time_zone/d", "config back_log=90 max_connections=700 unset time_zone")]
     [InlineData("sed -i /:/d", "config unset max_connections unset sql_mode unset time_zone")]
-    public async Task What_is_changed_in_the_editor_is_one_change(string editor, string asked)
+    public async Task All_edits_become_one_request(string editor, string asked)
     {
         await using var api = await RunningApi.StartAsync(View);
         Environment.SetEnvironmentVariable("VISUAL", editor);
@@ -42,7 +42,7 @@ public sealed class ConfigEditTests : IDisposable
     [InlineData("true", 0, "nothing was changed")]
     [InlineData("false", 1, "the editor 'false' exited with 1: nothing was changed")]
     [InlineData("sed -i '$a \\\tback_log: 90'", 2, "your edits are saved in ")]
-    public async Task Where_nothing_is_changed_or_something_is_wrong_nobody_is_asked(string editor, int code, string said)
+    public async Task No_request_is_sent_without_changes_or_after_an_error(string editor, int code, string expected)
     {
         await using var api = await RunningApi.StartAsync(View);
         Environment.SetEnvironmentVariable("VISUAL", editor);
@@ -50,9 +50,9 @@ public sealed class ConfigEditTests : IDisposable
         var run = await CommandLineRun.AgainstAsync(api, "config", "edit");
 
         run.Expect(code);
-        Assert.Contains(said, run.Output + run.Error, StringComparison.Ordinal);
+        Assert.Contains(expected, run.Output + run.Error, StringComparison.Ordinal);
         Assert.Empty(api.Asked);
-        if (run.Error.Split(said) is [_, var path] && code == 2)
+        if (run.Error.Split(expected) is [_, var path] && code == 2)
         {
             Assert.Contains("back_log", await File.ReadAllTextAsync(path.Trim()), StringComparison.Ordinal);
             Directory.Delete(Path.GetDirectoryName(path.Trim())!, recursive: true);
@@ -63,14 +63,14 @@ public sealed class ConfigEditTests : IDisposable
     [InlineData("config get max-connections", 0, "500\n")]
     [InlineData("config get sql_mode", 0, "\n")]
     [InlineData("config get back_log", 1, "mysqlha: back_log is not set for all nodes; set: max_connections, sql_mode, time_zone\n")]
-    public async Task One_setting_is_printed_alone(string command, int code, string said)
+    public async Task Config_get_prints_only_the_value(string command, int code, string expected)
     {
         await using var api = await RunningApi.StartAsync(View);
 
         var run = await CommandLineRun.AgainstAsync(api, command.Split(' '));
 
         run.Expect(code);
-        Assert.Equal(said, run.Output + run.Error);
+        Assert.Equal(expected, run.Output + run.Error);
     }
 
     [Theory]

@@ -13,10 +13,10 @@ public sealed class ConfirmationTests : IDisposable
     public ConfirmationTests()
     {
         _ = CommandLineRun.Root; // its initialiser also sets Confirmation.Person
-        _before = Confirmation.Person;
+        _before = Confirmation.TerminalInput;
     }
 
-    public void Dispose() => Confirmation.Person = _before;
+    public void Dispose() => Confirmation.TerminalInput = _before;
 
     [Theory]
     [InlineData("reinit 2", "db2", "deletes all data of that node")]
@@ -24,7 +24,7 @@ public sealed class ConfirmationTests : IDisposable
     [InlineData("failover", "db1", "abandons the leader, db1")]
     [InlineData("user remove mon", "mon", "removes the account")]
     [InlineData("failover db3 --accept-data-loss", "db3", "commits that db3 does not have are lost for good")]
-    public async Task A_person_types_the_name_and_a_script_is_not_asked(string command, string name, string told)
+    public async Task A_terminal_user_must_type_the_name_and_a_script_is_not_prompted(string command, string name, string prompt)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
         foreach (var (typed, words, asked) in new[]
@@ -33,23 +33,23 @@ public sealed class ConfirmationTests : IDisposable
         })
         {
             api.Asked.Clear();
-            Confirmation.Person = () => typed is null ? null : new StringReader(typed + "\n");
+            Confirmation.TerminalInput = () => typed is null ? null : new StringReader(typed + "\n");
 
             var run = await CommandLineRun.AgainstAsync(api, words.Split(' '));
 
             run.Expect(asked == 1 ? 0 : 4);
             Assert.Equal(asked, api.Asked.Count);
-            Assert.Equal(typed is not null && words == command, run.Error.Contains(told, StringComparison.Ordinal));
+            Assert.Equal(typed is not null && words == command, run.Error.Contains(prompt, StringComparison.Ordinal));
         }
     }
 
     [Theory]
     [InlineData("remove 2 --dry-run")]
     [InlineData("switchover 2")]
-    public async Task Nobody_is_asked_about_what_destroys_nothing(string command)
+    public async Task Non_destructive_commands_do_not_prompt(string command)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
-        Confirmation.Person = () => throw new InvalidOperationException("unexpected confirmation prompt");
+        Confirmation.TerminalInput = () => throw new InvalidOperationException("unexpected confirmation prompt");
 
         (await CommandLineRun.AgainstAsync(api, command.Split(' '))).Expect(0);
     }

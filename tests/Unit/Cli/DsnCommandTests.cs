@@ -38,7 +38,7 @@ public sealed class DsnCommandTests
         "mysql2.createPool({ host: \"127.0.61.1\", port: 6446, user: \"shop\", password: \"PASSWORD\", database: \"orders\", "
         + "ssl: { rejectUnauthorized: false } })")]
     [InlineData("mysql", "mysql --host=127.0.61.1 --port=6446 --user=shop --password --ssl-mode=REQUIRED orders")]
-    public async Task One_string_is_printed_alone(string driver, string expected)
+    public async Task With_a_driver_only_its_connection_string_is_printed(string driver, string expected)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         var run = await CommandLineRun.AgainstAsync(api, "dsn", "--driver", driver, "--user", "shop", "--database", "orders");
@@ -47,7 +47,7 @@ public sealed class DsnCommandTests
     }
 
     [Fact]
-    public async Task All_are_listed_and_readers_have_their_own_port()
+    public async Task All_drivers_are_listed_and_read_only_uses_its_own_port()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         var run = await CommandLineRun.AgainstAsync(api, "dsn", "--read-only");
@@ -74,9 +74,9 @@ public sealed class DsnCommandTests
         + "\"PASSWORD\", \"orders\", 6446, null, MYSQLI_CLIENT_SSL)")]
     [InlineData("node", "database: \"orders\", ssl: { ca: require(\"fs\").readFileSync(\"CA.pem\"), verifyIdentity: true } })")]
     [InlineData("mysql", "--password --ssl-mode=VERIFY_IDENTITY --ssl-ca=CA.pem orders")]
-    public async Task With_a_file_for_the_authority_a_string_verifies(string driver, string expected)
+    public async Task With_a_CA_file_the_connection_string_verifies_the_server(string driver, string expected)
     {
-        await using var api = await RunningApi.StartAsync(Known());
+        await using var api = await RunningApi.StartAsync(WithClusterCertificates());
         using var directory = new TemporaryDirectory();
         RingKey.Create("test").Save(directory.File("ring.key"));
         var run = await CommandLineRun.AgainstAsync(
@@ -88,9 +88,9 @@ public sealed class DsnCommandTests
     }
 
     [Fact]
-    public async Task People_are_shown_strings_that_verify_and_how_to_get_the_file()
+    public async Task The_table_shows_verifying_strings_and_how_to_get_the_CA_file()
     {
-        await using var api = await RunningApi.StartAsync(Known());
+        await using var api = await RunningApi.StartAsync(WithClusterCertificates());
         var run = await CommandLineRun.AgainstAsync(api, "dsn");
         run.Expect(0);
         Assert.Contains("SSL Mode=VerifyFull;SSL CA=mysqlha-ca.pem", run.Output, StringComparison.Ordinal);
@@ -102,9 +102,9 @@ public sealed class DsnCommandTests
     }
 
     [Fact]
-    public async Task Where_a_server_has_another_certificate_no_string_verifies_and_it_is_named()
+    public async Task A_server_with_a_custom_certificate_disables_verification_and_is_named()
     {
-        var view = Known();
+        var view = WithClusterCertificates();
         await using var api = await RunningApi.StartAsync(
             view with { Members = view.Members.SetItem(1, view.Members[1] with { Certificate = MemberView.OfOwner }) });
         var run = await CommandLineRun.AgainstAsync(api, "dsn");
@@ -118,7 +118,7 @@ public sealed class DsnCommandTests
         Assert.False(File.Exists(directory.File("ca.pem")));
     }
 
-    private static ClusterView Known() => SampleCluster.SeenByLeader with
+    private static ClusterView WithClusterCertificates() => SampleCluster.SeenByLeader with
     {
         Members = [.. SampleCluster.SeenByLeader.Members.Select(m => m with { Certificate = MemberView.OfCluster })],
     };
@@ -127,7 +127,7 @@ public sealed class DsnCommandTests
     [InlineData("--driver", "odbc", "mysqlconnector")]
     [InlineData("--write-ca", "a;b", "letters, digits, /, ., _, -, +, @ and ~ are allowed")]
     [InlineData("--user", "a;b", "letters, digits, _, -, $ and . are allowed")]
-    public async Task A_wrong_word_is_refused_with_what_is_allowed(string option, string value, string allowed)
+    public async Task An_invalid_value_is_refused_with_the_allowed_values(string option, string value, string allowed)
     {
         var run = await CommandLineRun.OfAsync("dsn", option, value);
         run.Expect(2);
@@ -136,7 +136,7 @@ public sealed class DsnCommandTests
     }
 
     [Fact]
-    public async Task A_node_without_a_proxy_says_so()
+    public async Task A_node_without_a_proxy_is_reported()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader with { Proxy = null });
         var run = await CommandLineRun.AgainstAsync(api, "dsn");

@@ -22,16 +22,16 @@ public sealed class InstallCommandTests : IDisposable
     [InlineData("install db1 --identity /nowhere", "--identity: '/nowhere' does not exist")]
     [InlineData("install db1 --package /nowhere", "--package: '/nowhere' does not exist; allowed: the package mysqlha")]
     [InlineData("install db1 --package /etc/passwd", "--package: '/etc/passwd' is not a Debian package")]
-    public async Task Wrong_words_are_refused_before_a_machine_is_asked(string words, string told)
+    public async Task Invalid_arguments_are_refused_before_a_machine_is_contacted(string words, string expected)
     {
         var run = await CommandLineRun.OfAsync(words.Split(' '));
 
         run.Expect(2);
-        Assert.Contains(told, run.Error, StringComparison.Ordinal);
+        Assert.Contains(expected, run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_package_says_what_it_is()
+    public void Version_and_architecture_are_read_from_a_package()
     {
         var agent = Directory.CreateDirectory(_directory.File("agent")).FullName;
         File.WriteAllText(Path.Combine(agent, "mysqlha"), "#!/bin/sh\n");

@@ -57,7 +57,7 @@ public sealed class OperatorCommandTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public async Task A_command_becomes_one_request_with_the_epoch_that_was_seen(string command, OperatorRequest expected)
+    public async Task A_command_becomes_one_request_with_the_observed_epoch(string command, OperatorRequest expected)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -73,7 +73,7 @@ public sealed class OperatorCommandTests
     [InlineData("2b", "'2b' matches more than one member; choose one of 2 (db2")]
     [InlineData("", "no member matches ''")]
     [InlineData("db", "no member matches 'db'")]
-    public async Task A_member_that_is_not_there_or_not_the_only_one_is_refused_before_anybody_is_asked(string to, string says)
+    public async Task An_unknown_or_ambiguous_member_is_refused_without_a_request(string to, string says)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -88,7 +88,7 @@ public sealed class OperatorCommandTests
     [InlineData(OperatorOutcome.Done, 0)]
     [InlineData(OperatorOutcome.Refused, 4)]
     [InlineData(OperatorOutcome.Unknown, 5)]
-    public async Task The_outcome_is_in_the_exit_code(OperatorOutcome outcome, int code)
+    public async Task The_outcome_determines_the_exit_code(OperatorOutcome outcome, int code)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
         api.Answer = new OperatorAnswer(outcome, new Reason("because", "of something"));
@@ -119,7 +119,7 @@ public sealed class OperatorCommandTests
     }
 
     [Fact]
-    public async Task A_request_that_nobody_received_goes_to_the_next_node()
+    public async Task An_undelivered_request_is_sent_to_the_next_node()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -143,7 +143,7 @@ public sealed class OperatorCommandTests
     [InlineData("add 127.0.61.9 --timeout soon", "--timeout: 'soon' is not a duration")]
     [InlineData("add 300.1.1.1", "'300.1.1.1' is neither an address nor a member")]
     [InlineData("failover --accept-data-loss", "--accept-data-loss needs --to N")]
-    public async Task What_cannot_be_meant_is_refused_before_anybody_is_asked(string command, string says)
+    public async Task Invalid_or_conflicting_options_are_refused_without_a_request(string command, string says)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -155,7 +155,7 @@ public sealed class OperatorCommandTests
     }
 
     [Fact]
-    public async Task A_drill_that_the_cluster_refuses_is_not_begun()
+    public async Task A_drill_that_the_cluster_refuses_does_not_start()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
         api.Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("paused", "automatic failover is paused"));

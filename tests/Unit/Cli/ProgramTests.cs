@@ -21,7 +21,7 @@ public sealed class ProgramTests : IDisposable
     [InlineData("switchover --to")]
     [InlineData("status --address ftp://db1")]
     [InlineData("status --address 127.0.61.1:99999")]
-    public async Task Wrong_words_end_with_the_code_of_usage(string command)
+    public async Task Invalid_arguments_exit_with_the_usage_code(string command)
     {
         var run = await CommandLineRun.OfAsync(command.Split(' '));
 
@@ -37,7 +37,7 @@ public sealed class ProgramTests : IDisposable
     [InlineData("sandbox up --timing slow", "--timing: 'slow' is not allowed; allowed: fast, lan, balanced, wan")]
     [InlineData(
         "sandbox up --group a.b", "--group: 'a.b' is not allowed; allowed: letters, digits, - and _, at most 63, a letter or digit first")]
-    public async Task A_word_that_is_none_of_a_few_is_told_in_one_line_with_its_option(string command, string line)
+    public async Task An_invalid_choice_is_reported_in_one_line_with_its_option(string command, string line)
     {
         var run = await CommandLineRun.OfAsync(command.Split(' '));
 
@@ -48,7 +48,7 @@ public sealed class ProgramTests : IDisposable
     [Theory]
     [InlineData("ring new --out /nowhere/ring.key", 1, "mysqlha: ring key /nowhere/ring.key cannot be written: there is no such folder")]
     [InlineData("status --token-file /nowhere", 2, "mysqlha: --token-file: '/nowhere' cannot be read: there is no such file")]
-    public async Task A_file_that_is_not_there_is_named_once(string command, int code, string line)
+    public async Task A_missing_file_is_named_once(string command, int code, string line)
     {
         var run = await CommandLineRun.OfAsync(command.Split(' '));
 
@@ -57,7 +57,7 @@ public sealed class ProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guard_is_told_an_agents_directory_that_is_there()
+    public async Task The_guard_needs_an_existing_data_directory()
     {
         var missing = await CommandLineRun.OfAsync("guard", "--data", "/no/such/directory");
         missing.Expect(2);
@@ -73,7 +73,7 @@ public sealed class ProgramTests : IDisposable
     [InlineData("ring", "  rotate ")]
     [InlineData("ring help new", "--out <FILE>")]
     [InlineData("sandbox help kill", "--freeze")]
-    public async Task Who_asks_for_help_gets_it_however_he_asks(string command, string said)
+    public async Task Every_way_of_asking_for_help_works(string command, string said)
     {
         var run = await CommandLineRun.OfAsync(command.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
@@ -113,7 +113,7 @@ public sealed class ProgramTests : IDisposable
     [InlineData("sandbox up", "mysqlha: 'sandbox' works on Linux only")]
     [InlineData("version", "")]
     [InlineData("sandbox up --help", "")]
-    public async Task What_needs_processes_of_Linux_says_so_on_another_system(string words, string wrong)
+    public async Task Linux_only_commands_are_refused_on_other_systems(string words, string wrong)
     {
         var (output, error) = (new StringWriter(), new StringWriter());
         var code = await MysqlhaCommand.RunAsync(CommandLineRun.Root, words.Split(' '), output, error, isLinux: false);
@@ -125,7 +125,7 @@ public sealed class ProgramTests : IDisposable
     [InlineData("sandbox --help", "  ./sandbox [command] [options]")]
     [InlineData("sandbox up --help", "  ./sandbox up [options]")]
     [InlineData("sandbox election force --help", "  ./sandbox election force <")]
-    public async Task The_help_of_the_sandbox_says_what_is_typed(string command, string usage)
+    public async Task The_sandbox_help_shows_the_command_as_users_type_it(string command, string usage)
     {
         var run = await CommandLineRun.OfAsync(command.Split(' '));
 
@@ -141,7 +141,7 @@ public sealed class ProgramTests : IDisposable
     [InlineData("kill", 2, "", "machines: Required argument missing for command: 'kill'.")]
     [InlineData("--help", 0, "Usage:\n  ./sandbox --machines [command] [options]", "")]
     [InlineData("kill --help", 0, "Usage:\n  ./sandbox --machines kill <node> [options]", "")]
-    public async Task The_sandbox_on_machines_tells_wrong_words_without_its_whole_help(string words, int code, string said, string wrong)
+    public async Task The_machines_sandbox_reports_usage_errors_without_the_full_help(string words, int code, string said, string wrong)
     {
         var (output, error) = (new StringWriter(), new StringWriter());
 
@@ -153,7 +153,7 @@ public sealed class ProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task A_word_that_is_mistyped_is_guessed_and_one_letter_is_not()
+    public async Task A_mistyped_command_gets_a_suggestion_but_a_single_letter_does_not()
     {
         var mistyped = await CommandLineRun.OfAsync("swichover");
         var letter = await CommandLineRun.OfAsync("pause", "x");
@@ -177,7 +177,7 @@ public sealed class ProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task Ring_new_writes_a_key_that_a_ring_can_read_and_never_over_another()
+    public async Task Ring_new_writes_a_valid_key_and_never_overwrites_one()
     {
         var path = Path.Combine(_directory, "ring.key");
 
@@ -205,7 +205,7 @@ public sealed class ProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task The_nodes_of_a_configuration_are_known_even_if_an_agent_would_refuse_it()
+    public async Task Node_addresses_are_read_even_from_an_invalid_configuration()
     {
         var path = Path.Combine(_directory, "agent.yaml");
         await File.WriteAllTextAsync(

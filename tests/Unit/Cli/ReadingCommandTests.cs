@@ -9,14 +9,14 @@ namespace MySqlHa.Tests.Unit.Cli;
 public sealed class ReadingCommandTests
 {
     // Nobody listens on port 1.
-    private const string Nobody = "127.0.61.30:1";
+    private const string ClosedPort = "127.0.61.30:1";
 
     [Theory]
     [InlineData("5", 0)]
     [InlineData("5s", 0)]
     [InlineData("0.5", 2)]
     [InlineData("61", 2)]
-    public async Task A_number_alone_is_seconds(string every, int code)
+    public async Task A_bare_number_means_seconds(string every, int code)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
 
@@ -27,7 +27,7 @@ public sealed class ReadingCommandTests
     [InlineData("http://{0}/")]
     [InlineData("http://{0}/census?x=1#top")]
     [InlineData("{0}")]
-    public async Task A_node_is_asked_by_its_link_too(string link)
+    public async Task A_node_can_be_addressed_by_URL(string link)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
 
@@ -40,7 +40,7 @@ public sealed class ReadingCommandTests
     [Theory]
     [InlineData("db3")]
     [InlineData("3")]
-    public async Task A_member_is_asked_by_the_name_that_the_other_nodes_know(string name)
+    public async Task A_member_can_be_addressed_by_name_or_number(string name)
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         var before = Environment.GetEnvironmentVariable("MYSQLHA_ADDRESS");
@@ -60,7 +60,7 @@ public sealed class ReadingCommandTests
     }
 
     [Fact]
-    public async Task Status_is_a_line_and_a_table_that_is_aligned()
+    public async Task Status_prints_a_headline_and_an_aligned_table()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -80,7 +80,7 @@ public sealed class ReadingCommandTests
     }
 
     [Fact]
-    public async Task Status_without_a_leader_says_why_and_ends_with_its_own_code()
+    public async Task Status_without_a_leader_prints_the_reason_and_exits_with_3()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower.WithoutLeader());
 
@@ -92,7 +92,7 @@ public sealed class ReadingCommandTests
     }
 
     [Fact]
-    public async Task Text_of_other_machines_does_not_move_the_cursor()
+    public async Task Control_characters_from_other_nodes_are_not_printed()
     {
         var view = SampleCluster.SeenByFollower.With(SampleCluster.Id3, m => m with { Name = "a\u001b[2Jb\nc" });
         await using var api = await RunningApi.StartAsync(view);
@@ -148,7 +148,7 @@ public sealed class ReadingCommandTests
     }
 
     [Fact]
-    public async Task History_shows_the_phases_of_a_change_of_leader_and_what_was_planned_and_dropped()
+    public async Task History_shows_leader_change_phases_and_dropped_plans()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
@@ -186,24 +186,24 @@ public sealed class ReadingCommandTests
     }
 
     [Fact]
-    public async Task The_next_node_is_asked_where_one_does_not_answer()
+    public async Task The_next_node_is_tried_if_one_does_not_answer()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
-        var run = await CommandLineRun.OfAsync("status", "--address", Nobody, "--address", api.Address.Authority);
+        var run = await CommandLineRun.OfAsync("status", "--address", ClosedPort, "--address", api.Address.Authority);
 
         run.Expect(0);
     }
 
     [Fact]
-    public async Task A_node_that_is_cut_off_is_believed_only_if_no_other_answers()
+    public async Task A_partitioned_nodes_view_is_used_only_if_no_other_node_answers()
     {
         var minority = SampleCluster.SeenByFollower.WithoutLeader() with { Election = ElectionStatus.NoQuorum };
         await using var cutOff = await RunningApi.StartAsync(minority);
         await using var good = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
 
         var both = await CommandLineRun.OfAsync("status", "-a", cutOff.Address.Authority, "-a", good.Address.Authority);
-        var one = await CommandLineRun.OfAsync("status", "-a", cutOff.Address.Authority, "-a", Nobody);
+        var one = await CommandLineRun.OfAsync("status", "-a", cutOff.Address.Authority, "-a", ClosedPort);
 
         both.Expect(0);
         one.Expect(3);
@@ -213,7 +213,7 @@ public sealed class ReadingCommandTests
     [Theory]
     [InlineData(false, 3, "mysql.production: no quorum; db1 led last (epoch 7)")]
     [InlineData(true, 0, "mysql.production: db1 at 127.0.61.1 leads (epoch 7)")]
-    public async Task Without_a_majority_only_who_says_itself_that_it_takes_writes_leads(bool writable, int code, string headline)
+    public async Task Without_a_majority_the_leader_is_shown_only_if_it_reports_being_writable(bool writable, int code, string headline)
     {
         await using var api = await RunningApi.StartAsync(
             SampleCluster.SeenByFollower with { Election = ElectionStatus.NoQuorum, LeaderWritable = writable });
@@ -228,12 +228,12 @@ public sealed class ReadingCommandTests
     }
 
     [Fact]
-    public async Task Where_nobody_answers_each_node_is_named()
+    public async Task If_no_node_answers_the_error_lists_all_of_them()
     {
-        var run = await CommandLineRun.OfAsync("status", "-a", Nobody, "-a", "127.0.61.31:1");
+        var run = await CommandLineRun.OfAsync("status", "-a", ClosedPort, "-a", "127.0.61.31:1");
 
         run.Expect(1);
-        Assert.Contains(Nobody, run.Error, StringComparison.Ordinal);
+        Assert.Contains(ClosedPort, run.Error, StringComparison.Ordinal);
         Assert.Contains("127.0.61.31:1", run.Error, StringComparison.Ordinal);
         Assert.Empty(run.Output);
     }

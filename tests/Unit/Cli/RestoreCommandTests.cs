@@ -27,7 +27,7 @@ public sealed class RestoreCommandTests : IDisposable
     [InlineData("--credentials", "/nowhere/file", "--credentials: '/nowhere/file' does not exist")]
     [InlineData("--mysqld", "/nowhere/mysqld", "--mysqld: '/nowhere/mysqld' does not exist")]
     [InlineData("--from", "ftp://x", "--from: 'ftp://x' has an unsupported scheme; allowed: s3://BUCKET/PREFIX")]
-    public async Task A_wrong_value_is_named_with_what_is_allowed(string option, string value, string why)
+    public async Task An_invalid_value_is_reported_with_the_allowed_values(string option, string value, string why)
     {
         string[] from = option == "--from" ? [] : ["--from", "s3://backups/mysql"];
         var run = await CommandLineRun.OfAsync(["restore", .. from, "--key", Key, "--dry-run", option, value]);
@@ -36,7 +36,7 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Options_that_belong_together_are_asked_for()
+    public async Task Dependencies_between_options_are_checked()
     {
         Assert.Contains("--data: is missing", (await RunAsync()).Error, StringComparison.Ordinal);
         Assert.Contains("is not a transaction", (await RunAsync("--dry-run", "--before")).Error, StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_directory_with_something_in_it_is_refused_before_the_backups_are_read()
+    public async Task A_non_empty_directory_is_refused_before_the_backups_are_read()
     {
         var run = await RunAsync("--data", _home, "--mysqld", Key);
         Assert.Equal(ExitCodes.Refused, run.Code);
@@ -54,7 +54,7 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task The_only_cluster_is_taken_and_of_several_one_has_to_be_named()
+    public async Task The_cluster_must_be_named_only_if_there_are_several()
     {
         Assert.Contains("there are no backups in", (await RunAsync("--dry-run")).Error, StringComparison.Ordinal);
         await WriteAsync("ab");

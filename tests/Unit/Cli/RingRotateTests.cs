@@ -28,7 +28,7 @@ public sealed class RingRotateTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Three_steps_lead_from_one_key_to_the_other_and_say_what_is_next()
+    public async Task Three_steps_rotate_the_key_and_each_prints_the_next_step()
     {
         await using var api = await StartAsync();
         foreach (var (step, after, next) in new[]
@@ -40,7 +40,7 @@ public sealed class RingRotateTests : IDisposable
             run.Expect(0);
             Assert.Contains(next, run.Output, StringComparison.Ordinal);
             Assert.Equal(after.Select(k => k.Fingerprint), RingKeys.Load(KeyFile).Fingerprints.AsEnumerable());
-            Follow(api);
+            ApplyKeys(api);
 
             var again = await RotateAsync(api, step);
             again.Expect(0);
@@ -50,7 +50,7 @@ public sealed class RingRotateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_step_is_refused_where_the_one_before_is_not_done_here_or_by_a_member()
+    public async Task A_step_is_refused_until_this_node_and_all_members_finished_the_previous_one()
     {
         await using var api = await StartAsync();
         var early = await RotateAsync(api, "use");
@@ -58,7 +58,7 @@ public sealed class RingRotateTests : IDisposable
         Assert.Contains("do --step accept first, on every node", early.Error, StringComparison.Ordinal);
 
         (await RotateAsync(api, "accept")).Expect(0);
-        Follow(api, except: 1);
+        ApplyKeys(api, except: 1);
         var member = await RotateAsync(api, "use");
         member.Expect(4);
         Assert.Contains($"does not accept the new key {New.Fingerprint} yet", member.Error, StringComparison.Ordinal);
@@ -69,7 +69,7 @@ public sealed class RingRotateTests : IDisposable
     }
 
     [Fact]
-    public async Task The_other_groups_of_the_ring_must_have_the_step_before_behind_them_too()
+    public async Task The_other_groups_of_the_ring_must_also_have_finished_the_previous_step()
     {
         await using var api = await StartAsync();
         await using var other = await StartAsync();
@@ -84,18 +84,18 @@ public sealed class RingRotateTests : IDisposable
         var staging = new GroupView(new ServiceGroup("staging"), ["c"], ElectionStatus.Finished, there.Id, 3, [there]);
         api.View = api.View with { GroupsWhenRead = new Lazy<ImmutableArray<GroupView>>([staging]) };
         (await RotateAsync(api, "accept")).Expect(0);
-        Follow(api);
+        ApplyKeys(api);
 
         var early = await RotateAsync(api, "use");
         early.Expect(4);
         Assert.Contains("of mysql.staging db1 at 127.0.61.1 does not accept the new key", early.Error, StringComparison.Ordinal);
 
-        Follow(other);
+        ApplyKeys(other);
         (await RotateAsync(api, "use")).Expect(0);
     }
 
     [Fact]
-    public void Every_member_counts_and_a_stranger_does_not()
+    public void All_members_are_checked_and_non_members_are_ignored()
     {
         var view = Members();
         ClusterView With(params string[] keys) => view with { Members = [.. view.Members.Select(m => m with { RingKeys = [.. keys] })] };
@@ -110,7 +110,7 @@ public sealed class RingRotateTests : IDisposable
     }
 
     [Fact]
-    public async Task The_keys_in_a_file_are_named_without_secrets()
+    public async Task The_keys_in_a_file_are_listed_without_secrets()
     {
         RingKeyFile.Replace(KeyFile, RingKeys.Of(New, Old));
         var run = await CommandLineRun.OfAsync("ring", "show", KeyFile);
@@ -126,7 +126,7 @@ public sealed class RingRotateTests : IDisposable
 
     /// <summary>A node's token and certificate change with its key; those of a dropped key become invalid.</summary>
     [Fact]
-    public async Task The_API_takes_the_tokens_of_all_keys_and_shows_the_first_one_s_certificate()
+    public async Task The_API_accepts_the_tokens_of_all_keys_and_presents_the_first_keys_certificate()
     {
         await using var api = await StartAsync();
         foreach (var (keys, withOld, withNew) in new[]
@@ -157,7 +157,7 @@ public sealed class RingRotateTests : IDisposable
 
     /// <summary>Gives the node and all members the keys in the file.</summary>
     /// <param name="except">The number of a member that keeps its current keys; 0 for none.</param>
-    private void Follow(RunningApi api, int except = 0)
+    private void ApplyKeys(RunningApi api, int except = 0)
     {
         var keys = RingKeys.Load(KeyFile);
         api.UseRing(keys);

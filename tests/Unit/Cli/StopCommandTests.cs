@@ -27,7 +27,7 @@ public sealed class StopCommandTests : IDisposable
     [Fact]
     public async Task A_follower_is_stopped_with_its_mysqld()
     {
-        var (config, agent, mysqld) = Node();
+        var (config, agent, mysqld) = StartNode();
         var guard = Start("guard", "guard", "--data", _directory.File("data"), "--until-idle");
         await using var api = await StartAsync(SampleCluster.SeenByFollower, agent, config);
 
@@ -42,9 +42,9 @@ public sealed class StopCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_leader_hands_over_first_and_runs_on_where_nobody_takes_over()
+    public async Task A_leader_hands_over_first_and_keeps_running_if_no_node_takes_over()
     {
-        var (config, agent, mysqld) = Node();
+        var (config, agent, mysqld) = StartNode();
         await using var api = await StartAsync(SampleCluster.SeenByLeader, agent, config);
         api.Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("no-candidate", "no follower is ready"));
 
@@ -69,7 +69,7 @@ public sealed class StopCommandTests : IDisposable
         return api;
     }
 
-    private (string Config, Process Agent, Process Mysqld) Node()
+    private (string Config, Process Agent, Process Mysqld) StartNode()
     {
         var (config, data) = (_directory.File("agent.yaml"), _directory.File("data"));
         File.WriteAllText(config, $"data: {data}\n");

@@ -18,7 +18,7 @@ public sealed class SystemCertificatesTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [LinuxFact]
-    public async Task A_command_reads_them_unless_the_ring_key_verifies_all_its_servers()
+    public async Task A_command_loads_system_CAs_unless_the_ring_key_verifies_all_its_servers()
     {
         var key = RingKey.Create("cli");
         key.Save(_directory.File("ring.key"));
@@ -45,7 +45,7 @@ public sealed class SystemCertificatesTests : IDisposable
     [InlineData("webhooks: [{url: 'https://a.example/', events: '*'}]", true)]
     [InlineData("telemetry: {otlp: 'https://c.example:4318/'}", true)]
     [InlineData("api: {certificate: api.crt, key: api.key}", true)]
-    public void An_agent_needs_them_for_anything_outside_of_its_ring(string line, bool needed)
+    public void An_agent_needs_system_CAs_for_anything_outside_its_ring(string line, bool needed)
     {
         var text = $"listen: 127.0.61.1\ndata: data\nring-key: ring.key\npeers: [127.0.61.2, 127.0.61.3]\n{line}";
 

@@ -7,22 +7,22 @@ namespace MySqlHa.Tests.Unit.Cli;
 public sealed class TextTableTests
 {
     [Fact]
-    public void To_a_pipe_a_table_goes_as_it_is() => Assert.Equal(
+    public void A_piped_table_is_not_wrapped() => Assert.Equal(
         ["#  NAME  ID    REMARKS", "1  db1   aaaa  its disk is full and its mysqld does not start", "2  db2   bbbb"],
         Table().Lines(null));
 
     [Fact]
-    public void In_a_narrow_terminal_a_long_remark_goes_on_in_its_own_column() => Assert.Equal(
+    public void In_a_narrow_terminal_a_long_remark_wraps_within_its_column() => Assert.Equal(
         ["#  NAME  ID    REMARKS", "1  db1   aaaa  its disk is full and its mysqld", "               does not start", "2  db2   bbbb"],
         Table().Lines(48));
 
     [Fact]
-    public void Where_there_is_no_room_beside_the_columns_it_stands_below_them() => Assert.Equal(
+    public void A_remark_that_does_not_fit_beside_the_columns_moves_below_them() => Assert.Equal(
         ["#  NAME  ID    REMARKS", "1  db1   aaaa", "    its disk is full and its mysqld", "    does not start", "2  db2   bbbb"],
         Table().Lines(38));
 
     [Fact]
-    public void Columns_that_can_be_missed_go_first() => Assert.Equal(
+    public void Optional_columns_are_dropped_first() => Assert.Equal(
         [
             "#  NAME", "    REMARKS", "1  db1", "    its disk", "    is full", "    and its", "    mysqld", "    does not",
             "    start", "2  db2",
@@ -30,7 +30,7 @@ public sealed class TextTableTests
         Table().Lines(13));
 
     [Fact]
-    public void A_short_last_column_stays_beside_the_others_as_long_as_columns_can_be_missed_for_it()
+    public void Optional_columns_are_dropped_to_keep_a_short_last_column_on_the_line()
     {
         var table = new TextTable("#", "NAME", "ID", "AGENT") { Spare = ["ID"] };
         table.Add("1", "db1", "aaaa", "0.1.0");
@@ -49,7 +49,7 @@ public sealed class TextTableTests
     [InlineData("wordsthatarelong", 6, "wordst|hatare|long")]
     [InlineData("", 6, "")]
     [InlineData("ab", 0, "a|b")]
-    public void Words_are_broken_only_where_a_line_has_no_blank(string text, int width, string lines) =>
+    public void Words_are_broken_only_if_a_line_has_no_space(string text, int width, string lines) =>
         Assert.Equal(lines.Split('|'), PlainText.Wrapped(text, width));
 
     private static TextTable Table()

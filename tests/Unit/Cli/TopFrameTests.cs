@@ -10,9 +10,9 @@ public sealed class TopFrameTests
     private static readonly ClusterView View = SampleCluster.SeenByLeader;
 
     [Fact]
-    public void It_says_who_leads_and_how_each_member_is()
+    public void A_frame_shows_the_leader_and_a_row_for_each_member()
     {
-        var lines = Drawn(null, View, []);
+        var lines = Draw(null, View, []);
 
         Assert.Equal(ViewText.Headline(View), lines[0]);
         var heads = lines.Single(l => l.StartsWith('#'));
@@ -28,21 +28,21 @@ public sealed class TopFrameTests
     [InlineData(0, 0, 80, 24)]
     [InlineData(132, 0, 132, 24)]
     [InlineData(1, 1, 1, 1)]
-    public void A_terminal_that_does_not_know_its_size_has_the_usual_one(int width, int height, int columns, int lines) =>
-        Assert.Equal((columns, lines), TerminalRoom.Of(width, height));
+    public void An_unknown_terminal_size_defaults_to_80_by_24(int width, int height, int columns, int lines) =>
+        Assert.Equal((columns, lines), TerminalSize.Of(width, height));
 
     [Fact]
-    public void Rates_are_what_came_between_two_looks()
+    public void Rates_are_computed_from_two_consecutive_views()
     {
         var leader = View.Leader!.Value;
         var uuid = View.Member(leader)!.ServerUuid;
         var more = Enumerable.Range(1, 30).Aggregate(View.Member(leader)!.Executed, (set, n) => set.Union(GtidSet.Of(uuid, 1_000_000 + n)));
         var now = View.With(leader, m => m with { Executed = more });
 
-        Assert.Contains(Drawn(View, now, [], TimeSpan.FromSeconds(2)), l => l.Contains("leader", StringComparison.Ordinal)
+        Assert.Contains(Draw(View, now, [], TimeSpan.FromSeconds(2)), l => l.Contains("leader", StringComparison.Ordinal)
             && l.Split(' ', StringSplitOptions.RemoveEmptyEntries).Contains("15"));
         var renewed = now.With(leader, m => m with { ServerUuid = "another" });
-        Assert.DoesNotContain(Drawn(View, renewed, [], TimeSpan.FromSeconds(2)), l => l.Split(' ').Contains("15"));
+        Assert.DoesNotContain(Draw(View, renewed, [], TimeSpan.FromSeconds(2)), l => l.Split(' ').Contains("15"));
     }
 
     [Theory]
@@ -52,11 +52,11 @@ public sealed class TopFrameTests
     [InlineData(true, true, MemberLiveness.Departed, "no")]
     [InlineData(true, false, MemberLiveness.Alive, "no")]
     [InlineData(false, true, MemberLiveness.Alive, "-")]
-    public void Who_is_dead_or_receives_nothing_is_not_said_to_acknowledge(
+    public void A_member_that_is_dead_or_not_receiving_is_not_shown_as_acknowledging(
         bool acker, bool receives, MemberLiveness liveness, string acks)
     {
         var view = View.With(SampleCluster.Id3, m => m with { Acker = acker, ReceiverRunning = receives, Liveness = liveness });
-        var lines = Drawn(null, view, []);
+        var lines = Draw(null, view, []);
         var at = lines.Single(l => l.StartsWith('#')).IndexOf("ACKS", StringComparison.Ordinal);
 
         Assert.Equal(acks, ViewText.Acks(view.Member(SampleCluster.Id3)!));
@@ -64,18 +64,18 @@ public sealed class TopFrameTests
     }
 
     [Fact]
-    public void Events_get_the_room_that_is_left_the_newest_ones_first_to_stay()
+    public void The_newest_events_fill_the_remaining_lines()
     {
         var events = Enumerable.Range(1, 50).Select(n => new ClusterEvent("x", $"event {n}.", EventScope.Cluster) { Id = n }).ToList();
 
-        var lines = Drawn(null, View, events, height: 24);
+        var lines = Draw(null, View, events, height: 24);
         Assert.Equal(24, lines.Count);
         Assert.EndsWith("event 50.", lines[^1], StringComparison.Ordinal);
-        Assert.Equal(3, Drawn(null, View, events, height: 4).Count(l => l.Contains("event ", StringComparison.Ordinal)));
+        Assert.Equal(3, Draw(null, View, events, height: 4).Count(l => l.Contains("event ", StringComparison.Ordinal)));
     }
 
     [Fact]
-    public void An_event_names_whom_it_is_about_once()
+    public void An_event_names_its_node_only_once()
     {
         var node = View.Members[1];
         ClusterEvent[] events =
@@ -87,7 +87,7 @@ public sealed class TopFrameTests
 
         Assert.Equal(
             [$"{node.Name}: joined", $"follows {node.Name} now", "a majority of the voters confirmed the current epoch"],
-            Drawn(null, View, events)[^3..].Select(l => l[(l.IndexOf("  ", StringComparison.Ordinal) + 2)..]));
+            Draw(null, View, events)[^3..].Select(l => l[(l.IndexOf("  ", StringComparison.Ordinal) + 2)..]));
     }
 
     [Fact]
@@ -122,14 +122,14 @@ public sealed class TopFrameTests
     }
 
     [Fact]
-    public void What_a_member_says_cannot_move_the_cursor()
+    public void Control_characters_from_a_member_are_not_printed()
     {
         var evil = View.With(View.Self, m => m with { Name = "db\e[2J\n1", Problems = [new Reason("x", "bad\e]0;title\a")] });
 
         Assert.All(TopFrame.Of(null, evil, TimeSpan.Zero, [], 400, 24, colours: false), l => Assert.DoesNotContain(l, char.IsControl));
     }
 
-    private static List<string> Drawn(
+    private static List<string> Draw(
         ClusterView? before, ClusterView view, IReadOnlyList<ClusterEvent> events, TimeSpan between = default, int height = 40) =>
         [.. TopFrame.Of(before, view, between, events, 400, height, colours: false)];
 }

@@ -21,7 +21,7 @@ public sealed class WaitCommandTests
     }
 
     [Fact]
-    public async Task A_leader_or_a_follower_in_order_is_not_waited_for()
+    public async Task Wait_returns_at_once_for_a_healthy_leader_or_follower()
     {
         foreach (var view in new[] { SampleCluster.SeenByLeader, SampleCluster.SeenByFollower })
         {
@@ -39,9 +39,9 @@ public sealed class WaitCommandTests
     [InlineData("another epoch", "does not follow the leader yet")]
     [InlineData("critical", "disk is full")]
     [InlineData("behind", "9.0 s behind, 5 s are allowed")]
-    public async Task What_is_not_in_order_is_said_when_time_is_up(string what, string said)
+    public async Task The_remaining_problem_is_reported_on_timeout(string what, string said)
     {
-        await using var api = await RunningApi.StartAsync(Spoiled(what));
+        await using var api = await RunningApi.StartAsync(Unhealthy(what));
 
         var run = await CommandLineRun.AgainstAsync(api, "wait", "--timeout", "0");
 
@@ -52,15 +52,15 @@ public sealed class WaitCommandTests
 
     /// <summary>Repeatedly restarting a mysqld that crashes at startup does not count as progress.</summary>
     [Fact]
-    public async Task A_node_that_does_the_same_over_and_over_is_not_waited_for_without_end()
+    public async Task A_restart_loop_does_not_extend_the_timeout()
     {
-        await using var api = await RunningApi.StartAsync(Spoiled("critical"));
+        await using var api = await RunningApi.StartAsync(Unhealthy("critical"));
         using var over = new CancellationTokenSource();
         var turning = Task.Run(async () =>
         {
             for (var starts = false; !over.IsCancellationRequested; starts = !starts)
             {
-                api.View = Spoiled("critical").With(SampleCluster.Id2, m => m with { Activity = starts ? "starting mysqld" : "" });
+                api.View = Unhealthy("critical").With(SampleCluster.Id2, m => m with { Activity = starts ? "starting mysqld" : "" });
                 await Task.Delay(150, CancellationToken.None);
             }
         });
@@ -80,14 +80,14 @@ public sealed class WaitCommandTests
     }
 
     [Fact]
-    public async Task A_timeout_that_is_none_is_a_wrong_word()
+    public async Task An_invalid_timeout_is_a_usage_error()
     {
         var run = await CommandLineRun.OfAsync("wait", "--timeout", "soon");
         run.Expect(2);
         Assert.Contains("'soon' is not a duration; allowed: 30, 30s, 5m", run.Error, StringComparison.Ordinal);
     }
 
-    private static ClusterView Spoiled(string what)
+    private static ClusterView Unhealthy(string what)
     {
         var view = SampleCluster.SeenByFollower;
         return what switch

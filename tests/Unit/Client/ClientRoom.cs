@@ -4,12 +4,12 @@ using static MySqlHa.Tests.Unit.Client.FakeMysqld;
 namespace MySqlHa.Tests.Unit.Client;
 
 /// <summary>Fake cluster nodes on several addresses with the same port, and a client for them.</summary>
-internal sealed class ClientRoom : IAsyncDisposable
+internal sealed class ClientFixture : IAsyncDisposable
 {
     private readonly List<FakeMysqld> _nodes = [];
 
     /// <param name="more">Additional connection string options.</param>
-    public ClientRoom(int nodes = 1, string more = "", Action<MySqlHaOptions>? configure = null)
+    public ClientFixture(int nodes = 1, string more = "", Action<MySqlHaOptions>? configure = null)
     {
         for (var i = 0; i < nodes; i++)
         {
@@ -41,9 +41,9 @@ internal sealed class ClientRoom : IAsyncDisposable
     {
         var left = 1;
         var others = _nodes[0].Answers;
-        _nodes[0].Answers = said => said.Equals(statement, StringComparison.OrdinalIgnoreCase) && Interlocked.Exchange(ref left, 0) == 1
+        _nodes[0].Answers = sql => sql.Equals(statement, StringComparison.OrdinalIgnoreCase) && Interlocked.Exchange(ref left, 0) == 1
             ? answer
-            : others?.Invoke(said);
+            : others?.Invoke(sql);
     }
 
     public async ValueTask DisposeAsync()

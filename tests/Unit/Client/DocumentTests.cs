@@ -9,7 +9,7 @@ public sealed class DocumentTests
     [Theory]
     [InlineData("docs/clients.md", "tests/Clusters/Applications/WebShop.cs")]
     [InlineData("client/README.md", "tests/Clusters/Applications/WebShop.cs")]
-    public void Examples_for_CSharp_are_lines_of_a_program(string document, string program)
+    public void CSharp_examples_are_excerpts_of_a_tested_program(string document, string program)
     {
         var lines = string.Join('\n', Repository.Lines(program).Select(l => l.Trim()));
         var text = File.ReadAllText(Path.Combine(Repository.Root, document));

@@ -14,7 +14,7 @@ namespace MySqlHa.Tests.Unit.Client;
 public sealed class ServiceTests
 {
     [Fact]
-    public async Task Services_lead_to_the_leader_and_with_a_key_to_a_follower()
+    public async Task Default_services_connect_to_the_leader_and_keyed_services_to_a_follower()
     {
         using var host = Build("Server=10.0.0.11,10.0.0.12;User ID=app", options => options.ReadOnlyPort = 16447);
         await using var scope = host.Services.CreateAsyncScope();
@@ -27,7 +27,7 @@ public sealed class ServiceTests
     }
 
     [Fact]
-    public async Task An_application_with_wrong_options_does_not_start_and_is_told_all_of_them()
+    public async Task Invalid_options_prevent_startup_and_are_all_reported()
     {
         using var host = Build("Server=db;Connection Timeout=1;SSL CA=/no/such.pem", options =>
         {
@@ -50,7 +50,7 @@ public sealed class ServiceTests
     [InlineData("User ID=app", "ConnectionString has no Server; list the nodes, as in 'Server=10.0.0.11,10.0.0.12,10.0.0.13'.")]
     [InlineData("Server=db;Prot=6446", "ConnectionString cannot be read: Option 'prot' not supported.")]
     [InlineData("Server=db;Port=many", "ConnectionString cannot be read: Invalid value 'many' for 'Port' connection string option.")]
-    public void A_connection_string_that_leads_nowhere_is_refused(string? text, string expected)
+    public void An_unusable_connection_string_is_refused(string? text, string expected)
     {
         using var host = Build(text);
         var refusal = Assert.Throws<OptionsValidationException>(host.Services.GetRequiredService<MySqlHaDataSource>);
@@ -58,32 +58,32 @@ public sealed class ServiceTests
     }
 
     [Fact]
-    public async Task Health_tells_a_leader_from_followers_alone_and_from_nothing()
+    public async Task The_health_check_distinguishes_leader_only_followers_and_no_node()
     {
-        await using var leader = new FakeMysqld { Answers = s => Said(s, 0) };
-        await using var follower = new FakeMysqld { Answers = s => Said(s, 1) };
+        await using var leader = new FakeMysqld { Answers = s => Respond(s, 0) };
+        await using var follower = new FakeMysqld { Answers = s => Respond(s, 1) };
         using var host = Build(
             $"Server=127.0.0.1;Port={leader.Port};User ID=app;SSL Mode=None", options => options.ReadOnlyPort = follower.Port);
         var health = host.Services.GetRequiredService<HealthCheckService>();
 
-        Assert.Equal((HealthStatus.Healthy, "The leader answers."), await LookAsync());
+        Assert.Equal((HealthStatus.Healthy, "The leader answers."), await CheckAsync());
 
-        leader.Answers = s => Said(s, 1);
-        var (status, reason) = await LookAsync();
+        leader.Answers = s => Respond(s, 1);
+        var (status, reason) = await CheckAsync();
         Assert.Equal(HealthStatus.Degraded, status);
         Assert.Matches("^Only reading is possible. No leader: .* is read-only", reason);
 
         // Connections that are open end with the next statement, and new ones are refused.
         (leader.Refusal, follower.Refusal) = (Answer.Error(1053, "no writable leader for 2 s"), Answer.Error(1053, "no node to read from"));
         (leader.Answers, follower.Answers) = (_ => Answer.HangUp, _ => Answer.HangUp);
-        (status, reason) = await LookAsync();
+        (status, reason) = await CheckAsync();
         Assert.Equal(HealthStatus.Unhealthy, status);
         Assert.Equal("No leader: no writable leader for 2 s No follower: no node to read from", reason);
 
-        static Answer? Said(string statement, int value) =>
+        static Answer? Respond(string statement, int value) =>
             statement.StartsWith("SELECT", StringComparison.Ordinal) ? Answer.Number(value) : null;
 
-        async Task<(HealthStatus, string?)> LookAsync()
+        async Task<(HealthStatus, string?)> CheckAsync()
         {
             var entry = (await health.CheckHealthAsync()).Entries["mysqlha"];
             return (entry.Status, entry.Description);

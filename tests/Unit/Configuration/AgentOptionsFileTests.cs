@@ -17,7 +17,7 @@ public sealed class AgentOptionsFileTests
     private static readonly Dictionary<string, IReadOnlyList<string>> NoFlags = [];
 
     [Fact]
-    public void What_is_not_configured_has_the_documented_default()
+    public void Omitted_keys_have_the_documented_defaults()
     {
         var options = AgentOptionsFile.Read(Minimal, "/etc/mysqlha/agent.yaml", NoFlags);
 
@@ -44,7 +44,7 @@ public sealed class AgentOptionsFileTests
     [InlineData("topology: standalone", Topology.Standalone)]
     [InlineData("topology: standalone\npeers: []\nvoters: 5", Topology.Standalone)]
     [InlineData("topology: leader", Topology.Leader)]
-    public void A_node_may_know_nobody(string lines, Topology topology)
+    public void Peers_may_be_empty(string lines, Topology topology)
     {
         var options = AgentOptionsFile.Read($"listen: 127.0.61.1\ndata: /d\nring-key: /k\n{lines}", "/e/agent.yaml", NoFlags);
 
@@ -129,11 +129,11 @@ public sealed class AgentOptionsFileTests
     [InlineData("proxy: true", true)]
     [InlineData("proxy: {}", true)]
     [InlineData("proxy: false", false)]
-    public void The_proxy_can_be_switched_off(string line, bool there) =>
-        Assert.Equal(there, AgentOptionsFile.Read($"{Minimal}\n{line}\n", "/etc/mysqlha/agent.yaml", NoFlags).Proxy is not null);
+    public void The_proxy_can_be_switched_off(string line, bool enabled) =>
+        Assert.Equal(enabled, AgentOptionsFile.Read($"{Minimal}\n{line}\n", "/etc/mysqlha/agent.yaml", NoFlags).Proxy is not null);
 
     [Fact]
-    public void All_that_the_agent_writes_is_below_the_data_directory()
+    public void The_agent_writes_only_below_the_data_directory()
     {
         var options = AgentOptionsFile.Read(Minimal, "/etc/mysqlha/agent.yaml", NoFlags);
 
@@ -145,7 +145,7 @@ public sealed class AgentOptionsFileTests
     }
 
     [Fact]
-    public void Flags_win_over_the_file_and_their_paths_count_from_the_working_directory()
+    public void Flags_override_the_file_and_their_paths_are_relative_to_the_working_directory()
     {
         var options = AgentOptionsFile.Read(Minimal, "/etc/mysqlha/agent.yaml", new Dictionary<string, IReadOnlyList<string>>
         {
@@ -190,7 +190,7 @@ public sealed class AgentOptionsFileTests
     }
 
     [Fact]
-    public void A_file_that_is_not_there_is_named()
+    public void The_error_for_a_missing_file_names_it()
     {
         var missing = Path.Combine(Path.GetTempPath(), Guid.NewGuid().ToString("N"), "agent.yaml");
 

@@ -14,7 +14,7 @@ public sealed class LimitsTests
     private static readonly string[] Keys = ["group", "name"];
 
     [Fact]
-    public void The_longest_name_and_group_can_be_told_to_others_and_longer_ones_are_refused()
+    public void The_longest_name_and_group_fit_into_gossip_and_longer_ones_are_refused()
     {
         var longest = new string('a', 63);
         var host = $"{new string('a', 50)}.{new string('b', 12)}";
@@ -33,11 +33,11 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void All_peers_that_may_be_named_can_be_greeted_beside_as_many_members()
+    public void The_seed_limit_allows_the_maximum_of_peers_plus_as_many_members()
     {
         string Peers(int count) => $"peers: [{string.Join(", ", Enumerable.Range(1, count).Select(n => $"10.0.0.{n}"))}]\n";
-        Assert.Equal(NodeAddress.MostPeers, Read(Peers(NodeAddress.MostPeers)).Peers.Length);
-        Assert.Equal(2 * NodeAddress.MostPeers, MemberLimits.Seeds);
+        Assert.Equal(NodeAddress.MaxPeers, Read(Peers(NodeAddress.MaxPeers)).Peers.Length);
+        Assert.Equal(2 * NodeAddress.MaxPeers, MemberLimits.Seeds);
         Assert.Contains("names 129 nodes", Assert.Throws<ConfigurationException>(() => Read(Peers(129))).Message, StringComparison.Ordinal);
     }
 
@@ -46,7 +46,7 @@ public sealed class LimitsTests
     [InlineData("db1.example", "db1.example")]
     [InlineData("-büro 7", "b-ro-7")]
     [InlineData("...", "node")]
-    public void A_node_without_a_name_is_called_as_its_machine_as_far_as_it_may_be(string machine, string name)
+    public void The_default_node_name_is_the_sanitised_host_name(string machine, string name)
     {
         Assert.Equal(name, ValueText.NameOf(machine));
         Assert.Equal(63, ValueText.NameOf(new string('m', 64)).Length);

@@ -105,7 +105,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("telemetry: {otlp: 'http://a', protocol: [grpc]}", "telemetry.protocol", "", "grpc or http/protobuf")]
     [InlineData("telemetry: {otlp: 'http://a', headers: {'a b': x}}", "telemetry.headers.a b", "", "letters, digits and -")]
     [InlineData("log-level: verbose", "log-level", "verbose", "trace, debug, info, warn or error")]
-    public void A_value_is_refused_by_key_value_and_what_is_allowed(string line, string key, string shown, string allowed)
+    public void The_error_has_the_key_the_value_and_the_allowed_values(string line, string key, string shown, string allowed)
     {
         var problem = Assert.Single(Refused(WithLine(line)));
 
@@ -136,7 +136,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("api: {tokens: mha_0123456789abcdefhidden}")]
     [InlineData("timing: mhr_0123456789abcdefhidden")]
     [InlineData("settings: {report_password: \"hidden\\n\"}")]
-    public void What_may_be_a_secret_is_refused_without_being_shown(string line)
+    public void A_possible_secret_is_refused_without_being_shown(string line)
     {
         var refused = Refused(WithLine(line));
 
@@ -157,7 +157,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("name: “db1”", 3, "has typographic quotation marks")]
     [InlineData("voters:3", 3, "has no space after 'voters:'")]
     [InlineData("voters:3\r\ntiming: lan\r", 3, "has no space after 'voters:'")]
-    public void What_looks_right_and_is_not_is_told_by_line_and_cause(string pasted, int line, string cause)
+    public void A_hard_to_see_mistake_is_reported_with_line_and_cause(string pasted, int line, string cause)
     {
         var problem = Refused($"listen: 127.0.61.1\npeers: [db2]\n{pasted}\ndata: /d\nring-key: /k")[0].ToString();
 
@@ -169,18 +169,18 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("# voters:\u00A03 “odd”\nvoters: 3")]
     [InlineData("settings: {ft_stopword: \"a\u00A0b “c”\", other: 'x:\u00A0y'}")]
     [InlineData("voters: 3 \t# three")]
-    public void The_same_letters_may_stand_in_remarks_and_texts(string lines) =>
+    public void Unusual_characters_are_allowed_in_comments_and_quoted_strings(string lines) =>
         _ = AgentOptionsFile.Read(WithLine(lines), "/etc/mysqlha/agent.yaml", NoFlags);
 
     [Theory]
     [InlineData("name: \"db\\e[31m1\"")]
     [InlineData("name: db\u202E1")]
     [InlineData("na\u202Eme: db1")]
-    public void A_problem_turns_nothing_around_on_a_terminal(string line) =>
+    public void A_problem_has_no_control_or_text_direction_characters(string line) =>
         Assert.DoesNotContain(Assert.Single(Refused(WithLine(line))).ToString(), c => c is '\u202E' || char.IsControl(c));
 
     [Fact]
-    public void A_problem_says_file_and_line()
+    public void A_problem_names_the_file_and_line()
     {
         var problem = Assert.Single(Refused("listen: 127.0.61.1\nvoters: 4\ndata: /d\nring-key: /k\npeers: [db2]"));
 
@@ -205,7 +205,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("api: {certificate: /c}", "api.key", "both, or neither for the ring's own certificate")]
     [InlineData("api: {key: /k}", "api.certificate", "both, or neither for the ring's own certificate")]
     [InlineData("api: on", "api", "a mapping with optional keys tokens, read, tls, certificate, key")]
-    public void What_the_api_is_told_is_understood_or_refused(string line, string key, string allowed)
+    public void Invalid_api_settings_are_refused(string line, string key, string allowed)
     {
         var problem = Assert.Single(Refused(WithLine(line)));
 
@@ -230,7 +230,7 @@ public sealed partial class RefusedConfigurationTests
     }
 
     [Fact]
-    public void A_key_like_none_gets_the_list_and_no_suggestion()
+    public void A_key_without_a_close_match_gets_the_list_and_no_suggestion()
     {
         var problem = Assert.Single(Refused(WithLine("watermelon: 1")));
 
@@ -239,7 +239,7 @@ public sealed partial class RefusedConfigurationTests
     }
 
     [Fact]
-    public void Everything_that_is_wrong_is_said_at_once()
+    public void All_problems_are_reported_together()
     {
         var problems = Refused("grup: x\nlisten: here\nvoters: 2\ntiming: {lease: 5, clock-drift: x}\nadopt: maybe\n");
 
@@ -249,7 +249,7 @@ public sealed partial class RefusedConfigurationTests
     }
 
     [Fact]
-    public void Without_anything_the_three_required_keys_are_named() =>
+    public void An_empty_file_reports_the_three_required_keys() =>
         Assert.Equal(["data", "listen", "ring-key"], Refused("").Select(p => p.Key).Order(StringComparer.Ordinal));
 
     [Theory]
@@ -257,7 +257,7 @@ public sealed partial class RefusedConfigurationTests
     [InlineData("listen: a\nlisten: b", "line 2")]
     [InlineData("- listen", "is not one mapping")]
     [InlineData("just text", "is not one mapping")]
-    public void What_is_not_a_yaml_mapping_is_refused_as_such(string yaml, string says)
+    public void A_file_that_is_not_a_yaml_mapping_is_refused(string yaml, string says)
     {
         var problem = Assert.Single(Refused(yaml));
 

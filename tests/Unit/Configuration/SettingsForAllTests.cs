@@ -13,7 +13,7 @@ public sealed class SettingsForAllTests
     [InlineData("replica_parallel_workers")]
     [InlineData("binlog_expire_logs_seconds")]
     [InlineData("long_query_time")]
-    public void A_server_may_be_tuned_for_all(string name)
+    public void Tuning_settings_can_be_set_cluster_wide(string name)
     {
         Assert.True(MysqldSettings.IsForAll(name));
         Assert.True(MySqlHa.Supervision.MysqldSettings.MayBeSet(name));
@@ -43,7 +43,7 @@ public sealed class SettingsForAllTests
     [InlineData("performance_schema")]
     [InlineData("a b")]
     [InlineData("")]
-    public void What_the_agents_rest_on_and_what_is_one_machines_is_not_for_all(string name) => Assert.False(MysqldSettings.IsForAll(name));
+    public void Agent_critical_and_per_machine_settings_cannot_be_cluster_wide(string name) => Assert.False(MysqldSettings.IsForAll(name));
 
     /// <summary>Names are matched as mysqld matches them: with option prefixes, hyphens and abbreviations.</summary>
     [Theory]
@@ -60,11 +60,11 @@ public sealed class SettingsForAllTests
     [InlineData("max_connections", false)]
     [InlineData("innodb_buffer_pool_size", false)]
     [InlineData("sql_mode", false)]
-    public void The_agents_own_are_seen_through_their_spellings(string name, bool owned) =>
+    public void Agent_owned_settings_are_recognised_in_every_spelling(string name, bool owned) =>
         Assert.Equal(owned, MysqldSettings.IsOwned(name));
 
     [Fact]
-    public void What_supervision_sets_itself_is_refused_when_the_configuration_is_read() =>
+    public void Settings_that_supervision_sets_are_refused_in_the_configuration() =>
         Assert.DoesNotContain(MySqlHa.Supervision.MysqldSettings.Kept, name => !MysqldSettings.IsOwned(name));
 
     [Theory]
@@ -80,10 +80,10 @@ public sealed class SettingsForAllTests
     [InlineData("innodb_flush_method", "nosync", "allowed: fsync")]
     [InlineData("innodb_buffer_pool_size", "x", null)] // left to the server to validate
     [InlineData("innodb_buffer_pool_size", "", null)]
-    public void What_a_server_takes_and_the_agents_or_the_machine_would_not_survive_is_refused(string name, string value, string? why)
+    public void Values_that_would_break_the_agents_or_the_machine_are_refused(string name, string value, string? why)
     {
-        var said = MysqldSettings.Beyond(name, value, memory: 8L << 30);
-        Assert.Equal(why is null, said is null);
-        Assert.Contains(why ?? "", said ?? "", StringComparison.Ordinal);
+        var error = MysqldSettings.ValueProblem(name, value, memory: 8L << 30);
+        Assert.Equal(why is null, error is null);
+        Assert.Contains(why ?? "", error ?? "", StringComparison.Ordinal);
     }
 }

@@ -13,7 +13,7 @@ public sealed class StartChecksTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
-    public void A_node_whose_address_key_and_mysqld_are_here_may_start() => Assert.Empty(StartChecks.Problems(Options()));
+    public void A_node_with_a_local_address_a_key_and_a_mysqld_may_start() => Assert.Empty(StartChecks.Problems(Options()));
 
     [Fact]
     public void An_address_of_another_machine_is_refused()
@@ -26,7 +26,7 @@ public sealed class StartChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_key_and_a_mysqld_that_are_not_there_are_named()
+    public void A_missing_key_and_a_missing_mysqld_are_reported()
     {
         var problems = StartChecks.Problems(Options() with { RingKeyPath = $"{_directory}/no.key", Mysqld = $"{_directory}/no-mysqld" });
 
@@ -34,7 +34,7 @@ public sealed class StartChecksTests : IDisposable
     }
 
     [Fact]
-    public void More_memory_than_there_is_is_refused()
+    public void More_memory_than_the_machine_has_is_refused()
     {
         var options = Options();
         // An eighth more than the machine has.
@@ -46,7 +46,7 @@ public sealed class StartChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_mysqld_that_may_not_be_run_is_refused()
+    public void A_mysqld_that_is_not_executable_is_refused()
     {
         var options = Options();
         File.SetUnixFileMode(options.Mysqld!, UnixFileMode.UserRead);
@@ -55,7 +55,7 @@ public sealed class StartChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_secret_that_others_can_read_or_that_is_none_is_refused()
+    public void A_secret_is_refused_if_missing_too_short_or_readable_by_others()
     {
         var file = Path.Combine(_directory, "hook.secret");
         var options = Options() with { Webhooks = [new WebhookSettings(new Uri("http://a/"), [], file)] };

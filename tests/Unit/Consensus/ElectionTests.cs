@@ -48,7 +48,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_vote_is_kept_by_the_same_output_that_sends_it()
+    public void A_vote_is_persisted_by_the_same_output_that_sends_it()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Take(3);
@@ -77,7 +77,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void Who_heard_a_leader_within_the_shortest_timeout_votes_for_nobody_and_keeps_its_term()
+    public void A_node_that_heard_a_leader_within_the_minimum_timeout_denies_votes_and_keeps_its_term()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -89,7 +89,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_node_that_just_started_keeps_the_silence_it_may_have_promised()
+    public void A_node_denies_votes_for_the_minimum_timeout_after_it_starts()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Advance(149);
@@ -111,7 +111,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_question_that_came_too_early_is_asked_again_before_the_next_timeout()
+    public void A_pre_vote_that_was_requested_too_early_is_retried_before_the_next_timeout()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -136,7 +136,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_leader_that_no_majority_answers_steps_down_exactly_when_it_said()
+    public void A_leader_without_a_responding_majority_steps_down_exactly_at_its_deadline()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -158,7 +158,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void Leadership_is_handed_to_a_voter_that_is_caught_up_past_everybodys_silence()
+    public void Leadership_is_transferred_to_a_caught_up_voter_despite_leader_stickiness()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -174,7 +174,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void A_transfer_that_does_not_come_about_ends_after_the_longest_timeout()
+    public void A_stalled_transfer_is_aborted_after_the_maximum_timeout()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -192,7 +192,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public void Times_that_cannot_work_are_refused()
+    public void Invalid_timing_options_are_refused()
     {
         static RaftOptions Times(int heartbeat, int min, int max) => new()
         {

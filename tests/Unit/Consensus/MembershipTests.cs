@@ -10,7 +10,7 @@ public sealed class MembershipTests
     private static RaftConfiguration Voters(params int[] numbers) => new([.. numbers.Select(ScriptedCluster.Id)], []);
 
     [Fact]
-    public void A_configuration_is_in_force_as_soon_as_it_is_in_the_log_and_the_new_voter_is_brought_up_to_date()
+    public void A_configuration_takes_effect_when_appended_and_the_new_voter_catches_up()
     {
         var cluster = new ScriptedCluster(3, empty: 1);
         cluster.Elect(1);
@@ -40,7 +40,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public void A_change_waits_until_the_one_before_is_committed()
+    public void A_change_waits_until_the_previous_one_is_committed()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -51,7 +51,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public void A_configuration_that_is_cut_from_the_log_is_taken_back()
+    public void A_configuration_truncated_from_the_log_is_reverted()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -59,7 +59,7 @@ public sealed class MembershipTests
         cluster[1].ProposeConfiguration(cluster.Now, Voters(1, 2));
         cluster.Settle();
         cluster.Elect(2);
-        cluster.Reunite(2);
+        cluster.Heal(2);
         Assert.Equal(3, cluster[1].Configuration.Voters.Count);
     }
 
@@ -94,7 +94,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public void A_removed_voter_that_does_not_know_it_disturbs_nobody()
+    public void A_voter_unaware_of_its_removal_does_not_disrupt_the_cluster()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -116,7 +116,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public void A_learner_gets_the_log_counts_for_nothing_and_never_campaigns()
+    public void A_learner_gets_the_log_but_is_in_no_quorum_and_never_campaigns()
     {
         var cluster = new ScriptedCluster(2, learners: 1) { Drop = (from, to, _) => false };
         cluster.Elect(1);
@@ -126,12 +126,12 @@ public sealed class MembershipTests
         cluster.Settle();
         Assert.Equal(cluster[1].LastIndex, cluster[1].MatchIndex(ScriptedCluster.Id(3)));
         Assert.Equal(cluster[1].LastIndex - 1, cluster[1].CommitIndex);
-        cluster.Reunite(1);
+        cluster.Heal(1);
         Assert.Equal([4], cluster.Values(3));
     }
 
     [Fact]
-    public void Founding_members_start_alike_and_bad_foundings_are_refused()
+    public void Bootstrap_starts_at_index_and_term_1_and_refuses_invalid_configurations()
     {
         var a = RaftBootstrap.Found(Voters(1, 2, 3), new byte[] { 1 });
         Assert.Equal((1, 1), (a.Snapshot.Index, a.Snapshot.Term));

@@ -30,7 +30,7 @@ public sealed class RaftCodecTests
     ];
 
     [Fact]
-    public void Every_message_survives_the_wire() => Assert.All(Messages, message =>
+    public void Every_message_round_trips() => Assert.All(Messages, message =>
     {
         var bytes = RaftMessageCodec.Encode(message);
         var read = RaftMessageCodec.Decode(bytes);
@@ -39,7 +39,7 @@ public sealed class RaftCodecTests
     });
 
     [Fact]
-    public void Every_record_survives_the_disk()
+    public void Every_stored_record_round_trips()
     {
         var entry = new LogEntry(8, 3, EntryKind.Command, new byte[] { 1 });
         Assert.Equal(entry.Data.ToArray(), RaftRecordCodec.DecodeEntry(RaftRecordCodec.Encode(entry)).Data.ToArray());
@@ -75,10 +75,10 @@ public sealed class RaftCodecTests
     [InlineData(Snapshot + """{"Voters":[null],"Learners":[]},"Data":""},"Round":0}""")]
     [InlineData(Snapshot + """{"Voters":[7],"Learners":[]},"Data":""},"Round":0}""")]
     [InlineData(Snapshot + """{"Voters":[],"Learners":[]},"Data":""},"Round":0}""")]
-    public void Nonsense_from_the_wire_is_refused(string json) => Assert.True(IsRefused(Encoding.UTF8.GetBytes(json)), json);
+    public void Malformed_messages_are_refused(string json) => Assert.True(IsRefused(Encoding.UTF8.GetBytes(json)), json);
 
     [Fact]
-    public void Whatever_the_bytes_are_decoding_throws_only_what_it_says_and_the_core_takes_what_it_lets_through()
+    public void Decoding_mutated_bytes_throws_only_declared_exceptions_and_the_core_handles_the_rest()
     {
         var random = new Random(4);
         var passed = 0;

@@ -47,7 +47,7 @@ public sealed class ReplicationTests
         cluster.Elect(2);
         cluster.Propose(2, 99);
         cluster.Settle();
-        cluster.Reunite(2);
+        cluster.Heal(2);
         Assert.Equal([99], cluster.Values(1));
         Assert.Equal(cluster[2].LastIndex, cluster[1].LastIndex);
     }
@@ -119,7 +119,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public void A_read_is_confirmed_by_a_round_that_began_after_the_question_and_is_sent_at_once()
+    public void A_read_starts_a_new_round_at_once_and_earlier_rounds_do_not_confirm_it()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -157,7 +157,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public void A_question_to_a_leader_that_is_deposed_is_never_answered()
+    public void A_read_on_a_deposed_leader_is_never_confirmed()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -165,12 +165,12 @@ public sealed class ReplicationTests
         Assert.True(cluster[1].ReadIndex(cluster.Now, 1));
         cluster.Settle();
         cluster.Elect(2);
-        cluster.Reunite(2);
+        cluster.Heal(2);
         Assert.Empty(cluster.Reads[1]);
     }
 
     [Fact]
-    public void A_follower_behind_the_snapshot_gets_the_snapshot_and_what_follows()
+    public void A_follower_behind_the_snapshot_gets_the_snapshot_and_later_entries()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -183,14 +183,14 @@ public sealed class ReplicationTests
         cluster.Settle();
         cluster[1].Compact(8, new byte[] { 77 });
         cluster.Settle();
-        cluster.Reunite(1);
+        cluster.Heal(1);
         Assert.Equal(8, cluster[3].SnapshotIndex);
         Assert.Equal((byte)77, cluster.Restored[3].Data.Span[0]);
         Assert.Equal(cluster[1].CommitIndex, cluster[3].CommitIndex);
     }
 
     [Fact]
-    public void Only_what_was_given_out_to_be_applied_is_compacted()
+    public void Only_entries_handed_to_the_state_machine_can_be_compacted()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);
@@ -203,7 +203,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public void A_restart_restores_the_snapshot_and_repeats_what_was_known_to_be_committed()
+    public void A_restart_restores_the_snapshot_and_replays_entries_known_to_be_committed()
     {
         var cluster = new ScriptedCluster(1);
         cluster.Elect(1);
@@ -217,7 +217,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public void Two_leaders_in_one_term_stop_the_node_with_a_sentence()
+    public void Two_leaders_in_one_term_stop_the_node_with_a_clear_error()
     {
         var cluster = new ScriptedCluster(3);
         cluster.Elect(1);

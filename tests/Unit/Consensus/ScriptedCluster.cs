@@ -10,7 +10,7 @@ internal sealed class ScriptedCluster
     private readonly RaftRules _rules;
     private readonly RaftOptions _options;
     private readonly Dictionary<int, KeptState> _disks = [];
-    private readonly Queue<(int From, int To, RaftMessage Message)> _travelling = [];
+    private readonly Queue<(int From, int To, RaftMessage Message)> _inFlight = [];
 
     public ScriptedCluster(int voters, RaftRules? rules = null, int learners = 0, int empty = 0, int entriesPerMessage = 64)
     {
@@ -67,7 +67,7 @@ internal sealed class ScriptedCluster
         _disks[n].Apply(output);
         foreach (var (to, message) in output.Messages)
         {
-            _travelling.Enqueue((n, Number(to), message));
+            _inFlight.Enqueue((n, Number(to), message));
         }
 
         if (output.Restore is not null)
@@ -89,7 +89,7 @@ internal sealed class ScriptedCluster
             Take(n);
         }
 
-        while (_travelling.TryDequeue(out var next))
+        while (_inFlight.TryDequeue(out var next))
         {
             Sent.Add(next);
             if (!Drop(next.From, next.To, next.Message) && Nodes.TryGetValue(next.To, out var node))
@@ -121,7 +121,7 @@ internal sealed class ScriptedCluster
     }
 
     /// <summary>Heals all partitions and delivers the leader's next heartbeat.</summary>
-    public void Reunite(int leader)
+    public void Heal(int leader)
     {
         Drop = (_, _, _) => false;
         Advance(60);

@@ -27,13 +27,13 @@ public sealed partial class ContainerFilesTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void The_reference_has_each_variable() => Repository.None(Reference.Of("docs/reference.md").Against(
+    public void The_reference_has_each_variable() => Repository.None(Reference.Of("docs/reference.md").Diff(
         "Variables of containers",
         Variables.Order(StringComparer.Ordinal).Select(v => Reference.Row($"`{v}`", "WHAT IT IS FOR")),
         row => Reference.Cells(row)[0]));
 
     [Fact]
-    public void The_nodes_of_the_compose_file_have_what_the_entry_point_reads()
+    public void The_compose_nodes_match_the_entry_point_and_the_image()
     {
         var nodes = ComposeService.All.Where(s => s.IsNode).ToList();
         Assert.Equal(3, nodes.Count);
@@ -53,7 +53,7 @@ public sealed partial class ContainerFilesTests : IDisposable
     }
 
     [Fact]
-    public void The_application_of_the_compose_file_connects_with_the_account_that_the_nodes_make()
+    public void The_compose_application_uses_the_account_that_the_nodes_create()
     {
         var application = ComposeService.All.Single(s => !s.IsNode);
         var nodes = ComposeService.All.Where(s => s.IsNode).ToList();
@@ -67,7 +67,7 @@ public sealed partial class ContainerFilesTests : IDisposable
     }
 
     [Fact]
-    public void Texts_of_variables_stay_texts()
+    public void Variable_values_are_escaped_in_YAML_and_SQL()
     {
         var (exit, errors) = Run("node", new()
         {
@@ -106,7 +106,7 @@ public sealed partial class ContainerFilesTests : IDisposable
     [InlineData("MYSQL_USER", "shop", "MYSQL_PASSWORD or MYSQL_PASSWORD_FILE is missing")]
     [InlineData("MYSQL_PASSWORD", "secret", "MYSQL_USER is missing")]
     [InlineData("MYSQL_PASSWORD_FILE", "/no/such/file", "MYSQL_PASSWORD_FILE: '/no/such/file' cannot be read")]
-    public void A_wrong_variable_is_refused_in_a_sentence(string variable, string value, string why)
+    public void An_invalid_variable_is_refused_with_a_clear_error(string variable, string value, string why)
     {
         var (exit, errors) = Run("node", new() { ["MYSQLHA_LISTEN"] = "127.0.84.11", [variable] = value });
 
@@ -122,8 +122,8 @@ public sealed partial class ContainerFilesTests : IDisposable
         var script = Path.Combine(_folder.FullName, "entrypoint");
         var text = string.Join('\n', Repository.Lines(Entrypoint)).Replace("/var/lib/mysqlha", data, StringComparison.Ordinal);
         File.WriteAllText(script, text);
-        Program(programs, "mysqlha", "case $1 in ring) while [ $# -gt 1 ]; do shift; done; echo key >\"$1\" ;; agent) sleep 1 ;; esac");
-        Program(programs, "mysql", $"cat >'{_folder.FullName}/sql'");
+        WriteStub(programs, "mysqlha", "case $1 in ring) while [ $# -gt 1 ]; do shift; done; echo key >\"$1\" ;; agent) sleep 1 ;; esac");
+        WriteStub(programs, "mysql", $"cat >'{_folder.FullName}/sql'");
         File.WriteAllText(Path.Combine(_folder.FullName, "key"), "key");
         var start = new ProcessStartInfo("sh", [script, mode]) { RedirectStandardError = true };
         start.Environment["PATH"] = $"{programs}:{Environment.GetEnvironmentVariable("PATH")}";
@@ -139,7 +139,7 @@ public sealed partial class ContainerFilesTests : IDisposable
         return (process.ExitCode, errors);
     }
 
-    private static void Program(string folder, string name, string text)
+    private static void WriteStub(string folder, string name, string text)
     {
         var path = Path.Combine(folder, name);
         File.WriteAllText(path, $"#!/bin/sh\n{text}\n");

@@ -9,13 +9,13 @@ namespace MySqlHa.Tests.Unit.Core;
 public sealed class ClientWatchTests
 {
     private readonly ClientWatch _watch = new(Timing.Balanced);
-    private long _looks;
+    private long _polls;
 
     [Fact]
-    public void A_large_commit_is_told_once_when_it_lasts_from_one_look_to_the_next()
+    public void A_large_commit_is_reported_once_if_it_spans_two_polls()
     {
-        Assert.Equal([null, 7, null, null], new long?[] { 7, 7, 7, 7 }.Select(Told));
-        Assert.Equal([null, null, null, 7], new long?[] { null, 8, 7, 7 }.Select(Told));
+        Assert.Equal([null, 7, null, null], new long?[] { 7, 7, 7, 7 }.Select(Poll));
+        Assert.Equal([null, null, null, 7], new long?[] { null, 8, 7, 7 }.Select(Poll));
     }
 
     /// <summary>The committing session no longer runs a statement, so it is not among the active sessions.</summary>
@@ -40,16 +40,16 @@ public sealed class ClientWatchTests
 
     private long ClearFor(LargeCommit? commit, bool commitsEnd = true)
     {
-        var now = new Instant(++_looks * 10_000_000);
-        var look = Assert.IsType<LookAtClients>(_watch.Watch(now, new Switchover(1, null, "asked"), index: 5, now, () => _looks));
+        var now = new Instant(++_polls * 10_000_000);
+        var look = Assert.IsType<ProbeClients>(_watch.Watch(now, new Switchover(1, null, "asked"), index: 5, now, () => _polls));
         _ = _watch.Ended(look.Id, new EffectResult { Commit = commit }, commitsEnd);
         return _watch.ClearFor;
     }
 
-    private long? Told(long? session)
+    private long? Poll(long? session)
     {
-        var now = new Instant(++_looks * 10_000_000);
-        var look = Assert.IsType<LookAtClients>(_watch.Watch(now, switchover: null, 0, Instant.Zero, () => _looks));
+        var now = new Instant(++_polls * 10_000_000);
+        var look = Assert.IsType<ProbeClients>(_watch.Watch(now, switchover: null, 0, Instant.Zero, () => _polls));
         var commit = session is { } id ? new LargeCommit(new ClientSession(id, "app@10.0.0.9", "COMMIT", 3_000), 1_000_000) : null;
         _ = _watch.Ended(look.Id, new EffectResult { Commit = commit });
         return _watch.LongCommit?.Session.Id;

@@ -11,7 +11,7 @@ public sealed class ErrantTrackerTests
     private const string Other = "22222222-2222-2222-2222-222222222222";
 
     [Fact]
-    public void Nobody_waits_for_transactions_that_came_with_a_clone_to_be_read()
+    public void Cloned_transactions_are_reported_as_unreadable()
     {
         var (tracker, cloned) = (new ErrantTracker(), GtidSet.Of(Other, 1));
         Assert.False(tracker.ToReport(cloned, cloned).Unreadable);

@@ -13,12 +13,12 @@ public sealed class KeptLogTests
     [InlineData("{\"t\":\"fly\",\"to\":\"the moon\"}", "entry 1: ")]
     [InlineData("{\"t\":\"pause\",\"paused\":\"a bit\"}", "entry 1: ")]
     [InlineData("null", "entry 1 is empty")]
-    public void A_command_that_is_not_known_is_named(string command, string? said)
+    public void An_unknown_command_is_reported(string command, string? expected)
     {
         var entry = new LogEntry(1, 1, EntryKind.Command, Encoding.UTF8.GetBytes(command));
         var kept = RaftPersistent.Initial with { Entries = [entry] };
         var found = KeptLog.Unreadable(kept);
-        Assert.Equal(said is null, found is null);
-        Assert.StartsWith(said ?? "", found ?? "", StringComparison.Ordinal);
+        Assert.Equal(expected is null, found is null);
+        Assert.StartsWith(expected ?? "", found ?? "", StringComparison.Ordinal);
     }
 }

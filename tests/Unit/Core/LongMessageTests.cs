@@ -30,11 +30,11 @@ public sealed class LongMessageTests(ITestOutputHelper output)
             FirstSet = Long,
             Status = new MysqldStatus { ServerUuid = "x", Executed = Long, Received = Long, Purged = Long },
         };
-        Fits(new ReportFrame(report));
+        AssertFits(new ReportFrame(report));
     }
 
     [Fact]
-    public void A_newcomer_can_be_told_all_after_five_thousand_changes_of_leader()
+    public void A_snapshot_fits_into_a_frame_after_five_thousand_leader_changes()
     {
         NodeId[] nodes = [ThreeNodes.A, ThreeNodes.B, ThreeNodes.C];
         var state = ThreeNodes.Founded;
@@ -52,11 +52,11 @@ public sealed class LongMessageTests(ITestOutputHelper output)
         }
 
         Assert.Equal(ClusterState.HistoryLimit, state.Epochs.Length);
-        Fits(Snapshot(state));
+        AssertFits(Snapshot(state));
     }
 
     [Fact]
-    public void Epochs_that_were_never_established_do_not_add_up()
+    public void Epochs_that_were_never_established_do_not_accumulate()
     {
         NodeId[] nodes = [ThreeNodes.A, ThreeNodes.B, ThreeNodes.C];
         var state = ThreeNodes.Founded;
@@ -67,11 +67,11 @@ public sealed class LongMessageTests(ITestOutputHelper output)
 
         Assert.Equal(ClusterState.HistoryLimit, state.Epochs.Length);
         Assert.Equal(1, state.Epochs[0].Number);
-        Fits(Snapshot(state));
+        AssertFits(Snapshot(state));
     }
 
     [Fact]
-    public async Task What_cannot_be_told_to_one_node_is_left_out_and_all_else_goes_on()
+    public async Task An_oversized_message_is_dropped_and_later_messages_are_sent()
     {
         var key = RingKey.Create("long");
         await using var one = new RingPeer(key, "127.0.31.21");
@@ -81,7 +81,7 @@ public sealed class LongMessageTests(ITestOutputHelper output)
         var sender = new FrameSender(log);
         var address = new NodeAddress(two.Host, two.Port);
         // Random bytes cannot be compressed.
-        var tooLong = new JoinAccepted(Convert.ToBase64String(RandomNumberGenerator.GetBytes(PeerCodec.MostBytes * 2)), "");
+        var tooLong = new JoinAccepted(Convert.ToBase64String(RandomNumberGenerator.GetBytes(PeerCodec.MaxBytes * 2)), "");
 
         sender.Send(one.Transport, [(two.Id, address, tooLong, false), (two.Id, address, new FoundingPledged("c"), false)]);
 
@@ -91,11 +91,11 @@ public sealed class LongMessageTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void What_is_packed_and_damaged_is_refused()
+    public void A_damaged_compressed_message_is_refused()
     {
         byte[] nested = PeerCodec.Pack(PeerCodec.Pack(PeerCodec.Encode(new FoundingPledged("c"))));
         byte[] half = PeerCodec.Pack(PeerCodec.Encode(new FoundingPledged(new string('c', 1000))))[..10];
-        byte[] bomb = PeerCodec.Pack(new byte[PeerCodec.MostUnpacked + 1]);
+        byte[] bomb = PeerCodec.Pack(new byte[PeerCodec.MaxUnpacked + 1]);
         foreach (var bytes in new[] { nested, half, bomb, [4], [4, 1, 2, 3] })
         {
             _ = Assert.Throws<FormatException>(() => PeerCodec.Decode(bytes));
@@ -122,13 +122,13 @@ public sealed class LongMessageTests(ITestOutputHelper output)
         return new RaftFrame("c", new SnapshotRequest(9, new RaftSnapshot(9000, 9, members, bytes), 1));
     }
 
-    private void Fits(PeerMessage message)
+    private void AssertFits(PeerMessage message)
     {
         var plain = PeerCodec.Encode(message);
         var packed = PeerCodec.Pack(plain);
         output.WriteLine($"{plain.Length:N0} bytes, packed {packed.Length:N0}");
-        Assert.True(plain.Length <= PeerCodec.MostUnpacked, $"{plain.Length} bytes");
-        Assert.True(packed.Length <= PeerCodec.MostBytes, $"{packed.Length} bytes packed");
+        Assert.True(plain.Length <= PeerCodec.MaxUnpacked, $"{plain.Length} bytes");
+        Assert.True(packed.Length <= PeerCodec.MaxBytes, $"{packed.Length} bytes packed");
         Assert.Equal(plain, PeerCodec.Encode(PeerCodec.Decode(packed)));
     }
 }

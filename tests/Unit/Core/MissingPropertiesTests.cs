@@ -29,7 +29,7 @@ public sealed class MissingPropertiesTests
     }
 
     [Fact]
-    public void A_missing_text_or_array_is_named_however_deep_it_is()
+    public void A_missing_string_or_array_is_reported_at_any_depth()
     {
         var report = new MemberReport { Node = default, ClusterId = "c", Stamp = default, BootId = "b", Mysqld = MysqldState.Running };
 

@@ -34,7 +34,7 @@ public sealed class UrgencyTests
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void Only_what_is_harmless_when_it_comes_again_is_read_from_a_datagram(string what, PeerMessage message, bool urgent)
+    public void Only_messages_that_are_safe_to_duplicate_are_read_from_a_datagram(string what, PeerMessage message, bool urgent)
     {
         var bytes = PeerCodec.Encode(message);
         Assert.True(PeerCodec.IsUrgent(bytes), what);
@@ -51,7 +51,7 @@ public sealed class UrgencyTests
     }
 
     [Fact]
-    public async Task What_is_urgent_is_sent_by_both_ways()
+    public async Task An_urgent_message_is_sent_as_both_frame_and_datagram()
     {
         var key = RingKey.Create("urgent");
         await using var one = new RingPeer(key, "127.0.31.23");

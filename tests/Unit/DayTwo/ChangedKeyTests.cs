@@ -12,23 +12,23 @@ public sealed class ChangedKeyTests
     public static TheoryData<string> Titles => [.. Rows.All.Select(row => row.ToString())];
 
     [Fact]
-    public void Every_key_is_changed_in_a_row() => Assert.Empty(SettingsReader.Keys.Except(Rows.All.Select(row => row.Key)));
+    public void Every_key_has_a_test_row() => Assert.Empty(SettingsReader.Keys.Except(Rows.All.Select(row => row.Key)));
 
     [Theory]
     [MemberData(nameof(Titles))]
-    public async Task A_key_is_changed_and_taken_back(string title)
+    public async Task A_key_is_changed_and_reverted(string title)
     {
         var row = Rows.All.Single(r => r.ToString() == title);
-        var stack = await LivingStack.OfAsync(row.Before);
-        _ = await stack.JudgedAsync(row.Changes);
+        var stack = await LivingStack.CreateAsync(row.Before);
+        _ = await stack.CheckedUpAsync(row.Changes);
         var operations = stack.Cloud.Operations;
-        await stack.BackAsync(row);
+        await stack.RevertAsync(row);
 
         // Repeat the change with a fault in the middle; each row gets a different fault.
         if (operations > 0)
         {
             var number = Rows.All.TakeWhile(r => r != row).Count();
-            await FaultyAsync(row, 1 + (number * 7 % operations), number);
+            await ChangeWithFaultAsync(row, 1 + (number * 7 % operations), number);
         }
     }
 
@@ -36,31 +36,31 @@ public sealed class ChangedKeyTests
     [Theory]
     [Trait("Length", "long")]
     [MemberData(nameof(Titles))]
-    public async Task A_key_is_changed_while_anything_goes_wrong(string title)
+    public async Task A_key_is_changed_with_every_possible_fault(string title)
     {
         var row = Rows.All.Single(r => r.ToString() == title);
-        var stack = await LivingStack.OfAsync(row.Before);
-        _ = await stack.JudgedAsync(row.Changes);
+        var stack = await LivingStack.CreateAsync(row.Before);
+        _ = await stack.CheckedUpAsync(row.Changes);
         for (var (operation, operations) = (1, stack.Cloud.Operations); operation <= operations; operation++)
         {
             for (var kind = 0; kind < 4; kind++)
             {
-                await FaultyAsync(row, operation, kind);
+                await ChangeWithFaultAsync(row, operation, kind);
             }
         }
     }
 
     /// <param name="kind">Bit 0: the operation takes effect despite the fault. Bit 1: the whole run is killed there.</param>
-    private static async Task FaultyAsync(Row row, int operation, int kind)
+    private static async Task ChangeWithFaultAsync(Row row, int operation, int kind)
     {
-        var stack = await LivingStack.OfAsync(row.Before);
+        var stack = await LivingStack.CreateAsync(row.Before);
         stack.Cloud.RefusesLate = operation % 2 == 0;
-        _ = await stack.JudgedAsync(row.Changes, Fault.Nth(operation, done: (kind & 1) == 1, kills: (kind & 2) == 2));
+        _ = await stack.CheckedUpAsync(row.Changes, Fault.Nth(operation, done: (kind & 1) == 1, kills: (kind & 2) == 2));
         if (operation % 3 == 0)
         {
-            _ = await stack.JudgedAsync(row.Changes); // retry before reverting
+            _ = await stack.CheckedUpAsync(row.Changes); // retry before reverting
         }
 
-        await stack.BackAsync(row);
+        await stack.RevertAsync(row);
     }
 }

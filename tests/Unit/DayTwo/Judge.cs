@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Unit.DayTwo;
 internal static class Judge
 {
     /// <summary>Returns one message for each violation.</summary>
-    public static IReadOnlyList<string> Of(LivingStack stack, bool good)
+    public static IReadOnlyList<string> Check(LivingStack stack, bool good)
     {
         var now = stack.Cloud.State;
         return
@@ -19,16 +19,16 @@ internal static class Judge
                 .Select(r => $"{r.Name} ({r.Id}) holds data and waits for its deletion"),
             // A refused run is not responsible for a machine that was stopped externally.
             .. now.Hosts.Where(h => !h.Value.Runs && (good || !stack.Cloud.StoppedByOthers.Contains(h.Key)))
-                .Where(h => !stack.WasKilled && !stack.Told.Contains(h.Value.Node, StringComparison.Ordinal))
+                .Where(h => !stack.WasKilled && !stack.Log.Contains(h.Value.Node, StringComparison.Ordinal))
                 .Select(h => $"{h.Value.Node} is stopped, but the run did not report it"),
-            .. good ? OfSuccess(stack)
-                : stack.WasKilled || stack.Told.Contains("error: ", StringComparison.Ordinal) ? []
+            .. good ? CheckSuccess(stack)
+                : stack.WasKilled || stack.Log.Contains("error: ", StringComparison.Ordinal) ? []
                 : ["a run failed without an error message"],
         ];
     }
 
     /// <summary>After a successful run, every node runs the planned release and the outputs point to the nodes.</summary>
-    private static IEnumerable<string> OfSuccess(LivingStack stack)
+    private static IEnumerable<string> CheckSuccess(LivingStack stack)
     {
         var now = stack.Cloud.State;
         var wanted = stack.State.Resources.Where(r => !r.Replaced && r.Name.EndsWith("-second-round", StringComparison.Ordinal))

@@ -27,20 +27,20 @@ internal sealed class LivingStack
     public StateFile State => _state;
 
     /// <summary>The output of the last run.</summary>
-    public string Told { get; private set; } = "";
+    public string Log { get; private set; } = "";
 
     /// <summary>Whether the last run was killed before it could report a result.</summary>
     public bool WasKilled { get; private set; }
 
     /// <summary>Transforms the resources that the program registers, to test the consequences.</summary>
-    public ResourceTransformation? Without { get; set; }
+    public ResourceTransformation? Transformation { get; set; }
 
     /// <summary>An agent archive of a different version than the one the clusters are created with.</summary>
     public static string AnotherArchive => Path.Combine(Folder.Value, "another.tar.gz");
 
     /// <summary>Returns a copy of a running cluster. The original is created once for each configuration.</summary>
     /// <param name="before">Overrides of the default configuration.</param>
-    public static async Task<LivingStack> OfAsync(IReadOnlyDictionary<string, string?>? before = null)
+    public static async Task<LivingStack> CreateAsync(IReadOnlyDictionary<string, string?>? before = null)
     {
         var configuration = new Dictionary<string, string>
         {
@@ -56,8 +56,8 @@ internal sealed class LivingStack
         if (!Founded.TryGetValue(name, out var founded))
         {
             founded = new LivingStack(new Cloud(CloudState.Empty), new StateFile(path: null), configuration);
-            Assert.True(await founded.UpAsync(), founded.Told);
-            Assert.Empty(Judge.Of(founded, good: true));
+            Assert.True(await founded.UpAsync(), founded.Log);
+            Assert.Empty(Judge.Check(founded, good: true));
             Founded[name] = founded;
         }
 
@@ -79,28 +79,28 @@ internal sealed class LivingStack
         }
 
         Environment.SetEnvironmentVariable("PULUMI_CONFIG_SECRET_KEYS", $"""["{StackRun.Project}:sshPrivateKey"]""");
-        var told = new StringWriter();
+        var output = new StringWriter();
         Cloud.Begin(fault, _state.Cut);
         try
         {
-            return await Run(told, stack).UpAsync(configuration, preview, refresh: true, default);
+            return await Run(output, stack).UpAsync(configuration, preview, refresh: true, default);
         }
         finally
         {
             Environment.SetEnvironmentVariable("PULUMI_CONFIG_SECRET_KEYS", null);
             Environment.SetEnvironmentVariable("PULUMI_CONFIG", null);
-            Told = told.ToString();
+            Log = output.ToString();
             WasKilled = _state.IsCut;
             _state = _state.Copy(); // a killed run writes no more; the next one does
         }
     }
 
     /// <summary>Runs <c>up</c> and asserts all invariants.</summary>
-    public async Task<bool> JudgedAsync(IReadOnlyDictionary<string, string?>? changes = null, Fault? fault = null)
+    public async Task<bool> CheckedUpAsync(IReadOnlyDictionary<string, string?>? changes = null, Fault? fault = null)
     {
         var good = await UpAsync(changes, fault);
-        var wrong = Judge.Of(this, good);
-        Assert.True(wrong.Count == 0, $"{string.Join('\n', wrong)}\n\n{Cloud.Course}\n\n{Told}");
+        var wrong = Judge.Check(this, good);
+        Assert.True(wrong.Count == 0, $"{string.Join('\n', wrong)}\n\n{Cloud.Trace}\n\n{Log}");
         return good;
     }
 
@@ -108,42 +108,42 @@ internal sealed class LivingStack
     /// Reverts to the initial configuration, to which <c>up</c> must bring all nodes. If a run asks for a manual step first, performs that
     /// step.
     /// </summary>
-    public async Task BackAsync(Row row)
+    public async Task RevertAsync(Row row)
     {
-        for (var helps = 0; !await JudgedAsync(); helps++)
+        for (var fixes = 0; !await CheckedUpAsync(); fixes++)
         {
-            if (row.OneWay && Told.Contains(row.Key, StringComparison.Ordinal))
+            if (row.OneWay && Log.Contains(row.Key, StringComparison.Ordinal))
             {
-                Assert.True(await JudgedAsync(row.Changes), $"{Cloud.Course}\n\n{Told}");
+                Assert.True(await CheckedUpAsync(row.Changes), $"{Cloud.Trace}\n\n{Log}");
                 return;
             }
 
-            Assert.True(helps < 3 && IsHelped(), $"{Cloud.Course}\n\n{Told}");
+            Assert.True(fixes < 3 && TryManualFix(), $"{Cloud.Trace}\n\n{Log}");
         }
     }
 
     /// <summary>Follows the manual: starts machines that were reported as stopped, and deletes leftovers of a killed run.</summary>
-    private bool IsHelped()
+    private bool TryManualFix()
     {
         var now = Cloud.State;
-        var stopped = now.Hosts.Where(h => !h.Value.Runs && Told.Contains("stopped", StringComparison.Ordinal)).Select(h => h.Key).ToList();
+        var stopped = now.Hosts.Where(h => !h.Value.Runs && Log.Contains("stopped", StringComparison.Ordinal)).Select(h => h.Key).ToList();
         var known = State.Resources.Select(r => r.Id).ToHashSet();
         var left = Cloud.WasKilled ? now.Parts.Values.Where(part => !known.Contains(part.Id)).ToList() : [];
-        if (Told.Contains("may join anew with an empty data folder", StringComparison.Ordinal))
+        if (Log.Contains("may join anew with an empty data folder", StringComparison.Ordinal))
         {
             var removed = now.Hosts.Values.Where(h => !now.Cluster!.Members.Contains(h.Node)).Select(h => h.Mounted!).ToList();
-            Cloud.Outside("an operator wipes the removed nodes", state => state with { Data = state.Data.RemoveRange(removed) });
+            Cloud.ChangeExternally("an operator wipes the removed nodes", state => state with { Data = state.Data.RemoveRange(removed) });
             return true;
         }
 
         if (stopped.Count > 0)
         {
-            Cloud.Outside("an operator starts the stopped machines", state => stopped.Aggregate(state, Effects.Started));
+            Cloud.ChangeExternally("an operator starts the stopped machines", state => stopped.Aggregate(state, Effects.Started));
         }
 
         if (left.Count > 0)
         {
-            Cloud.Outside("an operator deletes the leftovers of a killed run", state => left.Aggregate(state, Effects.Deleted));
+            Cloud.ChangeExternally("an operator deletes the leftovers of a killed run", state => left.Aggregate(state, Effects.Deleted));
         }
 
         return stopped.Count + left.Count > 0;
@@ -158,12 +158,12 @@ internal sealed class LivingStack
         return folder;
     }
 
-    private StackRun Run(StringWriter told, string stack)
+    private StackRun Run(StringWriter output, string stack)
     {
         var census = new Census(Cloud);
         ClusterStack Program(StackOptions options)
         {
-            if (Without is { } without)
+            if (Transformation is { } without)
             {
                 options.ResourceTransformations.Insert(0, without);
             }
@@ -171,7 +171,7 @@ internal sealed class LivingStack
             return new ClusterStack(census, options);
         }
 
-        return new StackRun(Program, _state, _ => Providers(), told)
+        return new StackRun(Program, _state, _ => Providers(), output)
         {
             Stack = stack, Call = (token, arguments) => Lookups.Answer(Cloud, token, arguments),
         };

@@ -6,7 +6,7 @@ using Remote = Pulumi.Command.Remote;
 namespace MySqlHa.Tests.Unit.DayTwo;
 
 /// <summary>Removes safeguards from the stack, so that tests can show that the judge detects the damage.</summary>
-internal static class Mends
+internal static class StackMutants
 {
     /// <summary>A failed step is not run again after the configuration is reverted.</summary>
     public static ResourceTransformationResult? WithoutNotedChanges(ResourceTransformationArgs args)

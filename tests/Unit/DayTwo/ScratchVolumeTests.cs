@@ -10,24 +10,24 @@ namespace MySqlHa.Tests.Unit.DayTwo;
 public sealed class ScratchVolumeTests
 {
     [Fact]
-    public async Task They_come_grow_and_go_and_no_machine_is_stopped()
+    public async Task Scratch_volumes_are_added_enlarged_and_removed_without_stopping_a_machine()
     {
-        var stack = await LivingStack.OfAsync(new Dictionary<string, string?> { ["protectData"] = "true" });
+        var stack = await LivingStack.CreateAsync(new Dictionary<string, string?> { ["protectData"] = "true" });
         var (parts, boots) = (stack.Cloud.State.Parts.Keys.ToHashSet(), Of(host => host.PublicIp)); // a restart changes the IP
 
-        Assert.True(await stack.JudgedAsync(Sized(50)), stack.Told);
+        Assert.True(await stack.CheckedUpAsync(Sized(50)), stack.Log);
         Assert.All(stack.Cloud.State.Hosts.Values, host => Assert.Contains(Paths.Scratch, host.Configuration, StringComparison.Ordinal));
         var (volumes, releases) = (Of(host => host.Scratch), Of(host => host.Release));
 
-        Assert.True(await stack.JudgedAsync(Sized(80)), stack.Told);
+        Assert.True(await stack.CheckedUpAsync(Sized(80)), stack.Log);
         Assert.All(volumes, id => Assert.Equal(80, stack.Cloud.State.Parts[id!].Number("size")));
         Assert.Equal(releases, Of(host => host.Release));
 
-        Assert.False(await stack.JudgedAsync(Sized(79)));
-        Assert.Contains("backup.scratchGb '79': ", stack.Told, StringComparison.Ordinal);
+        Assert.False(await stack.CheckedUpAsync(Sized(79)));
+        Assert.Contains("backup.scratchGb '79': ", stack.Log, StringComparison.Ordinal);
         Assert.Equal(0, stack.Cloud.Operations);
 
-        Assert.True(await stack.JudgedAsync(), stack.Told);
+        Assert.True(await stack.CheckedUpAsync(), stack.Log);
         Assert.Equal(parts, stack.Cloud.State.Parts.Keys.ToHashSet());
         Assert.Equal(boots, Of(host => host.PublicIp));
 
@@ -35,14 +35,14 @@ public sealed class ScratchVolumeTests
     }
 
     [Fact]
-    public async Task They_go_with_their_nodes_and_with_the_backups()
+    public async Task Scratch_volumes_are_removed_with_their_nodes_and_when_backups_are_disabled()
     {
-        var stack = await LivingStack.OfAsync(new Dictionary<string, string?>(Sized(50)) { ["nodes"] = "5" });
+        var stack = await LivingStack.CreateAsync(new Dictionary<string, string?>(Sized(50)) { ["nodes"] = "5" });
         var changes = new Dictionary<string, string?> { ["nodes"] = "3" };
-        Assert.True(await stack.JudgedAsync(changes), stack.Told);
+        Assert.True(await stack.CheckedUpAsync(changes), stack.Log);
         Assert.Equal(6, stack.Cloud.Of(Types.Volume).Count());
         changes["backup"] = """{"to": "none"}""";
-        Assert.True(await stack.JudgedAsync(changes), stack.Told);
+        Assert.True(await stack.CheckedUpAsync(changes), stack.Log);
         Assert.Equal(3, stack.Cloud.Of(Types.Volume).Count());
     }
 

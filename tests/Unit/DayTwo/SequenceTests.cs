@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Unit.DayTwo;
 public sealed class SequenceTests
 {
     // Changes that can be combined with any other on the default cluster.
-    private static readonly Row[] Able = [.. Rows.All.Where(row => row.Before.Count == 0 && !row.OneWay)];
+    private static readonly Row[] Combinable = [.. Rows.All.Where(row => row.Before.Count == 0 && !row.OneWay)];
 
     [Fact]
     public async Task No_sequence_of_changes_and_faults_harms_the_cluster()
@@ -33,22 +33,22 @@ public sealed class SequenceTests
 
     private static async Task PlayAsync(Random random)
     {
-        var stack = await LivingStack.OfAsync();
+        var stack = await LivingStack.CreateAsync();
         for (var steps = random.Next(2, 6); steps > 0; steps--)
         {
-            var row = Able[random.Next(Able.Length)];
+            var row = Combinable[random.Next(Combinable.Length)];
             stack.Cloud.RefusesLate = random.Next(2) == 0;
             var fault = random.Next(2) == 0 ? null : Fault.Nth(random.Next(1, 30), done: random.Next(2) == 0, kills: random.Next(3) == 0);
             if (random.Next(5) == 0 && Rules.Down(stack.Cloud.State).Count == 0)
             {
                 var machine = stack.Cloud.State.Hosts.Keys.Order(StringComparer.Ordinal).ElementAt(random.Next(3));
-                stack.Cloud.Outside($"AWS stops {machine}", now => Effects.Stopped(now, machine));
+                stack.Cloud.ChangeExternally($"AWS stops {machine}", now => Effects.Stopped(now, machine));
             }
 
-            _ = await stack.JudgedAsync(random.Next(3) == 0 ? null : row.Changes, fault);
+            _ = await stack.CheckedUpAsync(random.Next(3) == 0 ? null : row.Changes, fault);
         }
 
-        await stack.BackAsync(Able[0]);
+        await stack.RevertAsync(Combinable[0]);
     }
 
     private static int? Number(string variable) =>

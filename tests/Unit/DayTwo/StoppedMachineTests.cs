@@ -11,26 +11,26 @@ public sealed class StoppedMachineTests
     [Theory]
     [InlineData("node1")]
     [InlineData("node3")]
-    public async Task The_next_up_starts_it_and_no_address_has_changed(string node)
+    public async Task The_next_up_starts_the_machine_and_no_address_changes(string node)
     {
-        var stack = await LivingStack.OfAsync();
+        var stack = await LivingStack.CreateAsync();
         var before = stack.State.Outputs["nodeIps"]!.ToJsonString();
-        stack.Cloud.Outside($"AWS stops {node}", now => Effects.Stopped(now, now.Hosts.First(h => h.Value.Node == node).Key));
-        Assert.True(await stack.JudgedAsync(), stack.Told);
+        stack.Cloud.ChangeExternally($"AWS stops {node}", now => Effects.Stopped(now, now.Hosts.First(h => h.Value.Node == node).Key));
+        Assert.True(await stack.CheckedUpAsync(), stack.Log);
         Assert.All(stack.Cloud.State.Hosts.Values, host => Assert.True(host.Runs));
         Assert.Equal(before, stack.State.Outputs["nodeIps"]!.ToJsonString());
     }
 
     /// <summary>Changing the instance type stops a machine. With one already stopped, two of three would be down.</summary>
     [Fact]
-    public async Task Another_type_waits_for_the_run_behind_the_one_that_starts_it()
+    public async Task A_type_change_is_deferred_until_a_run_has_started_the_stopped_machine()
     {
-        var stack = await LivingStack.OfAsync();
-        stack.Cloud.Outside("AWS stops node3", now => Effects.Stopped(now, now.Hosts.First(h => h.Value.Node == "node3").Key));
+        var stack = await LivingStack.CreateAsync();
+        stack.Cloud.ChangeExternally("AWS stops node3", now => Effects.Stopped(now, now.Hosts.First(h => h.Value.Node == "node3").Key));
         var larger = new Dictionary<string, string?> { ["instanceType"] = "m7g.xlarge" };
-        Assert.True(await stack.JudgedAsync(larger), stack.Told);
+        Assert.True(await stack.CheckedUpAsync(larger), stack.Log);
         Assert.All(stack.Cloud.Of(Types.Instance), machine => Assert.Equal("m7g.large", machine.Text("instanceType")));
-        Assert.True(await stack.JudgedAsync(larger), stack.Told);
+        Assert.True(await stack.CheckedUpAsync(larger), stack.Log);
         Assert.All(stack.Cloud.Of(Types.Instance), machine => Assert.Equal("m7g.xlarge", machine.Text("instanceType")));
         Assert.All(stack.Cloud.State.Hosts.Values, host => Assert.True(host.Runs));
     }

@@ -18,8 +18,8 @@ internal static class CommandTables
         var all =
             from one in Leaves(root, "mysqlha")
             where sandbox == IsSandbox(one)
-            from option in one.Command.Options.Where(o => IsTold(o) && !IsCommonOf(one.Command, o))
-            select (Name: Named(option), Text: Told(option), Of: Short(one.Path));
+            from option in one.Command.Options.Where(o => IsListed(o) && !IsCommonOf(one.Command, o))
+            select (Name: Label(option), Text: Describe(option), Of: Short(one.Path));
         foreach (var one in all.GroupBy(o => (o.Name, o.Text)).OrderBy(g => g.Key.Name, StringComparer.Ordinal))
         {
             var of = one.Select(o => $"`{o.Of}`").Distinct().ToList();
@@ -32,8 +32,8 @@ internal static class CommandTables
          where AsksNodes(one.Command)
          from option in one.Command.Options
          where IsCommonOf(one.Command, option)
-         select option).Concat(root.Subcommands.SelectMany(c => c.Options.Where(o => o.Recursive && IsTold(o))))
-        .Select(o => Reference.Row($"`{Named(o)}`", Told(o))).Distinct().Order(StringComparer.Ordinal);
+         select option).Concat(root.Subcommands.SelectMany(c => c.Options.Where(o => o.Recursive && IsListed(o))))
+        .Select(o => Reference.Row($"`{Label(o)}`", Describe(o))).Distinct().Order(StringComparer.Ordinal);
 
     private static IEnumerable<(string Path, Command Command)> Leaves(Command command, string path) =>
         command.Subcommands.Count == 0
@@ -46,24 +46,24 @@ internal static class CommandTables
 
     private static bool IsCommonOf(Command command, Option option) => AsksNodes(command) && Common.Contains(option.Name);
 
-    private static bool IsTold(Option option) => !option.Hidden && option.Name is not ("--help" or "--version");
+    private static bool IsListed(Option option) => !option.Hidden && option.Name is not ("--help" or "--version");
 
     private static string Short(string path) => path[(path.IndexOf(' ', StringComparison.Ordinal) + 1)..];
 
     private static string Synopsis((string Path, Command Command) one)
     {
         var arguments = one.Command.Arguments.Select(a => a.Arity.MinimumNumberOfValues == 0 ? $"[{a.Name}]" : a.Name);
-        var options = one.Command.Options.Where(o => IsTold(o) && !IsCommonOf(one.Command, o)).OrderBy(o => !o.Required)
-            .Select(o => o.Required ? o.Name + Taken(o) : $"[{o.Name}{Taken(o)}]");
+        var options = one.Command.Options.Where(o => IsListed(o) && !IsCommonOf(one.Command, o)).OrderBy(o => !o.Required)
+            .Select(o => o.Required ? o.Name + ValueHint(o) : $"[{o.Name}{ValueHint(o)}]");
         return string.Join(' ', new[] { one.Path }.Concat(arguments).Concat(options));
     }
 
-    private static string Named(Option option) => string.Join(", ", option.Aliases.Prepend(option.Name).Distinct()) + Taken(option);
+    private static string Label(Option option) => string.Join(", ", option.Aliases.Prepend(option.Name).Distinct()) + ValueHint(option);
 
-    private static string Taken(Option option) =>
+    private static string ValueHint(Option option) =>
         option.ValueType == typeof(bool) ? "" : $" {option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant()}";
 
-    private static string Told(Option option)
+    private static string Describe(Option option)
     {
         var text = OneLine(option.Description).TrimEnd('.');
         return option.ValueType != typeof(bool) && option.HasDefaultValue && option.GetDefaultValue() is string { Length: > 0 } value

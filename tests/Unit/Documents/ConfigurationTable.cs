@@ -7,11 +7,11 @@ namespace MySqlHa.Tests.Unit.Documents;
 internal static class ConfigurationTable
 {
     public const string Required = "required";
-    private const string None = "no-such-key";
+    private const string Unknown = "no-such-key";
     private const int LongestAllowed = 160;
 
     // The keys that a mapping requires; with these present, its other keys can be omitted.
-    private static readonly Dictionary<string, string> Beside = new()
+    private static readonly Dictionary<string, string> RequiredKeys = new()
     {
         ["hooks"] = "directory: /h", ["telemetry"] = "otlp: 'http://127.0.0.1:4318'", ["timing"] = "lease: 1s",
         ["backup"] = "to: /b, key: /k",
@@ -34,34 +34,34 @@ internal static class ConfigurationTable
     }
 
     /// <summary>Checks the default that a row documents. Returns the problem, or null.</summary>
-    public static string? WrongDefault(string row)
+    public static string? CheckDefault(string row)
     {
         var cells = Reference.Cells(row);
-        var (key, said) = (cells[0].Trim('`'), cells.Length > 1 ? cells[1] : "");
+        var (key, stated) = (cells[0].Trim('`'), cells.Length > 1 ? cells[1] : "");
         var (parent, own) = key.LastIndexOf('.') is > 0 and var dot ? (key[..dot], key[(dot + 1)..]) : ("", key);
-        if (said is "DEFAULT" or "")
+        if (stated is "DEFAULT" or "")
         {
             return $"docs/reference.md: {key} has no default in its second column: {Required}, a value in backticks, or words";
         }
 
-        if (said == Required)
+        if (stated == Required)
         {
             var without = Problems(parent.Length == 0 ? "" : In(parent, ""), leaveOut: parent.Length == 0 ? key : "");
             return without.Any(p => p.Wrong == "is missing" && Plain(p.Key) == key) ? null : $"docs/reference.md: {key} is not required";
         }
 
-        if (said is not ['`', .., '`'])
+        if (stated is not ['`', .., '`'])
         {
             return null;
         }
 
-        var beside = Beside.GetValueOrDefault(parent, "");
+        var beside = RequiredKeys.GetValueOrDefault(parent, "");
         var others = string.Join(", ", beside.Split(", ").Where(b => b.Length > 0 && !b.StartsWith(own + ":", StringComparison.Ordinal)));
-        var given = $"{own}: {said.Trim('`')}";
+        var given = $"{own}: {stated.Trim('`')}";
         var (with, plain) = parent.Length == 0
             ? (Read(given), Read(""))
             : (Read(In(parent, others.Length == 0 ? given : $"{others}, {given}")), Read(others.Length == 0 ? "" : In(parent, others)));
-        return with == plain ? null : $"docs/reference.md: without {key} it is not as with {said}: {with} instead of {plain}";
+        return with == plain ? null : $"docs/reference.md: without {key} it is not as with {stated}: {with} instead of {plain}";
     }
 
     /// <summary>Whether the configuration refuses this mysqld setting.</summary>
@@ -69,15 +69,15 @@ internal static class ConfigurationTable
 
     private static IEnumerable<(string, string)> Find()
     {
-        foreach (var key in KnownIn($"{None}: 1", None))
+        foreach (var key in KnownIn($"{Unknown}: 1", Unknown))
         {
             yield return (key, Allowed($"{key}: ''", key));
-            foreach (var own in KnownIn(In(key, $"{None}: 1"), $"{key}.{None}"))
+            foreach (var own in KnownIn(In(key, $"{Unknown}: 1"), $"{key}.{Unknown}"))
             {
                 yield return ($"{key}.{own}", Allowed(In(key, $"{own}: ''"), $"{key}.{own}"));
             }
 
-            foreach (var own in KnownIn(In($"{key}[]", $"{None}: 1"), $"{key}[].{None}"))
+            foreach (var own in KnownIn(In($"{key}[]", $"{Unknown}: 1"), $"{key}[].{Unknown}"))
             {
                 yield return ($"{key}[].{own}", Allowed(In($"{key}[]", $"{own}: ''"), $"{key}[].{own}"));
             }
@@ -103,7 +103,7 @@ internal static class ConfigurationTable
     {
         try
         {
-            _ = AgentOptionsFile.Read(Least(yaml, leaveOut), "/x/agent.yaml", new Dictionary<string, IReadOnlyList<string>>());
+            _ = AgentOptionsFile.Read(Minimal(yaml, leaveOut), "/x/agent.yaml", new Dictionary<string, IReadOnlyList<string>>());
             return [];
         }
         catch (ConfigurationException e)
@@ -117,7 +117,7 @@ internal static class ConfigurationTable
         try
         {
             return JsonSerializer.Serialize(
-                AgentOptionsFile.Read(Least(yaml, ""), "/x/agent.yaml", new Dictionary<string, IReadOnlyList<string>>()));
+                AgentOptionsFile.Read(Minimal(yaml, ""), "/x/agent.yaml", new Dictionary<string, IReadOnlyList<string>>()));
         }
         catch (ConfigurationException e)
         {
@@ -126,10 +126,10 @@ internal static class ConfigurationTable
     }
 
     /// <summary>The minimal configuration plus the given text.</summary>
-    private static string Least(string more, string leaveOut)
+    private static string Minimal(string more, string leaveOut)
     {
-        string[] least = ["listen: 127.0.61.1", "data: /d", "ring-key: /k", "peers: [127.0.61.2]"];
+        string[] minimal = ["listen: 127.0.61.1", "data: /d", "ring-key: /k", "peers: [127.0.61.2]"];
         var keys = new[] { leaveOut, more.Split(':')[0] };
-        return string.Join('\n', least.Where(l => !keys.Contains(l.Split(':')[0])).Append(more));
+        return string.Join('\n', minimal.Where(l => !keys.Contains(l.Split(':')[0])).Append(more));
     }
 }

@@ -67,7 +67,7 @@ internal sealed partial record DocumentedCommand(string Place, string Program, I
     private static bool IsPrompt(string line) => line.TrimStart().StartsWith("$ ", StringComparison.Ordinal);
 
     /// <summary>Checks the command against the programs' command trees. Returns the problem, or null.</summary>
-    public string? Wrong(RootCommand agents, RootCommand machines)
+    public string? Check(RootCommand agents, RootCommand machines)
     {
         var root = OnMachines ? machines : agents;
         IReadOnlyList<string> words = OnMachines ? [.. Words.Where(w => w != "--machines")]

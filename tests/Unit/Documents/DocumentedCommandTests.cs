@@ -15,12 +15,12 @@ public sealed partial class DocumentedCommandTests
     private static readonly RootCommand Machines = MachinesCommand.Build();
 
     [Fact]
-    public void Every_command_that_a_document_shows_is_one_that_there_is()
+    public void Every_documented_command_exists()
     {
         var commands = DocumentedCommand.Files.SelectMany(f => DocumentedCommand.In(f, Repository.Lines(f))).ToList();
 
         Assert.True(commands.Count(c => c.Whole) > 30, "so few commands in blocks were found that the search itself is broken");
-        Repository.None(commands.Select(c => c.Wrong(CommandLineRun.Root, Machines)).OfType<string>());
+        Repository.None(commands.Select(c => c.Check(CommandLineRun.Root, Machines)).OfType<string>());
     }
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed partial class DocumentedCommandTests
     [InlineData("$ MYSQLHA_ADDRESS=db1 mysqlha wait --time 5s", "has no --time")]
     [InlineData("$ cd x && mysqlha ring turn | tail", "has no 'turn'")]
     [InlineData("eval \"$(mysqlha completion fish)\"", "fish")]
-    public void A_line_that_is_wrong_in_a_block_is_seen(string line, string why) => Assert.Contains(why, WrongIn("```", line, "```"));
+    public void An_invalid_code_block_is_detected(string line, string why) => Assert.Contains(why, ErrorsIn("```", line, "```"));
 
     [Theory]
     [InlineData("run `mysqlha switchover --too N`", "has no --too")]
@@ -43,15 +43,15 @@ public sealed partial class DocumentedCommandTests
     [InlineData("run `mysqlha election [begin\\|end] …`", "has no 'begin'")]
     [InlineData("run `./sandbox up --machines --knots 3`", "has no --knots")]
     [InlineData("run `./sandbox starts N`", "has no 'starts'")]
-    public void A_line_that_is_wrong_in_a_sentence_is_seen(string line, string why) => Assert.Contains(why, WrongIn(line));
+    public void An_invalid_inline_command_is_detected(string line, string why) => Assert.Contains(why, ErrorsIn(line));
 
     [Theory]
     [InlineData("run `mysqlha switchover [--to N] [--dry-run]`, `./sandbox …`, or `mysqlha drill [--kind mysqld\\|switchover]`")]
     [InlineData("`mysqlha failover --to N --accept-data-loss` and `mysqlha top` (`./sandbox mysql leader -- --table -e 'SELECT 1'`)")]
-    public void A_synopsis_is_read_as_one_way_to_write_it(string line) => Assert.Equal("", WrongIn(line));
+    public void A_synopsis_is_resolved_to_one_concrete_form(string line) => Assert.Equal("", ErrorsIn(line));
 
     [Fact]
-    public void Every_key_of_the_stack_that_a_document_sets_is_one_with_that_value()
+    public void Every_documented_stack_setting_has_a_valid_key_and_value()
     {
         var sets = Lines()
             .SelectMany(l => Setting().Matches(l.Text).Select(m => (l.Place, Key: m.Groups[1].Value, Value: m.Groups[2].Value)))
@@ -66,16 +66,16 @@ public sealed partial class DocumentedCommandTests
     }
 
     [Fact]
-    public void Every_link_leads_to_a_file_and_a_heading_that_there_are()
+    public void Every_link_points_to_an_existing_file_and_heading()
     {
         var links = Lines().Where(l => l.File.EndsWith(".md", StringComparison.Ordinal))
             .SelectMany(l => Link().Matches(l.Text).Select(m => (l.File, l.Place, To: m.Groups[1].Value))).ToList();
 
         Assert.True(links.Count > 40, "so few links were found that the search itself is broken");
-        Repository.None(links.Select(l => Broken(l.File, l.Place, l.To)).OfType<string>());
-        Assert.NotNull(Broken("docs/api.md", "here", "no-such.md"));
-        Assert.NotNull(Broken("docs/api.md", "here", "security.md#no-such-heading"));
-        Assert.Null(Broken("docs/api.md", "here", "../README.md"));
+        Repository.None(links.Select(l => CheckLink(l.File, l.Place, l.To)).OfType<string>());
+        Assert.NotNull(CheckLink("docs/api.md", "here", "no-such.md"));
+        Assert.NotNull(CheckLink("docs/api.md", "here", "security.md#no-such-heading"));
+        Assert.Null(CheckLink("docs/api.md", "here", "../README.md"));
     }
 
     [Fact]
@@ -87,8 +87,8 @@ public sealed partial class DocumentedCommandTests
             .Select(f => $"README.md does not name {f}: add a row with a link to it"));
     }
 
-    private static string WrongIn(params string[] lines) => string.Join(
-        '\n', DocumentedCommand.In("here", lines).Select(c => c.Wrong(CommandLineRun.Root, Machines)).OfType<string>());
+    private static string ErrorsIn(params string[] lines) => string.Join(
+        '\n', DocumentedCommand.In("here", lines).Select(c => c.Check(CommandLineRun.Root, Machines)).OfType<string>());
 
     private static IEnumerable<(string File, string Place, string Text)> Lines() =>
         DocumentedCommand.Files.SelectMany(f => Repository.Lines(f).Select((text, i) => (f, $"{f}:{i + 1}", text)));
@@ -115,7 +115,7 @@ public sealed partial class DocumentedCommandTests
         }
     }
 
-    private static string? Broken(string file, string place, string to)
+    private static string? CheckLink(string file, string place, string to)
     {
         if (to.Contains("://", StringComparison.Ordinal))
         {

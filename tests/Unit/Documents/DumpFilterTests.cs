@@ -11,7 +11,7 @@ public sealed class DumpFilterTests
     [LinuxTheory]
     [InlineData("C")]
     [InlineData("C.UTF-8")]
-    public async Task The_schema_mysql_is_left_out_and_no_other(string locale)
+    public async Task Only_the_mysql_schema_is_removed(string locale)
     {
         const string Data = """-- Current Database: `a`\nrow \xff;\n-- Current Database: `mysql`\n\nhash \xff\xfe\x80;\n""";
         const string More = """-- Current Database: `mysqlshop`\nrow;\n""";
@@ -38,7 +38,7 @@ public sealed class DumpFilterTests
     }
 
     [LinuxFact]
-    public async Task GTIDs_of_several_lines_and_definers_are_removed()
+    public async Task Multi_line_GTID_sets_and_definers_are_removed()
     {
         const string Dump =
             """SET @@GLOBAL.GTID_PURGED=/*!80000 +*/ a:1-5,\nb:1-7;\nCREATE DEFINER=`x`@`%%` VIEW v;\nINSERT DEFINER=`x`@`%%`;\n""";
@@ -60,7 +60,7 @@ public sealed class DumpFilterTests
         ") ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_unicode_520_ci;")]
     [InlineData("INSERT INTO `t` VALUES ('sql_mode=''NO_AUTO_CREATE_USER COLLATE utf8mb4_uca1400_ai_ci');", null)]
     [InlineData("('sql_mode=''NO_AUTO_CREATE_USER COLLATE utf8mb4_uca1400_ai_ci'),", null)]
-    public async Task What_only_other_servers_know_is_replaced(string line, string? expected)
+    public async Task Syntax_that_only_other_servers_support_is_replaced(string line, string? expected)
     {
         var filter = Path.Combine(Repository.Root, "docs", "dump.sed");
         Assert.Equal(

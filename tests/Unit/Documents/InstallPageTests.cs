@@ -110,7 +110,7 @@ public sealed partial class InstallPageTests
     /// Inline commands, each with the name of the test that runs it. Most run in the same tests, on machines installed by following the
     /// page.
     /// </summary>
-    private static readonly Dictionary<string, string> InSentences = new()
+    private static readonly Dictionary<string, string> Inline = new()
     {
         ["mysqlha dsn"] = nameof(ByHandTests),
         ["mysqlha drill"] = "OperatorVerbTests",
@@ -127,21 +127,21 @@ public sealed partial class InstallPageTests
     };
 
     [Fact]
-    public void Every_line_that_the_page_shows_is_typed_on_machines() => Assert.Equal(Lines.Select(l => l.Line), Shown());
+    public void Every_code_line_of_the_page_is_run_on_machines() => Assert.Equal(Lines.Select(l => l.Line), Shown());
 
     [Fact]
-    public void So_is_the_way_from_other_units_to_the_package() => Assert.Equal(
+    public void The_steps_for_moving_to_the_package_are_run_on_machines() => Assert.Equal(
         Moving,
         Repository.Lines("docs/operations.md").SkipWhile(l => l != "### Moving to the package").SkipWhile(l => l != "```").Skip(1)
             .TakeWhile(l => l != "```"));
 
     [Fact]
-    public void So_is_every_command_within_a_sentence()
+    public void Every_inline_command_is_run_by_a_test()
     {
         var blocks = false;
         var text = Repository.Lines(Page).Where(l => !(l.StartsWith("```", StringComparison.Ordinal) ? !(blocks = !blocks) : blocks));
         Assert.Equal(
-            InSentences.Keys.Order(StringComparer.Ordinal),
+            Inline.Keys.Order(StringComparer.Ordinal),
             text.SelectMany(l => Command().Matches(l)).Select(m => m.Groups[1].Value).Distinct().Order(StringComparer.Ordinal));
     }
 

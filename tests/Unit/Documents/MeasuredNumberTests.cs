@@ -37,14 +37,14 @@ public sealed partial class MeasuredNumberTests
     [InlineData("stops for 0.226 s ([benchmarks](docs/benchmarks.md))", "0.226")]
     [InlineData("stops for 7.76 s\nwhen it is killed: [benchmarks](docs/benchmarks.md#x)", null)]
     [InlineData("after 0.226 s, and 5 s by default", null)]
-    public void An_unknown_figure_in_the_readme_is_seen(string text, string? number) =>
+    public void An_unknown_figure_in_the_readme_is_detected(string text, string? number) =>
         Assert.Equal(number, Paragraphs(text.Split('\n')).SelectMany(p => Unknown(p, ["7.76"])).SingleOrDefault());
 
     [Theory]
     [InlineData("| killed | 21.9 s; 7.76 s | 5 s |", "7.76")]
     [InlineData("704 writes a second ([benchmarks](benchmarks.md#x))", "704")]
     [InlineData("after 7.8 s, at 704 USD and 10000 clients", null)]
-    public void A_copied_figure_is_seen(string line, string? number) =>
+    public void A_copied_figure_is_detected(string line, string? number) =>
         Assert.Equal(number, Copied(line, Figures(["| ours | 7.76 (7.08–7.81) | 704 |"])).SingleOrDefault());
 
     /// <summary>The tables' medians with a decimal point and at least three digits, which other numbers do not match by chance.</summary>

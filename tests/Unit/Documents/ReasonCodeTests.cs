@@ -11,27 +11,27 @@ public sealed partial class ReasonCodeTests
     private const string Heading = "Reason codes";
 
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
-    private static readonly string[] Rooms = ["agent/Failover/", "agent/Core/", "agent/Runtime/"];
+    private static readonly string[] Folders = ["agent/Failover/", "agent/Core/", "agent/Runtime/"];
 
     // Reasons for routine actions. Members do not report them (StatusReporter); they appear only in the node's log.
-    private static readonly string[] OrderOfTheDay =
+    private static readonly string[] RoutineCodes =
     [
         "access", "busy", "checked", "events", "follow", "following", "forget-source", "leading", "marker", "open", "promise", "promised",
         "promote", "start", "whole",
     ];
 
     [Fact]
-    public void Every_reason_that_is_given_is_told_with_what_to_do()
+    public void Every_reported_reason_is_documented_with_a_remedy()
     {
         var document = Reference.Of("docs/reference.md");
         var rows = document.Rows(Heading, deep: true);
-        var told = rows.SelectMany(r => Quoted().Matches(Reference.Cells(r)[0])).Select(m => m.Groups[1].Value).ToHashSet();
-        var given = Given().Except(OrderOfTheDay).Order(StringComparer.Ordinal).ToList();
+        var listed = rows.SelectMany(r => Quoted().Matches(Reference.Cells(r)[0])).Select(m => m.Groups[1].Value).ToHashSet();
+        var used = UsedCodes().Except(RoutineCodes).Order(StringComparer.Ordinal).ToList();
         Repository.None(
         [
-            .. given.Where(c => !told.Contains(c))
+            .. used.Where(c => !listed.Contains(c))
                 .Select(c => $"docs/reference.md, '{Heading}': add this row: {Reference.Row($"`{c}`", "WHAT IT MEANS", "WHAT TO DO")}"),
-            .. told.Where(c => !given.Contains(c)).Select(c => $"docs/reference.md, '{Heading}': remove `{c}`, which is not used"),
+            .. listed.Where(c => !used.Contains(c)).Select(c => $"docs/reference.md, '{Heading}': remove `{c}`, which is not used"),
             .. rows.Where(r => Reference.Cells(r) is not { Length: 3 } cells || cells.Any(c => c.Length == 0))
                 .Select(r => $"not three cells: {r}"),
         ]);
@@ -58,9 +58,9 @@ public sealed partial class ReasonCodeTests
             ["a-b", "c", "d", "e", "f"],
             Codes("new Reason(\"a-b\", x); Hold(\n  \"c\", x); Failed(\"d\", x); new(p.Q ? \"e\" : \"f\", x); Kill(name, x)")
                 .Order());
-        var given = Given().ToHashSet();
+        var used = UsedCodes().ToHashSet();
         Assert.Superset(
-            new HashSet<string> { "waiting-for-quorum", "not-attached", "not-the-leader", "lease-lapsed", "clone-failed" }, given);
+            new HashSet<string> { "waiting-for-quorum", "not-attached", "not-the-leader", "lease-lapsed", "clone-failed" }, used);
     }
 
     private static Dictionary<string, string> SectionsOf(string[] lines)
@@ -77,9 +77,9 @@ public sealed partial class ReasonCodeTests
     }
 
     /// <summary>The codes used by the pure components, by failed mysqld steps, and in answers to load balancers and operators.</summary>
-    private static IEnumerable<string> Given() =>
+    private static IEnumerable<string> UsedCodes() =>
         from file in Repository.Sources
-        where Rooms.Any(r => file.StartsWith(r, StringComparison.Ordinal))
+        where Folders.Any(r => file.StartsWith(r, StringComparison.Ordinal))
             || file is "agent/Api/HealthChecks.cs" or "agent/Api/OperatorGateway.cs"
         from code in Codes(string.Join('\n', Repository.Lines(file)))
         select code;

@@ -57,19 +57,19 @@ internal sealed class Reference(string file, IReadOnlyList<string> all)
         $"| {string.Join(" | ", cells.Select(c => c.Replace("|", @"\|", StringComparison.Ordinal)))} |";
 
     /// <summary>Returns the edits needed for the table to have exactly these rows.</summary>
-    public IEnumerable<string> Against(string heading, IEnumerable<string> expected) => Against(heading, expected, row => row);
+    public IEnumerable<string> Diff(string heading, IEnumerable<string> expected) => Diff(heading, expected, row => row);
 
     /// <summary>Compares only the part of each row that <paramref name="part"/> selects; the rest is free text.</summary>
-    public IEnumerable<string> Against(string heading, IEnumerable<string> expected, Func<string, string> part)
+    public IEnumerable<string> Diff(string heading, IEnumerable<string> expected, Func<string, string> part)
     {
-        var (there, wanted) = (Rows(heading), expected.ToList());
-        var (parts, wantedParts) = (there.Select(part).ToList(), wanted.Select(part).ToHashSet());
+        var (actual, wanted) = (Rows(heading), expected.ToList());
+        var (parts, wantedParts) = (actual.Select(part).ToList(), wanted.Select(part).ToHashSet());
         foreach (var row in wanted.Where(w => !parts.Contains(part(w))))
         {
             yield return $"{file}, '{heading}': add this row: {row}";
         }
 
-        foreach (var row in there.Where(t => !wantedParts.Contains(part(t))))
+        foreach (var row in actual.Where(t => !wantedParts.Contains(part(t))))
         {
             yield return $"{file}, '{heading}': remove this row: {row}";
         }

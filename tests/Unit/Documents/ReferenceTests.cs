@@ -21,15 +21,15 @@ public sealed partial class ReferenceTests
     [Fact]
     public void Commands_and_options() => Repository.None(
     [
-        .. Document.Against("mysqlha", CommandTables.Commands(CommandLineRun.Root, sandbox: false)),
-        .. Document.Against("Options of mysqlha", CommandTables.Options(CommandLineRun.Root, sandbox: false)),
-        .. Document.Against("Connection options", CommandTables.CommonOptions(CommandLineRun.Root)),
-        .. Document.Against("./sandbox", CommandTables.Commands(CommandLineRun.Root, sandbox: true)),
-        .. Document.Against("Options of ./sandbox", CommandTables.Options(CommandLineRun.Root, sandbox: true)),
+        .. Document.Diff("mysqlha", CommandTables.Commands(CommandLineRun.Root, sandbox: false)),
+        .. Document.Diff("Options of mysqlha", CommandTables.Options(CommandLineRun.Root, sandbox: false)),
+        .. Document.Diff("Connection options", CommandTables.CommonOptions(CommandLineRun.Root)),
+        .. Document.Diff("./sandbox", CommandTables.Commands(CommandLineRun.Root, sandbox: true)),
+        .. Document.Diff("Options of ./sandbox", CommandTables.Options(CommandLineRun.Root, sandbox: true)),
     ]);
 
     [Fact]
-    public void Exit_codes() => Repository.None(Document.Against(
+    public void Exit_codes() => Repository.None(Document.Diff(
         "Exit codes",
         typeof(ExitCodes).GetFields(BindingFlags.Public | BindingFlags.Static).Where(f => f.FieldType == typeof(int))
             .Select(f => Reference.Row($"{f.GetRawConstantValue()}", f.Name)),
@@ -40,8 +40,8 @@ public sealed partial class ReferenceTests
     {
         Assert.Contains(ConfigurationTable.Keys, k => k.Key == "webhooks[].url");
         Assert.Contains(ConfigurationTable.Keys, k => k.Key == "ports.ring" && k.Allowed.Contains("65535", StringComparison.Ordinal));
-        Repository.None(Document.Against("Keys", ConfigurationTable.Rows, ConfigurationTable.Fixed));
-        Repository.None(Document.Rows("Keys").Select(ConfigurationTable.WrongDefault).OfType<string>());
+        Repository.None(Document.Diff("Keys", ConfigurationTable.Rows, ConfigurationTable.Fixed));
+        Repository.None(Document.Rows("Keys").Select(ConfigurationTable.CheckDefault).OfType<string>());
     }
 
     /// <summary>Compares the ports with the documented defaults of their keys, which the test above verifies.</summary>
@@ -50,19 +50,19 @@ public sealed partial class ReferenceTests
     {
         var defaults = Document.Rows("Keys").Select(Reference.Cells).ToDictionary(c => c[0], c => c[1].Trim('`'));
         string[] keys = ["`ports.ring`", "`ports.http`", "`ports.mysql`", "`proxy.read-write`", "`proxy.read-only`"];
-        Repository.None(Document.Against(
+        Repository.None(Document.Diff(
             "Ports",
             keys.Select(k => Reference.Row(defaults[k], k, "tcp", "WHO CONNECTS")),
             row => string.Join(' ', Reference.Cells(row).Take(2))));
     }
 
     [Fact]
-    public void What_the_stack_opens()
+    public void Ports_that_the_stack_opens()
     {
         var settings = SettingsReader.Read("dev", "eu-central-1", new Dictionary<string, string>());
-        var told = Reference.Of("docs/security.md").Rows("What the stack opens").SelectMany(r => Number().Matches(Reference.Cells(r)[0]))
+        var rows = Reference.Of("docs/security.md").Rows("What the stack opens").SelectMany(r => Number().Matches(Reference.Cells(r)[0]))
             .Select(m => int.Parse(m.Value, CultureInfo.InvariantCulture)).Order();
-        Assert.Equal(Openings.Of(settings).Select(o => o.Port).Distinct().Order(), told);
+        Assert.Equal(Openings.Of(settings).Select(o => o.Port).Distinct().Order(), rows);
     }
 
     [Theory]
@@ -72,10 +72,10 @@ public sealed partial class ReferenceTests
     [InlineData("| `voters` | `4` | | |", "3, 5 or 7")]
     [InlineData("| `name` | required | | |", "is not required")]
     [InlineData("| `data` | | | |", "has no default")]
-    public void A_wrong_default_is_seen(string row, string why) => Assert.Contains(why, ConfigurationTable.WrongDefault(row));
+    public void A_wrong_default_is_found(string row, string why) => Assert.Contains(why, ConfigurationTable.CheckDefault(row));
 
     [Fact]
-    public void Settings_of_mysqld_that_are_the_agents_own()
+    public void Mysqld_settings_owned_by_the_agent()
     {
         var named = Code().Matches(string.Join('\n', Document.Rows("Settings of mysqld"))).Select(m => m.Groups[1].Value).ToList();
         Assert.True(named.Count > 10);
@@ -91,7 +91,7 @@ public sealed partial class ReferenceTests
         var agreed = Agreed().Matches(sources).SelectMany(m => Literal().Matches(m.Groups[1].Value)).Select(m => m.Groups[1].Value)
             .ToHashSet();
         Assert.Contains("epoch-opened", agreed);
-        Repository.None(Document.Against(
+        Repository.None(Document.Diff(
             "Events",
             EventCodes.All.Order(StringComparer.Ordinal)
                 .Select(c => Reference.Row($"`{c}`", agreed.Contains(c) ? "cluster" : "node", "WHAT HAPPENED")),
@@ -103,19 +103,19 @@ public sealed partial class ReferenceTests
     {
         var text = Metrics.Of(Everything, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
         var types = Types().Matches(text).ToDictionary(m => m.Groups[1].Value, m => m.Groups[2].Value);
-        var told = Help().Matches(text).Select(m => (Name: m.Groups[1].Value, Text: m.Groups[2].Value)).ToList();
+        var rows = Help().Matches(text).Select(m => (Name: m.Groups[1].Value, Text: m.Groups[2].Value)).ToList();
         var inSources = Repository.Sources.Where(f => f.StartsWith("agent/Api/", StringComparison.Ordinal)).SelectMany(Repository.Lines)
             .SelectMany(l => MetricName().Matches(l)).Select(m => m.Groups[1].Value).ToHashSet();
-        Assert.Empty(inSources.Where(n => !n.EndsWith('_')).Except(told.Select(t => t.Name)));
-        Repository.None(Document.Against("Metrics", told.Select(t => Reference.Row($"`{t.Name}`", types[t.Name], t.Text))));
+        Assert.Empty(inSources.Where(n => !n.EndsWith('_')).Except(rows.Select(t => t.Name)));
+        Repository.None(Document.Diff("Metrics", rows.Select(t => Reference.Row($"`{t.Name}`", types[t.Name], t.Text))));
     }
 
     [Fact]
-    public void What_is_under_v1() => Repository.None(Document.Against(
+    public void Operations_under_v1() => Repository.None(Document.Diff(
         "Under /v1", V1.All.Select(o => Reference.Row($"`{o.Method} {o.Path}`", o.Summary))));
 
     [Fact]
-    public void Paths_of_a_node() => Repository.None(Document.Against(
+    public void Paths_of_a_node() => Repository.None(Document.Diff(
         "Other paths",
         Repository.Lines("agent/Api/IndexEndpoint.cs").SelectMany(l => Entry().Matches(l)).Select(m => m.Groups[1].Value)
             .Where(p => !p.StartsWith("/v1", StringComparison.Ordinal)).Select(p => Reference.Row($"`{p}`", "WHAT IT ANSWERS")),
@@ -123,19 +123,19 @@ public sealed partial class ReferenceTests
 
     /// <summary>Covers the agent, its package, ./sandbox and the tools. Variables passed to hooks are in docs/hooks.md.</summary>
     [Fact]
-    public void Variables_of_the_environment()
+    public void Environment_variables()
     {
         string[] places = ["agent/", "infra/Packaging/Debian/", "sandbox", "tools/"];
         var used = Repository.Tracked.Where(f => places.Any(p => f.StartsWith(p, StringComparison.Ordinal)))
             .Where(f => !f.StartsWith("agent/Hooks/", StringComparison.Ordinal))
             .SelectMany(Repository.Lines).SelectMany(l => Variable().Matches(l)).Select(m => m.Value).ToHashSet();
         Assert.Contains("MYSQLHA_ADDRESS", used);
-        Repository.None(Document.Against(
+        Repository.None(Document.Diff(
             "Environment", used.Order(StringComparer.Ordinal).Select(v => Reference.Row($"`{v}`", "WHAT IT IS FOR")), First));
     }
 
     [Fact]
-    public void Files_below_data_are_files_that_the_agent_names()
+    public void Documented_data_files_appear_in_the_agents_source()
     {
         var sources = Repository.Sources.Where(f => f.StartsWith("agent/", StringComparison.Ordinal)).SelectMany(Repository.Lines);
         var source = string.Join('\n', sources);
@@ -147,7 +147,7 @@ public sealed partial class ReferenceTests
     }
 
     [Fact]
-    public void A_row_too_few_too_many_or_twice_is_told_with_what_to_do()
+    public void A_missing_extra_or_duplicate_row_is_reported_with_the_fix()
     {
         var table = new Reference(
             "x.md",
@@ -160,8 +160,8 @@ public sealed partial class ReferenceTests
                 "x.md, 'Keys': remove this row: | `b` | three |",
                 "x.md, 'Keys': duplicate row: `b`",
             ],
-            table.Against("Keys", expected, First));
-        Assert.Contains("x.md, 'Keys': remove this row: | `a` | one |", table.Against("Keys", [Reference.Row("`a`", "ONE")]));
+            table.Diff("Keys", expected, First));
+        Assert.Contains("x.md, 'Keys': remove this row: | `a` | one |", table.Diff("Keys", [Reference.Row("`a`", "ONE")]));
     }
 
     /// <summary>A view with enough data for every metric family to have a sample.</summary>

@@ -79,7 +79,7 @@ public sealed class RunbookCommandTests
     ];
 
     [Fact]
-    public void Every_command_that_the_runbooks_show_is_typed_by_a_test()
+    public void Every_command_in_the_runbooks_is_run_by_a_test()
     {
         var reasons = Repository.Lines(Tables).SkipWhile(l => l != "## Reason codes").Skip(1)
             .TakeWhile(l => !l.StartsWith("## ", StringComparison.Ordinal)).ToList();
@@ -97,7 +97,7 @@ public sealed class RunbookCommandTests
 
     /// <summary>Without this option mysqld requires a folder that cloud machines lack. The tests' mysqld wrapper hides that.</summary>
     [Fact]
-    public void Each_mysqld_that_a_runbook_starts_needs_no_folder_for_files()
+    public void Each_mysqld_that_a_runbook_starts_sets_secure_file_priv_to_NULL()
     {
         var starts = string.Join('\n', Repository.Lines(Runbooks)).Replace("\\\n", "", StringComparison.Ordinal).Split('\n')
             .Where(line => line.TrimStart().StartsWith("mysqld --", StringComparison.Ordinal)).ToList();

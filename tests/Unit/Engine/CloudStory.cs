@@ -39,7 +39,7 @@ internal sealed class CloudStory : IProvider
     public string? Fails { get; set; }
 
     /// <summary>The output of the last run.</summary>
-    public string Told { get; private set; } = "";
+    public string Log { get; private set; } = "";
 
     public IReadOnlyList<ResourceState> Resources => _state.Resources;
 
@@ -58,17 +58,17 @@ internal sealed class CloudStory : IProvider
         var census = new Mock<ICensus>();
         _ = census.Setup(c => c.LeaderAsync(It.IsAny<IReadOnlyList<CensusNode>>(), It.IsAny<TimeSpan>()))
             .ReturnsAsync((IReadOnlyList<CensusNode> nodes, TimeSpan _) => nodes[0]);
-        var told = new StringWriter();
+        var output = new StringWriter();
         var configuration = settings.Append(("agentArchive", archive)).Append(("aws:region", Good.Region));
         try
         {
             return await new MySqlHa.Machines.Engine.StackRun(
-                options => new ClusterStack(census.Object, options), _state, _ => new All(this), told)
+                options => new ClusterStack(census.Object, options), _state, _ => new All(this), output)
                 .UpAsync(configuration.ToDictionary(s => s.Item1, s => s.Item2), preview: false, refresh: true, default);
         }
         finally
         {
-            Told = told.ToString();
+            Log = output.ToString();
             File.Delete(archive);
         }
     }

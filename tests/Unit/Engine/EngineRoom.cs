@@ -6,42 +6,42 @@ using Local = Pulumi.Command.Local;
 namespace MySqlHa.Tests.Unit.Engine;
 
 /// <summary>A folder with a state file and a trace file, to which each command of a test program appends a line.</summary>
-public sealed class EngineRoom : IDisposable
+public sealed class EngineFixture : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mha-engine-");
 
     public string StatePath => Path.Combine(_folder.FullName, "state.json");
 
     /// <summary>The output of the last run.</summary>
-    public string Told { get; private set; } = "";
+    public string Log { get; private set; } = "";
 
-    private string DiaryPath => Path.Combine(_folder.FullName, "diary");
+    private string TracePath => Path.Combine(_folder.FullName, "diary");
 
     /// <summary>Returns the lines written since the last call.</summary>
-    public IReadOnlyList<string> Diary()
+    public IReadOnlyList<string> TakeTrace()
     {
-        if (!File.Exists(DiaryPath))
+        if (!File.Exists(TracePath))
         {
             return [];
         }
 
-        var lines = File.ReadAllLines(DiaryPath);
-        File.Delete(DiaryPath);
+        var lines = File.ReadAllLines(TracePath);
+        File.Delete(TracePath);
         return lines;
     }
 
     /// <summary>A shell command that appends a line to the trace.</summary>
-    public string Write(string line) => $"echo '{line}' >>'{DiaryPath}'";
+    public string Write(string line) => $"echo '{line}' >>'{TracePath}'";
 
     /// <summary>A shell command that sets a signal for another command to wait for.</summary>
-    public string Tell(string word) => $"touch '{Path.Combine(_folder.FullName, word)}'";
+    public string Signal(string word) => $"touch '{Path.Combine(_folder.FullName, word)}'";
 
     /// <summary>A shell command that waits up to 30 s for another command's signal.</summary>
     public string WaitFor(string word) =>
         $"for i in $(seq 600); do [ ! -e '{Path.Combine(_folder.FullName, word)}' ] || break; sleep 0.05; done";
 
     /// <summary>A command resource that traces its creation, update and deletion.</summary>
-    public Local.Command Noted(string name, string trigger = "", CustomResourceOptions? options = null, string? create = null) => new(
+    public Local.Command Traced(string name, string trigger = "", CustomResourceOptions? options = null, string? create = null) => new(
         name,
         new Local.CommandArgs
         {
@@ -54,33 +54,33 @@ public sealed class EngineRoom : IDisposable
 
     internal async Task<bool> UpAsync(Action<ProgramStack> program, bool preview = false, bool refresh = true)
     {
-        var told = new StringWriter();
+        var output = new StringWriter();
         try
         {
-            return await Run(options => new ProgramStack(options, program), told)
+            return await Run(options => new ProgramStack(options, program), output)
                 .UpAsync(new Dictionary<string, string>(), preview, refresh, default);
         }
         finally
         {
-            Told = told.ToString();
+            Log = output.ToString();
         }
     }
 
     internal async Task<bool> DestroyAsync()
     {
-        var told = new StringWriter();
+        var output = new StringWriter();
         try
         {
-            return await Run(_ => throw new InvalidOperationException("a destroy runs no program"), told).DestroyAsync(default);
+            return await Run(_ => throw new InvalidOperationException("a destroy runs no program"), output).DestroyAsync(default);
         }
         finally
         {
-            Told = told.ToString();
+            Log = output.ToString();
         }
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    private StackRun Run(Func<StackOptions, Stack> program, StringWriter told) =>
-        new(program, new StateFile(StatePath), Providers.Commands, told);
+    private StackRun Run(Func<StackOptions, Stack> program, StringWriter output) =>
+        new(program, new StateFile(StatePath), Providers.Commands, output);
 }

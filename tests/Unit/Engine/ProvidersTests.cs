@@ -17,13 +17,13 @@ public sealed class ProvidersTests
         var run = await StackRun.OfAsync(
             new Dictionary<string, string> { ["loadBalancer"] = "internal", ["clientsFrom"] = """["10.9.0.0/16"]""" });
         var (place, log) = (new MachinePlace(Path.GetTempPath()), new EngineLog(TextWriter.Null));
-        var able = Providers.All(place, new MachineRoot(""), network: "10.20.0.0/16", new Dictionary<string, MachineFault>(), log);
+        var all = Providers.All(place, new MachineRoot(""), network: "10.20.0.0/16", new Dictionary<string, MachineFault>(), log);
         var made = run.Resources.Select(r => r.Type).Where(type => !type.StartsWith("mysqlha:", StringComparison.Ordinal));
-        Assert.Empty(made.Distinct().Except(able.Keys));
+        Assert.Empty(made.Distinct().Except(all.Keys));
     }
 
     [Fact]
-    public async Task A_bucket_is_refused_as_its_agents_would_look_for_the_real_one()
+    public async Task A_bucket_is_refused_because_the_agents_would_contact_the_real_S3()
     {
         var state = new StateFile(path: null);
         var refused = await Assert.ThrowsAsync<MachinesException>(() => new AbsentProvider().CreateAsync("b", [], state, default));
@@ -31,7 +31,7 @@ public sealed class ProvidersTests
     }
 
     [Fact]
-    public async Task A_load_balancer_that_is_only_written_down_has_a_name_at_which_nobody_answers()
+    public async Task A_recorded_load_balancer_has_an_unresolvable_name()
     {
         var state = new StateFile(Path.Combine(Path.GetTempPath(), $"mha-{Guid.NewGuid():N}.json"));
         var provider = new RecordedProvider("aws:lb/loadBalancer:LoadBalancer");

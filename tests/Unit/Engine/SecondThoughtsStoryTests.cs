@@ -5,14 +5,14 @@ namespace MySqlHa.Tests.Unit.Engine;
 
 /// <summary>Sequences of changes, failures and reverts on one cluster.</summary>
 [Collection(PulumiCollection.Name)]
-public sealed class SecondThoughtsStoryTests
+public sealed class RevertedChangeTests
 {
     private static readonly (string, string) Setting = ("mysqlSettings", """{"max_conections": 500}""");
 
     private readonly CloudStory _cloud = new();
 
     [Fact]
-    public async Task A_setting_that_a_node_does_not_start_with_is_taken_back_on_that_node()
+    public async Task A_setting_that_prevents_a_node_from_starting_is_reverted_on_that_node()
     {
         await UpAsync();
         _cloud.Fails = "node1-first-round";
@@ -30,7 +30,7 @@ public sealed class SecondThoughtsStoryTests
     }
 
     [Fact]
-    public async Task Two_nodes_more_that_did_not_get_their_votes_leave_before_they_are_deleted()
+    public async Task Two_added_nodes_that_did_not_become_voters_leave_before_they_are_deleted()
     {
         await UpAsync();
         _cloud.Fails = "node1-members";
@@ -44,7 +44,7 @@ public sealed class SecondThoughtsStoryTests
     }
 
     [Fact]
-    public async Task A_type_that_a_machine_does_not_come_back_with_is_taken_back_before_the_next_one_is_touched()
+    public async Task A_failed_instance_type_is_reverted_before_the_next_machine_is_changed()
     {
         await UpAsync();
         _cloud.Fails = "node1-reach";
@@ -58,7 +58,7 @@ public sealed class SecondThoughtsStoryTests
     }
 
     [Fact]
-    public async Task A_machine_that_somebody_stopped_is_started()
+    public async Task An_externally_stopped_machine_is_started()
     {
         await UpAsync();
         _cloud.Stop("node2-machine");
@@ -68,7 +68,7 @@ public sealed class SecondThoughtsStoryTests
     }
 
     [Fact]
-    public async Task A_volume_that_is_another_one_stops_its_machine_which_is_started_and_waited_for()
+    public async Task Replacing_a_volume_stops_and_starts_its_machine_and_waits_for_it()
     {
         await UpAsync();
         _cloud.Forget("node1-data");
@@ -83,7 +83,7 @@ public sealed class SecondThoughtsStoryTests
     }
 
     [Fact]
-    public async Task No_order_and_no_number_of_zones_deletes_data()
+    public async Task Reordering_adding_or_removing_zones_never_deletes_data()
     {
         await UpAsync(("nodes", "5"));
         string[] zones = ["eu-central-1a", "eu-central-1b", "eu-central-1c", "eu-central-1d"];
@@ -94,14 +94,14 @@ public sealed class SecondThoughtsStoryTests
         }
 
         Assert.False(await _cloud.UpAsync(("nodes", "5"), ("zones", """["eu-central-1a","eu-central-1b","eu-central-1d"]""")));
-        Assert.Contains("a volume cannot leave its zone", _cloud.Told, StringComparison.Ordinal);
+        Assert.Contains("a volume cannot leave its zone", _cloud.Log, StringComparison.Ordinal);
         Assert.DoesNotContain(_cloud.Resources, resource => resource.Replaced);
     }
 
     private async Task UpAsync(params (string, string)[] settings)
     {
         var isFirst = _cloud.Resources.Count == 0;
-        Assert.True(await _cloud.UpAsync(settings), _cloud.Told);
+        Assert.True(await _cloud.UpAsync(settings), _cloud.Log);
         if (isFirst)
         {
             _ = _cloud.Done();

@@ -10,165 +10,165 @@ namespace MySqlHa.Tests.Unit.Engine;
 [Collection(PulumiCollection.Name)]
 public sealed class StackEngineTests : IDisposable
 {
-    private readonly EngineRoom _room = new();
+    private readonly EngineFixture _env = new();
 
-    public void Dispose() => _room.Dispose();
+    public void Dispose() => _env.Dispose();
 
     [Fact]
-    public async Task What_is_unchanged_is_left_alone()
+    public async Task An_unchanged_resource_is_left_alone()
     {
-        void Program(ProgramStack stack) => _room.Noted("a");
-        Assert.True(await _room.UpAsync(Program));
-        Assert.Equal(["+a"], _room.Diary());
-        Assert.Contains("1 created", _room.Told, StringComparison.Ordinal);
+        void Program(ProgramStack stack) => _env.Traced("a");
+        Assert.True(await _env.UpAsync(Program));
+        Assert.Equal(["+a"], _env.TakeTrace());
+        Assert.Contains("1 created", _env.Log, StringComparison.Ordinal);
 
-        Assert.True(await _room.UpAsync(Program));
-        Assert.Empty(_room.Diary());
-        Assert.Contains("Resources: 1 unchanged", _room.Told, StringComparison.Ordinal);
+        Assert.True(await _env.UpAsync(Program));
+        Assert.Empty(_env.TakeTrace());
+        Assert.Contains("Resources: 1 unchanged", _env.Log, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Another_trigger_replaces_the_new_one_first()
+    public async Task A_changed_trigger_creates_the_replacement_before_deleting_the_old_resource()
     {
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1")));
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "2")));
-        Assert.Equal(["+a1", "+a2", "-a1"], _room.Diary());
-        Assert.Contains("1 replaced, 1 deleted", _room.Told, StringComparison.Ordinal);
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "1")));
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "2")));
+        Assert.Equal(["+a1", "+a2", "-a1"], _env.TakeTrace());
+        Assert.Contains("1 replaced, 1 deleted", _env.Log, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Where_the_program_says_so_the_old_one_goes_first()
+    public async Task Delete_before_replace_deletes_the_old_resource_first()
     {
         var options = new CustomResourceOptions { DeleteBeforeReplace = true };
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1", options)));
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "2", options)));
-        Assert.Equal(["+a1", "-a1", "+a2"], _room.Diary());
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "1", options)));
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "2", options)));
+        Assert.Equal(["+a1", "-a1", "+a2"], _env.TakeTrace());
     }
 
     [Fact]
-    public async Task Another_text_is_an_update()
+    public async Task A_changed_command_text_is_an_update()
     {
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", create: _room.Write("first"))));
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", create: _room.Write("second"))));
-        Assert.Equal(["first", "~a"], _room.Diary());
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", create: _env.Write("first"))));
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", create: _env.Write("second"))));
+        Assert.Equal(["first", "~a"], _env.TakeTrace());
 
-        void Plain(string text) => _ = new Local.Command("b", new Local.CommandArgs { Create = _room.Write(text) });
-        Assert.True(await _room.UpAsync(_ => Plain("third")));
-        Assert.True(await _room.UpAsync(_ => Plain("fourth")));
-        Assert.Equal(["third", "-a", "fourth"], _room.Diary()); // without an update command, create runs again
+        void Plain(string text) => _ = new Local.Command("b", new Local.CommandArgs { Create = _env.Write(text) });
+        Assert.True(await _env.UpAsync(_ => Plain("third")));
+        Assert.True(await _env.UpAsync(_ => Plain("fourth")));
+        Assert.Equal(["third", "-a", "fourth"], _env.TakeTrace()); // without an update command, create runs again
     }
 
     [Fact]
-    public async Task What_the_program_no_longer_has_goes_after_the_run_last_made_first()
+    public async Task Removed_resources_are_deleted_last_in_reverse_order_of_creation()
     {
-        Assert.True(await _room.UpAsync(stack =>
+        Assert.True(await _env.UpAsync(stack =>
         {
-            var a = _room.Noted("a");
-            var b = _room.Noted("b", options: new CustomResourceOptions { DependsOn = { a } });
-            _ = _room.Noted("c", options: new CustomResourceOptions { DependsOn = { b } });
+            var a = _env.Traced("a");
+            var b = _env.Traced("b", options: new CustomResourceOptions { DependsOn = { a } });
+            _ = _env.Traced("c", options: new CustomResourceOptions { DependsOn = { b } });
         }));
-        Assert.Equal(["+a", "+b", "+c"], _room.Diary());
+        Assert.Equal(["+a", "+b", "+c"], _env.TakeTrace());
 
-        Assert.True(await _room.UpAsync(_ => _room.Noted("d")));
-        Assert.Equal(["+d", "-c", "-b", "-a"], _room.Diary());
+        Assert.True(await _env.UpAsync(_ => _env.Traced("d")));
+        Assert.Equal(["+d", "-c", "-b", "-a"], _env.TakeTrace());
 
-        Assert.True(await _room.DestroyAsync());
-        Assert.Equal(["-d"], _room.Diary());
-        Assert.Empty(new StateFile(_room.StatePath).Resources);
+        Assert.True(await _env.DestroyAsync());
+        Assert.Equal(["-d"], _env.TakeTrace());
+        Assert.Empty(new StateFile(_env.StatePath).Resources);
     }
 
     [Fact]
-    public async Task A_failure_begins_nothing_new_and_the_next_run_goes_on_there()
+    public async Task After_a_failure_nothing_new_starts_and_the_next_run_resumes()
     {
         void Program(string b)
         {
-            var a = _room.Noted("a");
-            var failing = _room.Noted("b", options: new CustomResourceOptions { DependsOn = { a } }, create: b);
-            _ = _room.Noted("c", options: new CustomResourceOptions { DependsOn = { failing } });
+            var a = _env.Traced("a");
+            var failing = _env.Traced("b", options: new CustomResourceOptions { DependsOn = { a } }, create: b);
+            _ = _env.Traced("c", options: new CustomResourceOptions { DependsOn = { failing } });
         }
 
-        Assert.False(await _room.UpAsync(_ => Program("echo no such luck >&2; exit 3")));
-        Assert.Equal(["+a"], _room.Diary());
-        Assert.Contains("error: command:local:Command b: Process exited with status 3", _room.Told, StringComparison.Ordinal);
-        Assert.Contains("no such luck", _room.Told, StringComparison.Ordinal);
+        Assert.False(await _env.UpAsync(_ => Program("echo no such luck >&2; exit 3")));
+        Assert.Equal(["+a"], _env.TakeTrace());
+        Assert.Contains("error: command:local:Command b: Process exited with status 3", _env.Log, StringComparison.Ordinal);
+        Assert.Contains("no such luck", _env.Log, StringComparison.Ordinal);
 
-        Assert.True(await _room.UpAsync(_ => Program(_room.Write("+b"))));
-        Assert.Equal(["+b", "+c"], _room.Diary());
-        Assert.Contains("2 created, 1 unchanged", _room.Told, StringComparison.Ordinal);
+        Assert.True(await _env.UpAsync(_ => Program(_env.Write("+b"))));
+        Assert.Equal(["+b", "+c"], _env.TakeTrace());
+        Assert.Contains("2 created, 1 unchanged", _env.Log, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task What_is_under_way_at_a_failure_ends_before_the_run_does_and_is_kept()
+    public async Task Operations_in_progress_at_a_failure_finish_and_are_recorded()
     {
-        var slow = _room.WaitFor("failing") + "; sleep 0.5; " + _room.Write("+slow");
-        Assert.False(await _room.UpAsync(stack =>
+        var slow = _env.WaitFor("failing") + "; sleep 0.5; " + _env.Write("+slow");
+        Assert.False(await _env.UpAsync(stack =>
         {
-            _ = _room.Noted("slow", create: _room.Tell("slow") + "; " + slow);
-            _ = _room.Noted("failing", create: _room.WaitFor("slow") + "; " + _room.Tell("failing") + "; exit 3");
+            _ = _env.Traced("slow", create: _env.Signal("slow") + "; " + slow);
+            _ = _env.Traced("failing", create: _env.WaitFor("slow") + "; " + _env.Signal("failing") + "; exit 3");
         }));
-        Assert.Equal(["+slow"], _room.Diary());
-        Assert.Equal("slow", Assert.Single(new StateFile(_room.StatePath).Resources).Name);
-        Assert.Single(_room.Told.Split('\n'), line => line.StartsWith("error: ", StringComparison.Ordinal));
+        Assert.Equal(["+slow"], _env.TakeTrace());
+        Assert.Equal("slow", Assert.Single(new StateFile(_env.StatePath).Resources).Name);
+        Assert.Single(_env.Log.Split('\n'), line => line.StartsWith("error: ", StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task What_is_protected_is_neither_deleted_nor_replaced_nor_destroyed()
+    public async Task A_protected_resource_is_not_deleted_replaced_or_destroyed()
     {
         var options = new CustomResourceOptions { Protect = true };
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1", options)));
-        Assert.False(await _room.UpAsync(_ => _room.Noted("a", "2", options)));
-        Assert.Contains("protected", _room.Told, StringComparison.Ordinal);
-        Assert.False(await _room.UpAsync(_ => { }));
-        Assert.Contains("protected", _room.Told, StringComparison.Ordinal);
-        Assert.False(await _room.DestroyAsync());
-        Assert.Contains("command:local:Command a: protected", _room.Told, StringComparison.Ordinal);
-        Assert.Equal(["+a1"], _room.Diary());
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "1", options)));
+        Assert.False(await _env.UpAsync(_ => _env.Traced("a", "2", options)));
+        Assert.Contains("protected", _env.Log, StringComparison.Ordinal);
+        Assert.False(await _env.UpAsync(_ => { }));
+        Assert.Contains("protected", _env.Log, StringComparison.Ordinal);
+        Assert.False(await _env.DestroyAsync());
+        Assert.Contains("command:local:Command a: protected", _env.Log, StringComparison.Ordinal);
+        Assert.Equal(["+a1"], _env.TakeTrace());
 
         // After an up removes the protection, the resource can be destroyed.
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1")));
-        Assert.True(await _room.DestroyAsync());
-        Assert.Equal(["-a1"], _room.Diary());
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "1")));
+        Assert.True(await _env.DestroyAsync());
+        Assert.Equal(["-a1"], _env.TakeTrace());
     }
 
     [Fact]
-    public async Task An_ignored_change_changes_nothing_but_goes_along_with_a_replacement()
+    public async Task An_ignored_change_takes_effect_only_with_a_replacement()
     {
         static CustomResourceOptions Options() => new() { IgnoreChanges = { "create" } };
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1", Options(), _room.Write("first"))));
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1", Options(), _room.Write("second"))));
-        Assert.Equal(["first"], _room.Diary());
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "2", Options(), _room.Write("third"))));
-        Assert.Equal(["third", "-a1"], _room.Diary());
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "1", Options(), _env.Write("first"))));
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "1", Options(), _env.Write("second"))));
+        Assert.Equal(["first"], _env.TakeTrace());
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "2", Options(), _env.Write("third"))));
+        Assert.Equal(["third", "-a1"], _env.TakeTrace());
     }
 
     [Fact]
-    public async Task What_is_retained_is_only_forgotten()
+    public async Task A_retained_resource_is_only_removed_from_the_state()
     {
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", options: new CustomResourceOptions { RetainOnDelete = true })));
-        Assert.True(await _room.DestroyAsync());
-        Assert.Equal(["+a"], _room.Diary());
-        Assert.Contains("1 retained", _room.Told, StringComparison.Ordinal);
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", options: new CustomResourceOptions { RetainOnDelete = true })));
+        Assert.True(await _env.DestroyAsync());
+        Assert.Equal(["+a"], _env.TakeTrace());
+        Assert.Contains("1 retained", _env.Log, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_preview_does_nothing_and_says_what_an_up_would()
+    public async Task A_preview_changes_nothing_and_prints_the_planned_operations()
     {
-        Assert.True(await _room.UpAsync(_ => _room.Noted("a", "1")));
-        Assert.True(await _room.UpAsync(
+        Assert.True(await _env.UpAsync(_ => _env.Traced("a", "1")));
+        Assert.True(await _env.UpAsync(
             stack =>
             {
-                _ = _room.Noted("a", "2");
-                _ = _room.Noted("b");
+                _ = _env.Traced("a", "2");
+                _ = _env.Traced("b");
             },
             preview: true));
-        Assert.Equal(["+a1"], _room.Diary());
-        Assert.Contains("command:local:Command a would be replaced", _room.Told, StringComparison.Ordinal);
-        Assert.Contains("command:local:Command b would be created", _room.Told, StringComparison.Ordinal);
-        Assert.Equal("a", Assert.Single(new StateFile(_room.StatePath).Resources).Name);
+        Assert.Equal(["+a1"], _env.TakeTrace());
+        Assert.Contains("command:local:Command a would be replaced", _env.Log, StringComparison.Ordinal);
+        Assert.Contains("command:local:Command b would be created", _env.Log, StringComparison.Ordinal);
+        Assert.Equal("a", Assert.Single(new StateFile(_env.StatePath).Resources).Name);
     }
 
     [Fact]
-    public async Task Outputs_are_told_and_kept_secret_ones_only_kept()
+    public async Task Outputs_are_printed_and_stored_but_secrets_are_only_stored()
     {
         void Program(ProgramStack stack, bool secret)
         {
@@ -177,20 +177,20 @@ public sealed class StackEngineTests : IDisposable
             stack.Answer = secret ? Output.CreateSecret(output) : output;
         }
 
-        Assert.True(await _room.UpAsync(stack => Program(stack, secret: false)));
-        Assert.Contains("answer: \"hidden words\"", _room.Told, StringComparison.Ordinal);
-        Assert.True(await _room.UpAsync(stack => Program(stack, secret: true)));
-        Assert.Contains("answer: [secret]", _room.Told, StringComparison.Ordinal);
-        Assert.DoesNotContain("hidden", _room.Told, StringComparison.Ordinal);
-        Assert.Equal("hidden words", (string?)new StateFile(_room.StatePath).Outputs["answer"]?["secret"]);
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_room.StatePath));
+        Assert.True(await _env.UpAsync(stack => Program(stack, secret: false)));
+        Assert.Contains("answer: \"hidden words\"", _env.Log, StringComparison.Ordinal);
+        Assert.True(await _env.UpAsync(stack => Program(stack, secret: true)));
+        Assert.Contains("answer: [secret]", _env.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", _env.Log, StringComparison.Ordinal);
+        Assert.Equal("hidden words", (string?)new StateFile(_env.StatePath).Outputs["answer"]?["secret"]);
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_env.StatePath));
     }
 
     [Fact]
-    public async Task A_program_that_throws_fails_the_run_with_its_sentence()
+    public async Task A_program_that_throws_fails_the_run_with_its_message()
     {
-        Assert.False(await _room.UpAsync(_ => throw new InvalidOperationException("zones: three are needed")));
-        Assert.Contains("error: zones: three are needed", _room.Told, StringComparison.Ordinal);
-        Assert.False(File.Exists(_room.StatePath));
+        Assert.False(await _env.UpAsync(_ => throw new InvalidOperationException("zones: three are needed")));
+        Assert.Contains("error: zones: three are needed", _env.Log, StringComparison.Ordinal);
+        Assert.False(File.Exists(_env.StatePath));
     }
 }

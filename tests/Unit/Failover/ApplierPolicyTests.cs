@@ -23,32 +23,32 @@ public sealed class ApplierPolicyTests
     }
 
     [Fact]
-    public void A_follower_whose_data_differ_stops_to_receive_and_is_then_cloned()
+    public void A_diverged_follower_stops_receiving_and_is_then_cloned()
     {
-        var seen = Seen(1062);
+        var input = Input(1062);
         Assert.IsType<MysqldAction.MakePromise>(Decide(1062));
-        Assert.IsType<MysqldAction.Reseed>(ApplierPolicy.RepairFirst(seen, seen.State.Current!));
+        Assert.IsType<MysqldAction.Reseed>(ApplierPolicy.RepairFirst(input, input.State.Current!));
     }
 
     [Fact]
-    public void After_the_first_error_a_follower_stops_to_receive_and_keeps_its_data_while_the_applier_is_tried_again()
+    public void After_the_first_error_a_follower_stops_receiving_and_keeps_its_data_while_the_applier_is_retried()
     {
-        var seen = Seen(1062);
-        var open = seen.State.Current!;
-        seen = seen with { Mysqld = seen.Mysqld with { CannotApply = false } };
-        Assert.IsType<MysqldAction.MakePromise>(ApplierPolicy.MendApplier(seen, open));
-        Assert.IsType<MysqldAction.StartApplier>(ApplierPolicy.RepairFirst(seen, open));
+        var input = Input(1062);
+        var open = input.State.Current!;
+        input = input with { Mysqld = input.Mysqld with { CannotApply = false } };
+        Assert.IsType<MysqldAction.MakePromise>(ApplierPolicy.HandleFailure(input, open));
+        Assert.IsType<MysqldAction.StartApplier>(ApplierPolicy.RepairFirst(input, open));
 
-        var applying = seen.Mysqld with { Status = seen.Mysqld.Status! with { ApplierRunning = true, ApplierErrorNumber = 0 } };
+        var applying = input.Mysqld with { Status = input.Mysqld.Status! with { ApplierRunning = true, ApplierErrorNumber = 0 } };
         Assert.IsType<MysqldAction.Hold>(
-            ApplierPolicy.RepairFirst(seen with { Mysqld = applying with { ApplierOnTrial = true } }, open));
-        Assert.Null(ApplierPolicy.RepairFirst(seen with { Mysqld = applying }, open));
+            ApplierPolicy.RepairFirst(input with { Mysqld = applying with { ApplierOnTrial = true } }, open));
+        Assert.Null(ApplierPolicy.RepairFirst(input with { Mysqld = applying }, open));
     }
 
     private static MysqldAction? Decide(int error) =>
-        Seen(error) is var seen ? ApplierPolicy.MendApplier(seen, seen.State.Current!) : null;
+        Input(error) is var input ? ApplierPolicy.HandleFailure(input, input.State.Current!) : null;
 
-    private static MysqldInput Seen(int error)
+    private static MysqldInput Input(int error)
     {
         var received = GtidSet.Of("11111111-1111-1111-1111-111111111111", 2);
         var status = Report(A, GtidSet.Empty).Status! with
@@ -59,9 +59,9 @@ public sealed class ApplierPolicyTests
             ApplierErrorNumber = error,
             ApplierError = "an error",
         };
-        var seen = DonorTests.Seen(clonesFailed: 0);
+        var input = DonorTests.Input(clonesFailed: 0);
         var cannotApply = ApplierPolicy.CannotApply(starts: 5, error);
-        var mysqld = seen.Mysqld with { Role = MysqldRole.Following, RoleEpoch = 1, CannotApply = cannotApply, Status = status };
-        return seen with { Mysqld = mysqld };
+        var mysqld = input.Mysqld with { Role = MysqldRole.Following, RoleEpoch = 1, CannotApply = cannotApply, Status = status };
+        return input with { Mysqld = mysqld };
     }
 }

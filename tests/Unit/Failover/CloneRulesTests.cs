@@ -10,17 +10,17 @@ public sealed class CloneRulesTests
     private static readonly CloneFacts Usual = new("utf8mb4", "utf8mb4_0900_ai_ci", "16384", "ibdata1:12M:autoextend", "0", 64 << 20);
 
     [Fact]
-    public void Equal_servers_of_one_series_are_cloned() => Assert.Empty(Against(Usual, Usual, "9.7.4", "9.7.1"));
+    public void Equal_servers_of_one_series_are_cloned() => Assert.Empty(Check(Usual, Usual, "9.7.4", "9.7.1"));
 
     [Fact]
-    public void An_older_agent_tells_too_little_to_refuse_anything() =>
-        Assert.Empty(Against(Usual with { LowerCase = "1" }, null, "9.7.4", "9.7.4"));
+    public void An_older_agent_that_reports_no_clone_facts_is_not_refused() =>
+        Assert.Empty(Check(Usual with { LowerCase = "1" }, null, "9.7.4", "9.7.4"));
 
     [Fact]
     public void Each_reason_names_the_setting_the_nodes_and_both_values()
     {
         var own = Usual with { Collation = "latin1_bin", MaxAllowedPacket = 1 << 20 };
-        var found = Against(own, Usual with { LowerCase = "1" }, "9.7.4", "8.4.9");
+        var found = Check(own, Usual with { LowerCase = "1" }, "9.7.4", "8.4.9");
         Assert.Equal(
             [
                 "na runs MySQL 9.7.4 and nb 8.4.9: the series must be the same",
@@ -32,11 +32,11 @@ public sealed class CloneRulesTests
     }
 
     [Fact]
-    public void A_donor_with_an_IPv6_address_is_none() =>
-        Assert.Contains("IPv6", Assert.Single(Against(Usual, Usual, "9.7.4", "9.7.4", "fd00::1")), StringComparison.Ordinal);
+    public void A_donor_with_an_IPv6_address_is_refused() =>
+        Assert.Contains("IPv6", Assert.Single(Check(Usual, Usual, "9.7.4", "9.7.4", "fd00::1")), StringComparison.Ordinal);
 
     [Fact]
-    public void Data_that_has_no_room_is_not_copied()
+    public void Data_that_does_not_fit_on_the_disk_is_not_cloned()
     {
         var (small, large) = (new DataSize(1L << 30, 10L << 30), new DataSize(20L << 30, 100L << 30));
         Assert.Equal("nb has 20480 MiB of data, and the disk of na has room for 10240", CloneRules.Against(small, "na", large, "nb"));
@@ -54,10 +54,10 @@ public sealed class CloneRulesTests
     [InlineData("99999999999999T", true)]
     [InlineData("plenty", true)]
     [InlineData("", true)]
-    public void No_setting_for_all_makes_clones_impossible(string packet, bool allowed) =>
+    public void A_cluster_wide_setting_that_prevents_cloning_is_refused(string packet, bool allowed) =>
         Assert.Equal(allowed, CloneRules.Against("max_allowed_packet", packet) is null);
 
-    private static IEnumerable<string> Against(
+    private static IEnumerable<string> Check(
         CloneFacts own, CloneFacts? donor, string ownVersion, string donorsVersion, string host = "10.0.0.2") => CloneRules.Against(
         new MysqldStatus { ServerUuid = "a", Version = ownVersion, ForClone = own }, "na",
         new MysqldStatus { ServerUuid = "b", Version = donorsVersion, ForClone = donor }, "nb", new NodeAddress(host));

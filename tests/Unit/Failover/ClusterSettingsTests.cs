@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Unit.Failover;
 public sealed class ClusterSettingsTests
 {
     [Fact]
-    public void A_change_counts_for_its_version_once()
+    public void A_change_applies_once_and_only_to_its_version()
     {
         var change = Change(0, [("a", "1"), ("b", "2")]);
         var one = ClusterState.Empty.Apply(change);
@@ -21,10 +21,10 @@ public sealed class ClusterSettingsTests
     }
 
     [Fact]
-    public void What_is_beyond_the_bounds_changes_nothing()
+    public void A_change_that_exceeds_the_limits_is_ignored()
     {
-        var full = ClusterState.Empty.Apply(Change(0, [.. Enumerable.Range(0, ClusterSettings.MostKeys).Select(n => ($"k{n}", "1"))]));
-        Assert.Equal(ClusterSettings.MostKeys, full.Settings.Values.Count);
+        var full = ClusterState.Empty.Apply(Change(0, [.. Enumerable.Range(0, ClusterSettings.MaxKeys).Select(n => ($"k{n}", "1"))]));
+        Assert.Equal(ClusterSettings.MaxKeys, full.Settings.Values.Count);
         Assert.Same(full, full.Apply(Change(1, [("one_more", "1")])));
         Assert.Same(full, full.Apply(Change(1, [("k1", new string('x', ClusterSettings.LongestValue + 1))])));
         Assert.Same(full, full.Apply(Change(1, [(new string('x', ClusterSettings.LongestKey + 1), "1")], "k1")));
@@ -32,7 +32,7 @@ public sealed class ClusterSettingsTests
     }
 
     [Fact]
-    public void A_state_of_before_has_no_settings_and_one_with_them_is_read_back_in_the_same_order()
+    public void An_old_state_has_no_settings_and_settings_round_trip_in_the_same_order()
     {
         var before = ClusterState.Empty with { ClusterId = "c" };
         var json = JsonSerializer.SerializeToNode(before, FailoverJson.Default.ClusterState)!.AsObject();
@@ -48,17 +48,17 @@ public sealed class ClusterSettingsTests
     }
 
     [Fact]
-    public void What_it_does_not_start_with_is_left_after_two_tries_until_the_next_version_or_an_operators_word()
+    public void Settings_that_fail_two_starts_are_skipped_until_the_next_version_or_an_operators_retry()
     {
         var good = new SettingsTaken(1, SettingValues.Empty.Add("a", "1"));
         var bad = new SettingsTaken(2, SettingValues.Empty.Add("a", "x"));
-        var local = LocalSettings.None.Starting(good).CameUp().Starting(bad);
+        var local = LocalSettings.None.Starting(good).Started().Starting(bad);
         Assert.Equal((2, 1), (local.Begun.Version, local.Good.Version));
-        local = local.Fell("no").Starting(bad);
+        local = local.Failed("no").Starting(bad);
         Assert.Equal((2, 0), (local.Begun.Version, local.Refused));
-        local = local.Fell("no").Starting(bad);
+        local = local.Failed("no").Starting(bad);
         Assert.Equal((1, 2, "no"), (local.Begun.Version, local.Refused, local.RefusedBecause));
-        Assert.Same(local, local.Fell("something else")); // not caused by the settings
+        Assert.Same(local, local.Failed("something else")); // not caused by the settings
         Assert.Equal(2, local.TriedAgain().Starting(bad).Begun.Version);
         Assert.Equal(3, local.Starting(bad with { Version = 3 }).Begun.Version);
 

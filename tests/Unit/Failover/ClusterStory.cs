@@ -32,7 +32,7 @@ internal sealed class ClusterStory
                 new MysqldView
                 {
                     State = MysqldState.Running, Role = leads ? MysqldRole.Leading : MysqldRole.Following, RoleEpoch = 1,
-                    EventsSeenTo = true, Status = StatusOf(node, leads ? null : leader),
+                    EventsHandled = true, Status = StatusOf(node, leads ? null : leader),
                 },
                 leads ? 1 : 0,
                 null);
@@ -153,15 +153,15 @@ internal sealed class ClusterStory
                 Reports = Reports,
                 MarkerAcknowledged = marker == _state.Current?.Number,
             });
-            if (Do(node, act) is { } told)
+            if (Apply(node, act) is { } description)
             {
-                return told;
+                return description;
             }
         }
     }
 
     /// <summary>Applies an action and returns its description, or null for a detail that the steps omit.</summary>
-    private string? Do(NodeId node, MysqldAction act)
+    private string? Apply(NodeId node, MysqldAction act)
     {
         switch (act)
         {
@@ -169,7 +169,7 @@ internal sealed class ClusterStory
                 Change(node, n => n with { Mysqld = n.Mysqld with { Access = set.Access } });
                 return null;
             case MysqldAction.EnableEvents or MysqldAction.ForgetSource:
-                Change(node, n => n with { Mysqld = n.Mysqld with { EventsSeenTo = true, SourceHeldBack = true } });
+                Change(node, n => n with { Mysqld = n.Mysqld with { EventsHandled = true, SourceHeldBack = true } });
                 return null;
             case MysqldAction.Release release:
                 Change(node, n => n with { Local = n.Local with { Released = release.Epoch } });

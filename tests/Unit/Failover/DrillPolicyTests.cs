@@ -12,40 +12,40 @@ public sealed class DrillPolicyTests
     private static readonly GtidSet All = GtidSet.Parse("11111111-aaaa-11ef-8000-000000000001:1-9");
 
     [Fact]
-    public void A_whole_cluster_may_drill_and_says_who_would_lead()
+    public void A_healthy_cluster_may_drill_and_names_the_next_leader()
     {
-        Assert.Empty(DrillPolicy.Refusals(Whole()));
-        var answer = DrillPolicy.WhatWouldHappen(Whole());
+        Assert.Empty(DrillPolicy.Refusals(Healthy()));
+        var answer = DrillPolicy.WhatWouldHappen(Healthy());
         Assert.Equal("can-drill", answer.Reason.Code);
-        const string What = "mysqld of na (10.0.0.1) would be killed; nb (10.0.0.2) would lead next";
-        Assert.Contains(What, answer.Reason.Text, StringComparison.Ordinal);
+        const string Expected = "mysqld of na (10.0.0.1) would be killed; nb (10.0.0.2) would lead next";
+        Assert.Contains(Expected, answer.Reason.Text, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Each_thing_in_the_way_is_a_reason()
+    public void Each_obstacle_has_a_reason_code()
     {
-        Assert.Equal(["paused"], Codes(Whole() with { State = State() with { Paused = true } }));
-        Assert.Equal(["planned"], Codes(Whole() with { State = State() with { Plan = new PlannedSwitchover(A, null, 5, 1) } }));
+        Assert.Equal(["paused"], Codes(Healthy() with { State = State() with { Paused = true } }));
+        Assert.Equal(["planned"], Codes(Healthy() with { State = State() with { Plan = new PlannedSwitchover(A, null, 5, 1) } }));
         Assert.Equal(
-            ["switchover-under-way"], Codes(Whole() with { State = State() with { Switchover = new Switchover(1, null, "x") } }));
-        Assert.Equal(["not-established"], Codes(Whole() with { State = Founded.Apply(new OpenEpoch(Epoch(1, A))) }));
-        Assert.Equal(["no-leader"], Codes(Whole() with { State = Founded }));
+            ["switchover-under-way"], Codes(Healthy() with { State = State() with { Switchover = new Switchover(1, null, "x") } }));
+        Assert.Equal(["not-established"], Codes(Healthy() with { State = Founded.Apply(new OpenEpoch(Epoch(1, A))) }));
+        Assert.Equal(["no-leader"], Codes(Healthy() with { State = Founded }));
         Assert.Equal(["leader-not-ready"], Codes(With(Reports()[A] with { Understands = 0 })));
     }
 
     /// <summary>One follower could lead, but nobody would acknowledge its commits until the old leader is back.</summary>
     [Fact]
-    public void With_one_follower_too_few_it_is_refused_with_what_is_wrong_with_the_other()
+    public void With_too_few_followers_the_refusal_names_the_unhealthy_followers_problem()
     {
-        var seen = With(Reports()[C] with { RoleEpoch = 0, Status = Reports()[C].Status! with { ReceiverRunning = false } });
-        Assert.Contains("too-few-followers", Codes(seen));
+        var input = With(Reports()[C] with { RoleEpoch = 0, Status = Reports()[C].Status! with { ReceiverRunning = false } });
+        Assert.Contains("too-few-followers", Codes(input));
         const string Text = "nc (10.0.0.3) receives nothing from the leader";
-        Assert.Contains(DrillPolicy.Refusals(seen), r => r.Text.Contains(Text, StringComparison.Ordinal));
+        Assert.Contains(DrillPolicy.Refusals(input), r => r.Text.Contains(Text, StringComparison.Ordinal));
     }
 
-    private static IEnumerable<string> Codes(ControllerInput seen) => DrillPolicy.Refusals(seen).Select(r => r.Code);
+    private static IEnumerable<string> Codes(ControllerInput input) => DrillPolicy.Refusals(input).Select(r => r.Code);
 
-    private static ControllerInput With(MemberReport report) => Whole() with { Reports = Reports().SetItem(report.Node, report) };
+    private static ControllerInput With(MemberReport report) => Healthy() with { Reports = Reports().SetItem(report.Node, report) };
 
     private static ClusterState State() => Founded.Apply(new OpenEpoch(Epoch(1, A))).Apply(new EstablishEpoch(1));
 
@@ -67,7 +67,7 @@ public sealed class DrillPolicyTests
         };
     });
 
-    private static ControllerInput Whole() => new()
+    private static ControllerInput Healthy() => new()
     {
         State = State(),
         Voters = [A, B, C],

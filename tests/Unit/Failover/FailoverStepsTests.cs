@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Unit.Failover;
 public sealed class FailoverStepsTests
 {
     [Fact]
-    public void A_leader_crashes_and_comes_back() => new ClusterStory(leader: A)
+    public void A_leader_crashes_and_rejoins() => new ClusterStory(leader: A)
         .Step("A leads epoch 1, B and C follow", "controller", "watches")
         .Step("mysqld of A has died", "A", "releases epoch 1", c => c.Crash(A))
         .Step("A no longer leads epoch 1", "controller", "closes epoch 1: the leader's mysqld died")
@@ -29,7 +29,7 @@ public sealed class FailoverStepsTests
         .Step("the cluster is healthy again, with a new leader", "controller", "watches");
 
     [Fact]
-    public void A_leader_falls_silent() => new ClusterStory(leader: A)
+    public void A_leader_becomes_unreachable() => new ClusterStory(leader: A)
         .Step("A is unreachable, but its lease may still be valid", "controller", "watches", c => c.Silence(A))
         .Step("the lease of A has expired", "controller", "closes epoch 1: nothing was heard from the leader", c => c.LetLeaseLapse())
         .Step("A cannot renew its lease", "A", "kills mysqld")
@@ -38,7 +38,7 @@ public sealed class FailoverStepsTests
         .Step("both have promised", "controller", "opens epoch 2 for B");
 
     [Fact]
-    public void An_operator_wants_another_leader() => new ClusterStory(leader: A)
+    public void An_operator_requests_a_switchover() => new ClusterStory(leader: A)
         .Step("an operator wants B to lead", "controller", "waits: nc (10.0.0.3) does not follow nb (10.0.0.2) yet", c => c.Ask(B))
         .Step("C must follow B before the handover", "C", "follows B in epoch 1")
         .Step("the preparation is complete", "controller", "hands epoch 1 over: epoch 2 for B")

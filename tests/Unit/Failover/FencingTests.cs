@@ -15,21 +15,21 @@ public sealed class FencingTests
     [Theory]
     [InlineData(false, "promote")]
     [InlineData(true, "unguarded")]
-    public void It_does_not_begin_to_lead(bool unguarded, string code)
+    public void An_unguarded_node_is_not_promoted(bool unguarded, string code)
     {
-        var seen = Seen(MysqldRole.Promised) with { Unguarded = unguarded };
-        Assert.Equal(code, MysqldPolicy.Decide(seen).Why.Code);
+        var input = Input(MysqldRole.Promised) with { Unguarded = unguarded };
+        Assert.Equal(code, MysqldPolicy.Decide(input).Why.Code);
     }
 
     [Fact]
-    public void A_leader_gives_way_to_a_follower_that_has_a_guard()
+    public void An_unguarded_leader_yields_to_a_follower_with_a_guard()
     {
-        var seen = Seen(MysqldRole.Leading) with { Unguarded = true, Reports = Reports(Follower) };
-        Assert.Equal("unguarded", Assert.IsType<MysqldAction.Kill>(MysqldPolicy.Decide(seen)).Why.Code);
+        var input = Input(MysqldRole.Leading) with { Unguarded = true, Reports = Reports(Follower) };
+        Assert.Equal("unguarded", Assert.IsType<MysqldAction.Kill>(MysqldPolicy.Decide(input)).Why.Code);
     }
 
     [Fact]
-    public void A_leader_leads_on_where_nobody_else_could()
+    public void An_unguarded_leader_continues_if_no_other_node_can_lead()
     {
         foreach (var reports in new[]
         {
@@ -38,7 +38,7 @@ public sealed class FencingTests
         })
         {
             Assert.IsNotType<MysqldAction.Kill>(
-                MysqldPolicy.Decide(Seen(MysqldRole.Leading) with { Unguarded = true, Reports = reports }));
+                MysqldPolicy.Decide(Input(MysqldRole.Leading) with { Unguarded = true, Reports = reports }));
         }
     }
 
@@ -47,25 +47,25 @@ public sealed class FencingTests
     [InlineData(MysqldRole.Promised, true)]
     [InlineData(MysqldRole.Leading, false)]
     [InlineData(MysqldRole.Demoted, false)]
-    public void A_mysqld_that_waits_for_room_which_is_there_is_started_anew_unless_clients_write_to_it(MysqldRole duty, bool killed)
+    public void A_mysqld_still_waiting_after_disk_space_is_freed_is_restarted_unless_it_has_writers(MysqldRole role, bool killed)
     {
-        var seen = Seen(duty) with { WaitsForRoom = true };
-        var act = MysqldPolicy.Decide(seen);
+        var input = Input(role) with { WaitsForRoom = true };
+        var act = MysqldPolicy.Decide(input);
         Assert.Equal(killed, act is MysqldAction.Kill { Why.Code: "waits-for-room" });
-        Assert.NotEqual("waits-for-room", MysqldPolicy.Decide(seen with { WaitsForRoom = false }).Why.Code);
+        Assert.NotEqual("waits-for-room", MysqldPolicy.Decide(input with { WaitsForRoom = false }).Why.Code);
     }
 
     [Fact]
-    public void A_leader_that_somebody_made_read_only_is_opened_again_but_in_a_pause()
+    public void A_leader_made_read_only_externally_is_made_writable_again_unless_paused()
     {
-        var seen = Seen(MysqldRole.Leading) with { MarkerAcknowledged = true };
-        Assert.IsNotType<MysqldAction.Promote>(MysqldPolicy.Decide(seen));
-        seen = seen with { Mysqld = seen.Mysqld with { Status = seen.Mysqld.Status! with { Writable = false } } };
-        Assert.Equal("read-only", Assert.IsType<MysqldAction.Promote>(MysqldPolicy.Decide(seen)).Why.Code);
-        Assert.IsNotType<MysqldAction.Promote>(MysqldPolicy.Decide(seen with { State = seen.State with { Paused = true } }));
-        Assert.Equal("lease-lapsed", Assert.IsType<MysqldAction.Kill>(MysqldPolicy.Decide(seen with { LeaseHeld = false })).Why.Code);
-        var switching = seen.State with { Switchover = new Switchover(2, B, "asked") };
-        Assert.IsType<MysqldAction.Demote>(MysqldPolicy.Decide(seen with { State = switching }));
+        var input = Input(MysqldRole.Leading) with { MarkerAcknowledged = true };
+        Assert.IsNotType<MysqldAction.Promote>(MysqldPolicy.Decide(input));
+        input = input with { Mysqld = input.Mysqld with { Status = input.Mysqld.Status! with { Writable = false } } };
+        Assert.Equal("read-only", Assert.IsType<MysqldAction.Promote>(MysqldPolicy.Decide(input)).Why.Code);
+        Assert.IsNotType<MysqldAction.Promote>(MysqldPolicy.Decide(input with { State = input.State with { Paused = true } }));
+        Assert.Equal("lease-lapsed", Assert.IsType<MysqldAction.Kill>(MysqldPolicy.Decide(input with { LeaseHeld = false })).Why.Code);
+        var switching = input.State with { Switchover = new Switchover(2, B, "asked") };
+        Assert.IsType<MysqldAction.Demote>(MysqldPolicy.Decide(input with { State = switching }));
     }
 
     private static MemberReport Follower => new()
@@ -82,7 +82,7 @@ public sealed class FencingTests
     private static ImmutableSortedDictionary<NodeId, MemberReport> Reports(params MemberReport[] reports) =>
         reports.ToImmutableSortedDictionary(r => r.Node, r => r);
 
-    private static MysqldInput Seen(MysqldRole duty) => new()
+    private static MysqldInput Input(MysqldRole role) => new()
     {
         Self = A,
         State = new ClusterState
@@ -99,13 +99,13 @@ public sealed class FencingTests
                 },
             ],
         },
-        Local = new LocalRecord { Led = duty == MysqldRole.Leading ? 2 : 0 },
+        Local = new LocalRecord { Led = role == MysqldRole.Leading ? 2 : 0 },
         Mysqld = new MysqldView
         {
             State = MysqldState.Running,
-            Role = duty,
-            RoleEpoch = duty == MysqldRole.Leading ? 2 : 1,
-            Status = new MysqldStatus { ServerUuid = "uuid-a", Writable = duty == MysqldRole.Leading, Executed = All, AttachedAckers = 1 },
+            Role = role,
+            RoleEpoch = role == MysqldRole.Leading ? 2 : 1,
+            Status = new MysqldStatus { ServerUuid = "uuid-a", Writable = role == MysqldRole.Leading, Executed = All, AttachedAckers = 1 },
         },
         BootId = "boot",
         LeaseHeld = true,

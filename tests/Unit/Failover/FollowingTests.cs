@@ -8,15 +8,15 @@ namespace MySqlHa.Tests.Unit.Failover;
 /// <summary>When A, after a restart of its mysqld, starts to follow the leader C.</summary>
 public sealed class FollowingTests
 {
-    private static readonly MysqldInput Seen = DonorTests.Seen(clonesFailed: 0) with { Local = LocalRecord.Initial };
+    private static readonly MysqldInput Input = DonorTests.Input(clonesFailed: 0) with { Local = LocalRecord.Initial };
 
     [Fact]
-    public void A_leader_that_is_heard_is_followed() => Assert.IsType<MysqldAction.Follow>(MysqldPolicy.Decide(Seen));
+    public void A_leader_that_reports_is_followed() => Assert.IsType<MysqldAction.Follow>(MysqldPolicy.Decide(Input));
 
     [Fact]
-    public void A_leader_that_nobody_hears_is_not_connected_to_unless_its_mysqld_answers()
+    public void A_silent_leader_is_followed_only_if_its_mysqld_is_reachable()
     {
-        var silent = Seen with { Reports = Seen.Reports.Remove(C) };
+        var silent = Input with { Reports = Input.Reports.Remove(C) };
         Assert.Equal("waiting-for-leader", Assert.IsType<MysqldAction.Hold>(MysqldPolicy.Decide(silent)).Why.Code);
         Assert.Equal("waiting-for-leader", Assert.IsType<MysqldAction.Hold>(MysqldPolicy.Decide(silent with { Reaches = [B] })).Why.Code);
         _ = Assert.IsType<MysqldAction.Follow>(MysqldPolicy.Decide(silent with { Reaches = [B, C] }));
@@ -25,22 +25,22 @@ public sealed class FollowingTests
     [Fact]
     public void A_relay_log_that_cannot_be_read_is_dropped_before_anything_is_promised_or_received()
     {
-        var status = Seen.Mysqld.Status! with { RelayLogProblem = "relay.000002 is empty" };
-        var torn = Seen with { Mysqld = Seen.Mysqld with { Status = status } };
+        var status = Input.Mysqld.Status! with { RelayLogProblem = "relay.000002 is empty" };
+        var torn = Input with { Mysqld = Input.Mysqld with { Status = status } };
         _ = Assert.IsType<MysqldAction.DropRelayLog>(MysqldPolicy.Decide(torn));
         var closed = torn.State.Current! with { Closed = true };
         _ = Assert.IsType<MysqldAction.DropRelayLog>(MysqldPolicy.Decide(torn with { State = torn.State with { Epochs = [closed] } }));
     }
 
     [Fact]
-    public void An_operators_reinit_waits_until_the_leader_has_taken_in_how_XA_transactions_ended_here()
+    public void A_reinit_waits_until_the_leader_has_applied_this_nodes_XA_outcomes()
     {
         const string Own = "22222222-2222-2222-2222-222222222222";
         var (history, written) = (GtidSet.Of("11111111-1111-1111-1111-111111111111", 1), GtidSet.Of(Own, 1));
         var end = new XaEnd(Own, 1, Commit: true, "x");
-        var status = Seen.Mysqld.Status! with { Executed = history.Union(written), ReceiverRunning = true };
-        var leader = Seen.Reports[C] with { Errants = ErrantTransactions.None };
-        var seen = Seen with
+        var status = Input.Mysqld.Status! with { Executed = history.Union(written), ReceiverRunning = true };
+        var leader = Input.Reports[C] with { Errants = ErrantTransactions.None };
+        var input = Input with
         {
             ReinitAsked = true,
             Local = new LocalRecord
@@ -49,13 +49,13 @@ public sealed class FollowingTests
                 Written = GtidSet.Empty,
                 Attachment = new Attachment(1, "boot", AckHistory.Complete),
             },
-            Mysqld = Seen.Mysqld with { Role = MysqldRole.Following, RoleEpoch = 1, Status = status },
-            Reports = Seen.Reports.SetItem(C, leader)
+            Mysqld = Input.Mysqld with { Role = MysqldRole.Following, RoleEpoch = 1, Status = status },
+            Reports = Input.Reports.SetItem(C, leader)
                 .Add(A, Report(A, status.Executed) with { Errants = new ErrantTransactions(written) { Ends = [end] } }),
         };
-        Assert.Equal("following", MysqldPolicy.Decide(seen).Why.Code);
+        Assert.Equal("following", MysqldPolicy.Decide(input).Why.Code);
 
         var informed = leader with { Status = leader.Status! with { Executed = status.Executed } };
-        _ = Assert.IsType<MysqldAction.Reseed>(MysqldPolicy.Decide(seen with { Reports = seen.Reports.SetItem(C, informed) }));
+        _ = Assert.IsType<MysqldAction.Reseed>(MysqldPolicy.Decide(input with { Reports = input.Reports.SetItem(C, informed) }));
     }
 }

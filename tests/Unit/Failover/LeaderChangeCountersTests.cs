@@ -15,12 +15,12 @@ public sealed class LeaderChangeCountersTests
     [Fact]
     public void A_lost_leader_is_a_failover_and_its_phases_are_counted_by_their_cause()
     {
-        var book = new Log(First).Does(new CloseEpoch(1, "died", 2), new OpenEpoch(Epoch(2, B)), new EstablishEpoch(2, null)).Book;
-        Assert.Equal([(ChangeKind.Failover, ChangeOutcome.Established)], book.Counts.Outcomes.Keys);
-        Assert.Empty(book.Counts.Whole);
+        var stats = new Log(First).Apply(new CloseEpoch(1, "died", 2), new OpenEpoch(Epoch(2, B)), new EstablishEpoch(2, null)).Stats;
+        Assert.Equal([(ChangeKind.Failover, ChangeOutcome.Established)], stats.Counts.Outcomes.Keys);
+        Assert.Empty(stats.Counts.Whole);
 
-        var counts = new Log(First).Does(
-            new CloseEpoch(1, "died", 2), new OpenEpoch(Epoch(2, B)), new EstablishEpoch(2, null), new NotePhases(2, Crash)).Book.Counts;
+        var counts = new Log(First).Apply(
+            new CloseEpoch(1, "died", 2), new OpenEpoch(Epoch(2, B)), new EstablishEpoch(2, null), new NotePhases(2, Crash)).Stats.Counts;
         var whole = Assert.Single(counts.Whole);
         Assert.Equal((ChangeCause.Crash, 140), (whole.Key, whole.Value.SumMilliseconds));
         Assert.Equal(130, counts.Phases[(ChangeCause.Crash, "writable")].SumMilliseconds);
@@ -31,76 +31,76 @@ public sealed class LeaderChangeCountersTests
     [InlineData(PhaseZero.Known, ChangeCause.Loss)]
     [InlineData(PhaseZero.Asked, ChangeCause.Forced)]
     [InlineData(PhaseZero.Close, null)]
-    public void A_failover_counts_from_what_the_controller_saw(PhaseZero zero, ChangeCause? cause)
+    public void The_cause_of_a_failover_follows_from_what_the_controller_observed(PhaseZero zero, ChangeCause? cause)
     {
-        var counts = new Log(First).Does(
+        var counts = new Log(First).Apply(
             new CloseEpoch(1, "lost", 2), new OpenEpoch(Epoch(2, B)), new EstablishEpoch(2, null),
-            new NotePhases(2, Crash with { Zero = zero })).Book.Counts;
+            new NotePhases(2, Crash with { Zero = zero })).Stats.Counts;
         Assert.Equal(cause is { } one ? [one] : [], counts.Whole.Keys);
     }
 
     [Fact]
-    public void A_switchover_is_one_whether_handed_over_or_not_and_a_change_of_ackers_is_none()
+    public void A_switchover_counts_with_or_without_handover_and_an_acker_change_counts_separately()
     {
         var asked = Crash with { Zero = PhaseZero.Asked };
-        var plain = new Log(First).Does(
+        var plain = new Log(First).Apply(
             new StartSwitchover(1, B, "asked for"), new CloseEpoch(1, "asked for", 2), new OpenEpoch(Epoch(2, B)),
-            new EstablishEpoch(2, null), new NotePhases(2, asked)).Book.Counts;
+            new EstablishEpoch(2, null), new NotePhases(2, asked)).Stats.Counts;
         Assert.Equal([(ChangeKind.Switchover, ChangeOutcome.Established)], plain.Outcomes.Keys);
         Assert.Equal([ChangeCause.Switchover], plain.Whole.Keys);
 
-        var handed = new Log(First).Does(
+        var handed = new Log(First).Apply(
             new StartSwitchover(1, B, "asked for") { Behind = [C] },
             new HandOver(1, "asked for", 2, Epoch(2, B) with { HandedOver = true }),
-            new EstablishEpoch(2, null)).Book.Counts;
+            new EstablishEpoch(2, null)).Stats.Counts;
         Assert.Equal([(ChangeKind.Switchover, ChangeOutcome.Established)], handed.Outcomes.Keys);
 
-        var members = new Log(First).Does(
+        var members = new Log(First).Apply(
             new StartSwitchover(1, A, "other ackers"), new CloseEpoch(1, "other ackers", 2), new OpenEpoch(Epoch(2, A)),
-            new EstablishEpoch(2, null), new NotePhases(2, asked)).Book.Counts;
+            new EstablishEpoch(2, null), new NotePhases(2, asked)).Stats.Counts;
         Assert.Equal([(ChangeKind.Members, ChangeOutcome.Established)], members.Outcomes.Keys);
         Assert.Empty(members.Whole);
     }
 
     [Fact]
-    public void What_comes_to_nothing_is_counted_as_that()
+    public void Abandoned_dropped_and_cancelled_changes_are_counted_by_outcome()
     {
-        var lost = new Log(First).Does(
+        var lost = new Log(First).Apply(
             new CloseEpoch(1, "died", 2), new OpenEpoch(Epoch(2, B)), new CloseEpoch(2, "died too", 3), new OpenEpoch(Epoch(3, C)),
-            new EstablishEpoch(3, null)).Book.Counts;
+            new EstablishEpoch(3, null)).Stats.Counts;
         Assert.Equal(1, lost.Outcomes[(ChangeKind.Failover, ChangeOutcome.Abandoned)]);
         Assert.Equal(1, lost.Outcomes[(ChangeKind.Failover, ChangeOutcome.Established)]);
 
-        var dropped = new Log(First).Does(new StartSwitchover(1, B, "x"), new DropSwitchover(1, "B is gone")).Book.Counts;
+        var dropped = new Log(First).Apply(new StartSwitchover(1, B, "x"), new DropSwitchover(1, "B is gone")).Stats.Counts;
         Assert.Equal([(ChangeKind.Switchover, ChangeOutcome.Dropped)], dropped.Outcomes.Keys);
-        var cancelled = new Log(First).Does(
-            new StartSwitchover(1, B, "x"), new DropSwitchover(1, "no") { Cancelled = true }).Book.Counts;
+        var cancelled = new Log(First).Apply(
+            new StartSwitchover(1, B, "x"), new DropSwitchover(1, "no") { Cancelled = true }).Stats.Counts;
         Assert.Equal([(ChangeKind.Switchover, ChangeOutcome.Cancelled)], cancelled.Outcomes.Keys);
     }
 
     [Fact]
-    public void What_an_earlier_life_told_is_not_counted_again_but_explains_what_comes()
+    public void Replayed_entries_are_not_counted_again_but_classify_later_ones()
     {
-        var log = new Log(First) { News = false };
-        _ = log.Does(new StartSwitchover(1, B, "x"), new CloseEpoch(1, "x", 2), new OpenEpoch(Epoch(2, B)));
-        Assert.Empty(log.Book.Counts.Outcomes);
+        var log = new Log(First) { IsNew = false };
+        _ = log.Apply(new StartSwitchover(1, B, "x"), new CloseEpoch(1, "x", 2), new OpenEpoch(Epoch(2, B)));
+        Assert.Empty(log.Stats.Counts.Outcomes);
 
-        log.News = true;
+        log.IsNew = true;
         Assert.Equal(
-            [(ChangeKind.Switchover, ChangeOutcome.Established)], log.Does(new EstablishEpoch(2, null)).Book.Counts.Outcomes.Keys);
+            [(ChangeKind.Switchover, ChangeOutcome.Established)], log.Apply(new EstablishEpoch(2, null)).Stats.Counts.Outcomes.Keys);
     }
 
     [Fact]
-    public void Epochs_that_a_snapshot_brings_to_a_node_that_was_away_are_counted_once_and_a_newcomer_counts_none()
+    public void Epochs_from_a_snapshot_are_counted_once_by_a_returning_node_and_not_by_a_new_one()
     {
         var before = First;
         var after = First.Apply(new CloseEpoch(1, "died", 2)).Apply(new OpenEpoch(Epoch(2, B))).Apply(new EstablishEpoch(2, null))
             .Apply(new NotePhases(2, Crash));
-        var book = new LeaderChangeCounters();
-        book.Restored(before, after);
-        book.Restored(after, after);
-        Assert.Equal(1, book.Counts.Outcomes[(ChangeKind.Failover, ChangeOutcome.Established)]);
-        Assert.Equal(1, book.Counts.Whole[ChangeCause.Crash].Count);
+        var stats = new LeaderChangeCounters();
+        stats.Restored(before, after);
+        stats.Restored(after, after);
+        Assert.Equal(1, stats.Counts.Outcomes[(ChangeKind.Failover, ChangeOutcome.Established)]);
+        Assert.Equal(1, stats.Counts.Whole[ChangeCause.Crash].Count);
 
         var newcomer = new LeaderChangeCounters();
         newcomer.Restored(ClusterState.Empty, after);
@@ -123,18 +123,18 @@ public sealed class LeaderChangeCountersTests
     {
         private ClusterState _state = state;
 
-        public LeaderChangeCounters Book { get; } = new();
+        public LeaderChangeCounters Stats { get; } = new();
 
-        public bool News { get; set; } = true;
+        public bool IsNew { get; set; } = true;
 
-        public Log Does(params ClusterCommand[] commands)
+        public Log Apply(params ClusterCommand[] commands)
         {
             foreach (var command in commands)
             {
                 var before = _state;
                 _state = before.Apply(command);
                 Assert.NotSame(before, _state);
-                Book.Applied(before, command, News);
+                Stats.Applied(before, command, IsNew);
             }
 
             return this;

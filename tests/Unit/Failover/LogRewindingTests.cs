@@ -26,7 +26,7 @@ public sealed class LogRewindingTests
     }
 
     [Fact]
-    public void It_does_not_wait_in_vain()
+    public void The_start_does_not_wait_if_no_successor_can_be_chosen()
     {
         _ = Assert.IsType<MysqldAction.Start>(Decide(Crashed with { SuccessorMayCome = false }));
         _ = Assert.IsType<MysqldAction.Start>(Decide(Crashed with { Reports = Reports(Running(B)) }));
@@ -37,7 +37,7 @@ public sealed class LogRewindingTests
     }
 
     [Fact]
-    public void What_the_next_epoch_lacks_is_cut_whoever_leads_by_now()
+    public void Transactions_that_the_next_epoch_lacks_are_cut_regardless_of_the_current_leader()
     {
         var later = Closed with { Epochs = [Closed.Epochs[0], Epoch(2, B, Kept) with { Closed = true }, Epoch(3, C, GtidSet.Empty)] };
         var rewind = Assert.IsType<MysqldAction.Rewind>(Decide(Crashed with { State = later, SuccessorMayCome = false }));
@@ -45,7 +45,7 @@ public sealed class LogRewindingTests
     }
 
     [Fact]
-    public void Without_the_note_or_the_next_epoch_it_is_started_as_it_is()
+    public void Without_the_rewindable_mark_or_the_epoch_records_mysqld_starts_without_a_rewind()
     {
         var next = Closed with { Epochs = [Closed.Epochs[0], Epoch(2, B, Kept)] };
         _ = Assert.IsType<MysqldAction.Rewind>(Decide(Crashed with { State = next }));
@@ -55,7 +55,7 @@ public sealed class LogRewindingTests
         Assert.Equal("waiting-for-quorum", Decide(Crashed with { State = next, Fresh = false }).Why.Code);
     }
 
-    private static MysqldAction Decide(MysqldInput seen) => MysqldPolicy.Decide(seen);
+    private static MysqldAction Decide(MysqldInput input) => MysqldPolicy.Decide(input);
 
     private static MysqldInput Crashed => new()
     {

@@ -15,5 +15,5 @@ public sealed class OwnedGtidsTests
     [InlineData($"{One}:25#3:14#12:15#9", $"{One}:14-15:25")]
     [InlineData($"{Other}:2#31{One}:1#7:3#8", $"{One}:1:3,{Other}:2")]
     [InlineData($"{One}:2#31{Other}:1#7", $"{One}:2,{Other}:1")]
-    public void It_is_read_as_a_set(string text, string set) => Assert.Equal(set, Probe.Owned(text).ToString());
+    public void The_value_is_parsed_as_a_GTID_set(string text, string set) => Assert.Equal(set, Probe.Owned(text).ToString());
 }

@@ -9,13 +9,13 @@ namespace MySqlHa.Tests.Unit.Failover;
 /// <summary>How a rolling restart reports a step that cannot continue.</summary>
 public sealed class RollingPolicyTests
 {
-    private static readonly RollingSight Sight = new(TimeSpan.FromSeconds(1), DriverHeard: true, DriverTimedOut: true, Token: 9);
+    private static readonly RollingInput Sight = new(TimeSpan.FromSeconds(1), DriverHeard: true, DriverTimedOut: true, Token: 9);
 
     /// <summary>The node's agent may already have the request, or the request may still be in flight.</summary>
     [Theory]
     [InlineData(0, OperatorOutcome.Refused, "is not restarted")]
     [InlineData(5, OperatorOutcome.Unknown, "is not asked again to restart, but may still do so")]
-    public void Of_one_that_was_told_to_restart_nobody_says_that_it_is_not(long token, OperatorOutcome outcome, string text)
+    public void The_outcome_is_unknown_once_the_restart_was_requested(long token, OperatorOutcome outcome, string text)
     {
         var step = new RollingStep(B, HandsOver: false, BeganAt: 1) { Token = token, Pid = token == 0 ? 0 : 77 };
         var end = EndOf(step, lag: 0, paused: true, Sight);
@@ -24,7 +24,7 @@ public sealed class RollingPolicyTests
     }
 
     [Fact]
-    public void Why_a_node_is_not_back_is_told()
+    public void The_reason_why_a_node_has_not_rejoined_is_reported()
     {
         var late = Sight with { For = RollingPolicy.BackTimeout };
         var end = EndOf(new RollingStep(B, HandsOver: false, BeganAt: 1) { Token = 5, Pid = 76 }, lag: 40, paused: false, late);
@@ -34,7 +34,7 @@ public sealed class RollingPolicyTests
     }
 
     /// <summary>B follows A, and its mysqld has process id 77. C is the controller.</summary>
-    private static OperatorAnswer EndOf(RollingStep step, double lag, bool paused, RollingSight sight)
+    private static OperatorAnswer EndOf(RollingStep step, double lag, bool paused, RollingInput sight)
     {
         var report = Report(B, GtidSet.Empty);
         report = report with
@@ -44,7 +44,7 @@ public sealed class RollingPolicyTests
             Understands = MemberReport.Present,
             Status = report.Status! with { ReceiverRunning = true, ApplierRunning = true, LagSeconds = lag },
         };
-        var seen = new ControllerInput
+        var input = new ControllerInput
         {
             State = Founded.Apply(new OpenEpoch(Epoch(1, A))).Apply(new EstablishEpoch(1)) with { Paused = paused },
             Voters = [A, B, C],
@@ -52,7 +52,7 @@ public sealed class RollingPolicyTests
             LeaseLapsed = false,
             Self = C,
         };
-        var act = RollingPolicy.Decide(seen, new RollingRestart { Revision = 1, At = 1, Driver = C, Steps = [step] }, sight);
+        var act = RollingPolicy.Decide(input, new RollingRestart { Revision = 1, At = 1, Driver = C, Steps = [step] }, sight);
         return Assert.IsType<SetRolling>(act.Propose).Next.End!;
     }
 }

@@ -16,21 +16,21 @@ public sealed class StoppedLeaderTests
     private static readonly GtidSet Half = GtidSet.Of("11111111-1111-1111-1111-111111111111", 1, 5);
 
     [Fact]
-    public void Followers_that_apply_the_rest_in_a_moment_are_waited_for()
+    public void The_controller_waits_for_followers_that_will_catch_up_soon()
     {
         Assert.Equal("applying", Decide(lag: 1).Reasons.Single().Code);
         Assert.Equal(A, LeaderOf(Decide(lag: 0, applied: All)));
     }
 
     [Fact]
-    public void The_old_leader_leads_on_where_they_are_far_behind_or_had_their_time()
+    public void The_old_leader_is_chosen_again_if_followers_are_far_behind_or_time_out()
     {
         Assert.Equal(C, LeaderOf(Decide(lag: 60)));
-        Assert.Equal(C, LeaderOf(Decide(lag: 1, hadTheirTime: true)));
+        Assert.Equal(C, LeaderOf(Decide(lag: 1, timedOut: true)));
     }
 
     [Fact]
-    public void Its_epoch_begins_with_what_its_binary_log_holds()
+    public void The_old_leaders_new_epoch_begins_with_the_contents_of_its_binary_log()
     {
         var epoch = Assert.IsType<OpenEpoch>(Decide(lag: 60).Proposal).Epoch;
         Assert.Equal((All, "uuid of C"), (epoch.FirstSet, epoch.ServerUuid));
@@ -38,7 +38,7 @@ public sealed class StoppedLeaderTests
 
     private static NodeId LeaderOf(ControllerDecision decision) => Assert.IsType<OpenEpoch>(decision.Proposal).Epoch.Leader;
 
-    private static ControllerDecision Decide(double lag, GtidSet? applied = null, bool hadTheirTime = false)
+    private static ControllerDecision Decide(double lag, GtidSet? applied = null, bool timedOut = false)
     {
         var led = new MemberReport
         {
@@ -58,7 +58,7 @@ public sealed class StoppedLeaderTests
             Voters = [A, B, C],
             Reports = new[] { Follower(A), Follower(B), led }.ToImmutableSortedDictionary(r => r.Node, r => r),
             LeaseLapsed = true,
-            SuccessorTimedOut = hadTheirTime,
+            SuccessorTimedOut = timedOut,
         });
 
         MemberReport Follower(NodeId node)

@@ -13,7 +13,7 @@ public sealed class SwitchoverPreparationTests
     private static readonly EpochRecord Open = Epoch(1, A) with { Established = true };
 
     [Fact]
-    public void A_next_leader_that_applies_a_large_transaction_has_time_and_then_the_switchover_is_dropped()
+    public void The_switchover_waits_for_a_target_applying_a_large_transaction_and_is_dropped_on_timeout()
     {
         Assert.Null(Decide(lag: 1.4, timedOut: false).Proposal);
         Assert.Null(Decide(lag: 1.6).Proposal);
@@ -23,7 +23,7 @@ public sealed class SwitchoverPreparationTests
     }
 
     [Fact]
-    public void Where_writes_stop_for_a_moment_only_or_an_operator_insists_the_old_leader_stops_first()
+    public void The_old_leader_stops_first_if_the_write_pause_is_short_or_the_switchover_is_forced()
     {
         _ = Assert.IsType<AbandonPreparation>(Decide(lag: 0.3).Proposal);
         _ = Assert.IsType<AbandonPreparation>(Decide(lag: 1.9, applyingTimedOut: true).Proposal); // as under steady load

@@ -35,7 +35,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_log_that_is_whole_is_cut_behind_what_is_kept()
+    public void An_intact_log_is_cut_after_the_kept_transactions()
     {
         using var directory = new TemporaryDirectory();
         var (log, end) = Crashed.Value;
@@ -44,11 +44,11 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         Assert.Equal(end, tail.From);
         Assert.Equal(log.Length, tail.Length);
         Assert.Equal($"{Server}:5-7,{Server}:shop:2", tail.Transactions.ToString());
-        Assert.Null(Against(log.ToBytes(), tail, damaged: true));
+        Assert.Null(CheckCut(log.ToBytes(), tail, damaged: true));
     }
 
     [Fact]
-    public void A_changed_byte_is_seen_wherever_it_is()
+    public void A_changed_byte_is_detected_at_any_offset()
     {
         using var directory = new TemporaryDirectory();
         var (log, end) = Crashed.Value;
@@ -57,14 +57,14 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         {
             var bytes = whole.ToArray();
             bytes[at] ^= (byte)(1 << (at / 2 % 8));
-            var tail = Require(directory, bytes, damaged: true);
+            var tail = FindAndCheck(directory, bytes, damaged: true);
             Assert.True(tail.Refusal is not null, $"byte {at} was changed, and the log is cut at {tail.From}");
             refused++;
         }
 
         for (var length = 0; length < whole.Length; length += 3)
         {
-            var tail = Require(directory, whole[..length], damaged: true);
+            var tail = FindAndCheck(directory, whole[..length], damaged: true);
             cut += tail is { Refusal: null, Transactions.IsEmpty: false } ? 1 : 0;
             Assert.True(length >= end || tail.Transactions.IsEmpty, $"the cut names transactions that a log of {length} bytes lacks");
         }
@@ -74,7 +74,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Damage_never_leads_to_cutting_what_is_to_be_kept()
+    public void Damage_never_causes_kept_transactions_to_be_cut()
     {
         using var directory = new TemporaryDirectory();
         var (log, _) = Crashed.Value;
@@ -84,7 +84,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         for (var run = 0; run < runs; run++)
         {
             var bytes = random.Next(3) == 0 ? MoveEvents(log, random) : mutator.Next();
-            var tail = Require(directory, bytes, damaged: true);
+            var tail = FindAndCheck(directory, bytes, damaged: true);
             cut += tail is { Refusal: null, Transactions.IsEmpty: false } ? 1 : 0;
             nothing += tail is { Refusal: null, Transactions.IsEmpty: true } ? 1 : 0;
         }
@@ -95,7 +95,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
 
     /// <summary>Garbage with valid checksums. No disk produces it, but it reaches every line of the reader.</summary>
     [Fact]
-    public void Nonsense_that_is_well_formed_is_cut_as_the_plain_reader_does_or_refused()
+    public void Garbage_with_valid_checksums_is_refused_or_cut_as_by_the_reference_reader()
     {
         using var directory = new TemporaryDirectory();
         var (log, _) = Crashed.Value;
@@ -104,7 +104,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         for (var run = 0; run < runs; run++)
         {
             var bytes = Resealed(log, random);
-            var tail = Require(directory, bytes, damaged: false);
+            var tail = FindAndCheck(directory, bytes, damaged: false);
             cut += tail is { Refusal: null, Transactions.IsEmpty: false } ? 1 : 0;
             _ = BinlogFile.Read(directory.File("log"));
         }
@@ -115,19 +115,19 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
 
     /// <summary>Shows that each clause of the checker can fail.</summary>
     [Fact]
-    public void A_reader_that_cuts_elsewhere_is_found()
+    public void The_checker_detects_a_wrong_cut()
     {
         using var directory = new TemporaryDirectory();
         var (log, end) = Crashed.Value;
         var bytes = log.ToBytes();
         var tail = Find(directory, bytes);
         var firstKept = log.Starts[2];
-        Assert.Contains("cut at", Against(bytes, tail with { From = firstKept }, damaged: false), StringComparison.Ordinal);
-        Assert.Contains("takes", Against(bytes, tail with { Transactions = Keep }, damaged: false), StringComparison.Ordinal);
-        Assert.Contains("ends at", Against(bytes, tail with { Length = tail.Length - 1 }, damaged: false), StringComparison.Ordinal);
+        Assert.Contains("cut at", CheckCut(bytes, tail with { From = firstKept }, damaged: false), StringComparison.Ordinal);
+        Assert.Contains("takes", CheckCut(bytes, tail with { Transactions = Keep }, damaged: false), StringComparison.Ordinal);
+        Assert.Contains("ends at", CheckCut(bytes, tail with { Length = tail.Length - 1 }, damaged: false), StringComparison.Ordinal);
         bytes[end - 30] ^= 1;
-        Assert.Contains("is damaged", Against(bytes, tail, damaged: false), StringComparison.Ordinal);
-        Assert.Contains("to be kept", Against(bytes, tail, damaged: true), StringComparison.Ordinal);
+        Assert.Contains("is damaged", CheckCut(bytes, tail, damaged: false), StringComparison.Ordinal);
+        Assert.Contains("to be kept", CheckCut(bytes, tail, damaged: true), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
 
     /// <summary>A complete rewind on real files: a log is either unchanged, or its tail is archived before the cut.</summary>
     [Fact]
-    public async Task A_rewind_of_damaged_files_leaves_all_as_it_was_or_archives_what_it_cuts()
+    public async Task A_rewind_of_damaged_files_changes_nothing_or_archives_the_removed_tail()
     {
         var (log, _) = Crashed.Value;
         byte[][] files = [log.ToBytes(), "./binlog.000001\n"u8.ToArray(), [.. "[auto]\nserver-uuid="u8, .. Ascii($"{Server}\n")]];
@@ -220,7 +220,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
     [Theory]
     [InlineData("x")]
     [InlineData("../../../elsewhere")]
-    public async Task An_id_that_is_none_leads_no_archive_astray(string uuid)
+    public async Task An_invalid_server_uuid_cannot_redirect_the_archive(string uuid)
     {
         using var directory = new TemporaryDirectory();
         var data = Directory.CreateDirectory(directory.File("data")).FullName;
@@ -278,7 +278,7 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
         return BinlogTail.Find(directory.File("log"), Keep, Began);
     }
 
-    private static BinlogTail Require(TemporaryDirectory directory, byte[] bytes, bool damaged)
+    private static BinlogTail FindAndCheck(TemporaryDirectory directory, byte[] bytes, bool damaged)
     {
         BinlogTail tail;
         try
@@ -290,14 +290,14 @@ public sealed class BinlogFuzzTests(ITestOutputHelper output)
             throw new InvalidOperationException(Convert.ToHexString(bytes), e);
         }
 
-        var wrong = Against(bytes, tail, damaged);
+        var wrong = CheckCut(bytes, tail, damaged);
         Assert.True(wrong is null, $"{wrong}: {Convert.ToHexString(bytes)}");
         return tail;
     }
 
     /// <summary>Describes why the cut is wrong, or returns null.</summary>
     /// <param name="damaged">The log is one that a mysqld wrote, and that was damaged since.</param>
-    private static string? Against(byte[] bytes, BinlogTail tail, bool damaged)
+    private static string? CheckCut(byte[] bytes, BinlogTail tail, bool damaged)
     {
         if (tail.Refusal is not null)
         {

@@ -20,7 +20,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
     private static readonly byte[] Done = """{"outcome":"done","reason":{"code":"switched","text":"127.0.61.2 leads"}}"""u8.ToArray();
 
     [Fact]
-    public async Task Whatever_answers_a_command_ends_with_a_code_of_its_own()
+    public async Task A_command_returns_a_defined_exit_code_for_any_response()
     {
         await using var agent = new FakeAgent();
         byte[][] views =
@@ -80,7 +80,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
     [InlineData("application/json", "{}", "does not answer like a mysqlha agent")]
     [InlineData("application/json", "null", "does not answer like a mysqlha agent")]
     [InlineData("application/json; charset=utf-7", "\u00ff\u00fe", "does not answer like a mysqlha agent")]
-    public async Task What_is_no_agent_is_called_so(string type, string body, string why)
+    public async Task A_server_that_is_not_an_agent_is_reported(string type, string body, string why)
     {
         await using var agent = new FakeAgent { Answer = _ => FakeAgent.Http(200, type, Encoding.Latin1.GetBytes(body)) };
         var status = await CommandLineRun.OfAsync("status", "--address", agent.Address);
@@ -94,11 +94,11 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
     [InlineData("\"name\":\"db1\"", "\"name\":null", "null")]
     [InlineData("\"lagSeconds\":2.5", "\"lagSeconds\":1e999", "lagSeconds")]
     [InlineData("\"executed\":\"", "\"executed\":null,\"x\":\"", "null")]
-    public async Task A_view_that_lacks_something_is_no_view(string sense, string nonsense, string why)
+    public async Task An_incomplete_view_is_refused(string valid, string invalid, string why)
     {
         var text = Encoding.UTF8.GetString(View);
-        Assert.Contains(sense, text, StringComparison.Ordinal);
-        var view = Encoding.UTF8.GetBytes(text.Replace(sense, nonsense, StringComparison.Ordinal));
+        Assert.Contains(valid, text, StringComparison.Ordinal);
+        var view = Encoding.UTF8.GetBytes(text.Replace(valid, invalid, StringComparison.Ordinal));
         await using var agent = new FakeAgent { Answer = _ => FakeAgent.Http(200, "application/json", view) };
         foreach (var command in new[] { "status", "history", "explain", "census" })
         {
@@ -110,7 +110,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
 
     /// <summary>An older agent omits the fields that it does not know. They are read as empty.</summary>
     [Fact]
-    public async Task A_view_may_leave_out_what_need_not_be()
+    public async Task A_view_may_omit_optional_fields()
     {
         const string Least = """
             {"serviceGroup":{"name":"production"},"self":"1a000000000000000000000000000001","clusterId":"c","election":"finished",
@@ -133,7 +133,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
 
     /// <summary>If the first address is not an agent, the next one is tried.</summary>
     [Fact]
-    public async Task What_is_no_agent_is_passed_over()
+    public async Task A_server_that_is_not_an_agent_is_skipped()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower);
         await using var agent = new FakeAgent { Answer = _ => FakeAgent.Http(200, "text/html", "<html>"u8) };
@@ -154,7 +154,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
     [InlineData(502, """{"status":502,"detail":"a proxy says so","code":"bad-gateway"}""")]
     [InlineData(307, """{"status":307,"detail":"elsewhere","code":"moved"}""")]
     [InlineData(400, """{"status":400,"detail":17,"code":"bad"}""")]
-    public async Task Nobody_is_told_an_outcome_that_no_agent_said(int status, string body)
+    public async Task An_invalid_response_is_reported_as_an_unknown_outcome(int status, string body)
     {
         var posts = 0;
         await using var agent = new FakeAgent();
@@ -182,7 +182,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
     [InlineData(504, "application/problem+json",
         """{"title":"Outcome unknown","status":504,"detail":"b","code":"a","outcome":"unknown","reason":{"code":"a","text":"b"}}""",
         5, "outcome unknown: b;")]
-    public async Task A_refusal_is_understood_from_agents_of_before_and_of_now(int status, string type, string body, int exit, string says)
+    public async Task A_refusal_is_parsed_from_older_and_current_agents(int status, string type, string body, int exit, string says)
     {
         await using var agent = new FakeAgent();
         agent.Answer = line => line.StartsWith("POST", StringComparison.Ordinal)
@@ -194,7 +194,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task An_answer_without_end_costs_neither_time_nor_memory()
+    public async Task An_endless_response_takes_bounded_time_and_memory()
     {
         await using var agent = new FakeAgent { Endless = true };
         agent.Answer = _ => Encoding.ASCII.GetBytes("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n\r\n[");
@@ -212,22 +212,22 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
 
     /// <summary>Every agent probes the greeting of every other node's mysqld.</summary>
     [Fact]
-    public async Task A_greeting_is_one_or_none()
+    public async Task Only_a_MySQL_handshake_or_error_packet_counts_as_a_greeting()
     {
         await using var agent = new FakeServer();
         var mutator = new Mutator(FuzzTests.Seed, [[74, 0, 0, 0, 10, .. "9.7.4\0"u8], [23, 0, 0, 0, 255, 16, 4, .. "Too many"u8]]);
-        var (come, runs) = (0, FuzzTests.Runs / 50);
+        var (greetings, runs) = (0, FuzzTests.Runs / 50);
         for (var run = 0; run < runs; run++)
         {
             agent.Bytes = mutator.Next();
-            var comes = await Greeting.ComesAsync(
+            var greeted = await Greeting.WaitAsync(
                 "127.0.61.13", "127.0.61.13", agent.Port, TimeSpan.FromSeconds(10), CancellationToken.None);
-            Assert.Equal(agent.Bytes is [_, _, _, _, 10 or 255, ..], comes);
-            come += comes ? 1 : 0;
+            Assert.Equal(agent.Bytes is [_, _, _, _, 10 or 255, ..], greeted);
+            greetings += greeted ? 1 : 0;
         }
 
-        output.WriteLine($"{come} of {runs} are greetings");
-        Assert.False(await Greeting.ComesAsync("127.0.61.13", "127.0.61.13", 0, TimeSpan.FromSeconds(1), CancellationToken.None));
-        Assert.False(await Greeting.ComesAsync("127.0.61.13", "no address", 3306, TimeSpan.FromSeconds(1), CancellationToken.None));
+        output.WriteLine($"{greetings} of {runs} are greetings");
+        Assert.False(await Greeting.WaitAsync("127.0.61.13", "127.0.61.13", 0, TimeSpan.FromSeconds(1), CancellationToken.None));
+        Assert.False(await Greeting.WaitAsync("127.0.61.13", "no address", 3306, TimeSpan.FromSeconds(1), CancellationToken.None));
     }
 }

@@ -36,7 +36,7 @@ internal static class FileTargets
                 + "2026-03-01T00:00:00.100000Z 0 [ERROR] [MY-010119] [Server] Aborting\n"),
             path => _ = new MysqldErrorLog(path, 3).LastErrors(20).Concat(new MysqldErrorLog(path, 999_999).LastLines(3)).Count()),
         new("mysqld's version", Texts("/usr/sbin/mysqld  Ver 9.7.4 for Linux on x86_64 (MySQL Community Server - GPL)"),
-            bytes => _ = MysqldBinary.Judge("mysqld", Text(bytes)), e => e is SupervisionException)
+            bytes => _ = MysqldBinary.Parse("mysqld", Text(bytes)), e => e is SupervisionException)
         {
             BadSamples = Texts("mysqld  Ver 99999999999.1.2 for Linux", "mysqld  Ver \u0669.7.4 for Linux"),
         },
@@ -89,7 +89,7 @@ internal static class FileTargets
             Texts($"# ours\n{TokenText.Line("anna", "admin", "a")}\n\n{TokenText.Line("b.2", "read", "b")} # for graphs\n"),
             bytes => _ = TokenFile.Parse(Text(bytes)).Sum(t => t.Name.Length + t.Sha256.Length), e => e is FormatException),
         new("certificates", Texts(Certificate()), bytes => ServerCertificate.Parse(Text(bytes), Text(bytes)),
-            ServerCertificate.IsNoCertificate)
+            ServerCertificate.IsCertificateError)
         {
             Slowness = 50,
         },

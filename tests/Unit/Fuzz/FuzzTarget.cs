@@ -16,7 +16,7 @@ internal sealed record FuzzTarget(string Name, IReadOnlyList<byte[]> Samples, Ac
     private const long BytesPerByte = 2_000;
 
     /// <summary>Describes the first failure and its input, or returns null.</summary>
-    public string? Break(int seed, int runs)
+    public string? FindFailure(int seed, int runs)
     {
         var mutator = new Mutator(seed, [.. Samples, .. BadSamples]);
         for (var run = 0; run < runs / Slowness; run++)

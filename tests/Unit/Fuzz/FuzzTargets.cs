@@ -19,21 +19,21 @@ internal static class FuzzTargets
 {
     private const string Server = "11111111-1111-1111-1111-111111111111";
     private static readonly NodeId Self = NodeId.Parse(new string('a', 32));
-    private static readonly Lazy<(List<byte[]> Frames, List<byte[]> Datagrams)> Traffic = new(Overhear);
+    private static readonly Lazy<(List<byte[]> Frames, List<byte[]> Datagrams)> Traffic = new(CaptureTraffic);
 
     public static readonly IReadOnlyList<FuzzTarget> All =
     [
         new("frames between agents",
             [.. Traffic.Value.Frames, PeerCodec.Pack(Traffic.Value.Frames[0])],
-            bytes => Again(bytes, PeerCodec.Decode, PeerCodec.Encode),
+            bytes => RoundTrip(bytes, PeerCodec.Decode, PeerCodec.Encode),
             IsFormat),
-        new("gossip", Traffic.Value.Datagrams, bytes => Again(bytes, GossipCodec.Decode, GossipCodec.Encode), IsFormat),
+        new("gossip", Traffic.Value.Datagrams, bytes => RoundTrip(bytes, GossipCodec.Decode, GossipCodec.Encode), IsFormat),
         Sealed(),
         RingKeyTexts(),
         RingKeyFiles(),
         new("GTID sets",
             Texts("", $"{Server}:1-5:7,\n22222222-2222-2222-2222-222222222222:1", $"{Server}:tag:1-9"),
-            bytes => Same(GtidSet.Parse(Encoding.Latin1.GetString(bytes)).ToString(), s => GtidSet.Parse(s).ToString()),
+            bytes => AssertStable(GtidSet.Parse(Encoding.Latin1.GetString(bytes)).ToString(), s => GtidSet.Parse(s).ToString()),
             IsFormat),
         new("durations",
             Texts("1s", "250ms", "1.5 s", "2m"),
@@ -51,13 +51,13 @@ internal static class FuzzTargets
 
     private static List<byte[]> Texts(params string[] texts) => [.. texts.Select(Encoding.UTF8.GetBytes)];
 
-    private static void Again<T>(byte[] bytes, Decoder<T> decode, Func<T, byte[]> encode) =>
-        Same(
+    private static void RoundTrip<T>(byte[] bytes, Decoder<T> decode, Func<T, byte[]> encode) =>
+        AssertStable(
             Encoding.Latin1.GetString(encode(decode(bytes))),
             text => Encoding.Latin1.GetString(encode(decode(Encoding.Latin1.GetBytes(text)))));
 
     /// <summary>A second round trip must give the same text, so that no partly understood input is accepted.</summary>
-    private static void Same(string once, Func<string, string> again)
+    private static void AssertStable(string once, Func<string, string> again)
     {
         var twice = again(once);
         if (once != twice)
@@ -69,19 +69,19 @@ internal static class FuzzTargets
     private delegate T Decoder<out T>(ReadOnlySpan<byte> bytes);
 
     /// <summary>Records the messages of three nodes while they create a cluster, lose their leader and elect a new one.</summary>
-    private static (List<byte[]> Frames, List<byte[]> Datagrams) Overhear()
+    private static (List<byte[]> Frames, List<byte[]> Datagrams) CaptureTraffic()
     {
         var frames = new Dictionary<string, byte[]>();
         var datagrams = new Dictionary<string, byte[]>();
         var script = new Script(3, seed: 1, mutation: null, verbose: false);
         script.World.Wire = frame =>
         {
-            Note(frames, frame is RaftFrame raft ? raft.Message.GetType().Name : frame.GetType().Name, PeerCodec.Encode(frame));
+            KeepLongest(frames, frame is RaftFrame raft ? raft.Message.GetType().Name : frame.GetType().Name, PeerCodec.Encode(frame));
             return frame;
         };
         script.World.Air = datagram =>
         {
-            Note(datagrams, datagram.GetType().Name, GossipCodec.Encode(datagram));
+            KeepLongest(datagrams, datagram.GetType().Name, GossipCodec.Encode(datagram));
             return datagram;
         };
         script.Found();
@@ -94,7 +94,7 @@ internal static class FuzzTargets
     }
 
     /// <summary>Keeps the longest message of each kind, because it has the most content.</summary>
-    private static void Note(Dictionary<string, byte[]> heard, string kind, byte[] bytes)
+    private static void KeepLongest(Dictionary<string, byte[]> heard, string kind, byte[] bytes)
     {
         if (!heard.TryGetValue(kind, out var known) || known.Length < bytes.Length)
         {

@@ -22,15 +22,15 @@ public sealed class FuzzTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Nonsense_is_taken_or_refused(string name)
+    public void Mutated_input_is_accepted_or_refused_cleanly(string name)
     {
-        var broken = FuzzTargets.All.Single(t => t.Name == name).Break(Seed, Runs);
+        var broken = FuzzTargets.All.Single(t => t.Name == name).FindFailure(Seed, Runs);
         Assert.True(broken is null, broken);
     }
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Sense_is_taken(string name)
+    public void Valid_samples_are_accepted(string name)
     {
         var target = FuzzTargets.All.Single(t => t.Name == name);
         Assert.NotEmpty(target.Samples);
@@ -38,13 +38,13 @@ public sealed class FuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_reader_that_breaks_is_found()
+    public void The_fuzzer_detects_a_faulty_reader()
     {
         byte[] sample = [4, 1, 2, 3, 4];
         var trusting = new FuzzTarget("trusting", [sample], bytes => _ = bytes.AsSpan(1, bytes[0]).ToArray(), _ => false);
-        Assert.Contains("ArgumentOutOfRange", trusting.Break(Seed, 1_000), StringComparison.Ordinal);
+        Assert.Contains("ArgumentOutOfRange", trusting.FindFailure(Seed, 1_000), StringComparison.Ordinal);
         var greedy = new FuzzTarget("greedy", [sample], bytes => _ = new byte[bytes.Length > 4 ? bytes[4] * 1_000_000 : 0], _ => false);
-        Assert.Contains("of memory", greedy.Break(Seed, 1_000), StringComparison.Ordinal);
+        Assert.Contains("of memory", greedy.FindFailure(Seed, 1_000), StringComparison.Ordinal);
     }
 
     /// <summary>
@@ -52,7 +52,7 @@ public sealed class FuzzTests(ITestOutputHelper output)
     /// that must not crash an agent. The cluster's guarantees are not checked, because they do not cover members that lie.
     /// </summary>
     [Fact]
-    public void No_agent_ends_by_what_a_member_says()
+    public void No_message_from_a_member_crashes_an_agent()
     {
         var changed = 0;
         for (var seed = Seed; seed < Seed + 40 || changed < Runs / 10; seed++)

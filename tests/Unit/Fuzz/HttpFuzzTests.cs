@@ -56,12 +56,12 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     ];
 
     [Fact]
-    public async Task Whatever_is_sent_is_answered_or_hung_up_on()
+    public async Task Any_request_gets_a_response_or_a_disconnect()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         var runs = FuzzTests.Runs / 10;
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        var broken = await BreakAsync(api, runs);
+        var broken = await FindFailureAsync(api, runs);
         Assert.True(broken is null, broken);
         await RequireServiceAsync(api);
         var grown = GC.GetTotalMemory(forceFullCollection: true) - before;
@@ -71,7 +71,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Sense_is_understood()
+    public async Task Valid_samples_are_answered()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         foreach (var sample in Samples.Where(s => s[0] != 0x16))
@@ -83,12 +83,12 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_server_that_breaks_is_found()
+    public async Task The_fuzzer_detects_a_faulty_server()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         api.View = null!;
-        Assert.Contains("HTTP/1.1 500", await BreakAsync(api, 1_000), StringComparison.Ordinal);
-        Assert.NotNull(Against("HTTP/1.1 400 Bad Request\r\n\r\n{\"detail\":\"The body is not a valid operator request: System.Boom\"}"));
+        Assert.Contains("HTTP/1.1 500", await FindFailureAsync(api, 1_000), StringComparison.Ordinal);
+        Assert.NotNull(CheckAnswer("HTTP/1.1 400 Bad Request\r\n\r\n{\"detail\":\"The body is not a valid operator request: System.Boom\"}"));
     }
 
     /// <summary>Missing, outdated, wrongly typed, duplicate and unknown properties must all be refused.</summary>
@@ -108,7 +108,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     [InlineData("""[[[[[[[[1]]]]]]]]""", "the JSON is invalid or nested too deeply at byte 4 of line 1; allowed: an object")]
     [InlineData("""{"verb":"switchover","seenEpoch":7,"to":"\ud800"}""", "a string is not valid Unicode")]
     [InlineData("17", "it is 17; allowed: an object with the properties 'verb' and 'seenEpoch'")]
-    public void What_is_not_meant_is_refused_by_its_name_with_what_is_allowed(string body, string why)
+    public void An_invalid_body_is_refused_with_the_property_and_its_allowed_values(string body, string why)
     {
         var refusal = Assert.Throws<FormatException>(() => OperatorBody.Read(Encoding.UTF8.GetBytes(body)));
         Assert.Contains(why, refusal.Message, StringComparison.Ordinal);
@@ -117,7 +117,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
 
     /// <summary>Exceeds the connection limit with idle connections, partial lines, headers and bodies, and unread responses.</summary>
     [Fact]
-    public async Task Connections_that_are_held_open_keep_nobody_out()
+    public async Task Stalled_connections_do_not_block_other_clients()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         var whole = Operator(FileTargets.Bodies[0]);
@@ -143,7 +143,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Answers_that_nobody_takes_cost_little_memory()
+    public async Task Unread_responses_use_little_memory()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
         await RequireServiceAsync(api);
@@ -202,7 +202,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
     }
 
     /// <summary>Returns a failing request and its response, or null.</summary>
-    private static async Task<string?> BreakAsync(RunningApi api, int runs)
+    private static async Task<string?> FindFailureAsync(RunningApi api, int runs)
     {
         var broken = await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(async one =>
         {
@@ -211,7 +211,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
             {
                 var sent = mutator.Next();
                 var answer = await SendAsync(api, sent, Silence);
-                if (answer.Length > 0 && Against(answer) is { } wrong)
+                if (answer.Length > 0 && CheckAnswer(answer) is { } wrong)
                 {
                     return $"run {run} of seed {FuzzTests.Seed}: {wrong}: {Encoding.Latin1.GetString(sent)}\n---\n{answer}";
                 }
@@ -222,7 +222,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
         return broken.FirstOrDefault(b => b is not null);
     }
 
-    private static string? Against(string answer)
+    private static string? CheckAnswer(string answer)
     {
         if (!Answer().IsMatch(answer))
         {

@@ -5,7 +5,7 @@ namespace MySqlHa.Tests.Unit.Fuzz;
 /// <summary>Applies small mutations to samples, so that most of a parser's code is reached. The same seed gives the same bytes.</summary>
 internal sealed class Mutator(int seed, IReadOnlyList<byte[]> samples)
 {
-    private static readonly byte[] Telling = [0, 1, 0x7f, 0x80, 0xfe, 0xff, .. "\"{[:-\n"u8];
+    private static readonly byte[] SpecialBytes = [0, 1, 0x7f, 0x80, 0xfe, 0xff, .. "\"{[:-\n"u8];
 
     private static readonly string[] Words =
     [
@@ -36,7 +36,7 @@ internal sealed class Mutator(int seed, IReadOnlyList<byte[]> samples)
                 bytes[at] ^= (byte)(1 << _random.Next(8));
                 break;
             case 1 when at < bytes.Count:
-                bytes[at] = Pick(Telling);
+                bytes[at] = Pick(SpecialBytes);
                 break;
             case 2:
                 bytes.RemoveRange(at, length);

@@ -134,20 +134,20 @@ public sealed partial class ReaderTableTests
     };
 
     [Fact]
-    public void Every_reader_is_tried_with_nonsense_or_says_why_not() => Repository.None(Wrong(Repository.Sources, Text));
+    public void Every_reader_is_fuzzed_or_has_a_stated_exemption() => Repository.None(Mismatches(Repository.Sources, Text));
 
     [Fact]
-    public void A_reader_without_a_row_is_found_and_a_row_without_a_reader_too()
+    public void Missing_and_stale_rows_are_detected()
     {
-        Assert.Contains("agent/Runtime/NewFile.cs reads, and has no row", Wrong(
+        Assert.Contains("agent/Runtime/NewFile.cs reads, and has no row", Mismatches(
             [.. Repository.Sources, "agent/Runtime/NewFile.cs"],
             file => file == "agent/Runtime/NewFile.cs" ? "var text = File.ReadAllText(path);" : Text(file)));
-        Assert.Contains("agent/Runtime/LeaseFile.cs has a row, and reads nothing", Wrong(
+        Assert.Contains("agent/Runtime/LeaseFile.cs has a row, and reads nothing", Mismatches(
             Repository.Sources, file => file == "agent/Runtime/LeaseFile.cs" ? "" : Text(file)));
     }
 
     [Fact]
-    public void Every_row_names_what_there_is() => Repository.None(
+    public void Every_row_names_an_existing_target() => Repository.None(
         from row in Readers
         from how in row.Value
         where !how.StartsWith(Trusted, StringComparison.Ordinal) && !how.StartsWith(Carries, StringComparison.Ordinal)
@@ -157,7 +157,7 @@ public sealed partial class ReaderTableTests
 
     private static string Text(string file) => File.ReadAllText(Path.Combine(Repository.Root, file));
 
-    private static List<string> Wrong(IEnumerable<string> files, Func<string, string> text) =>
+    private static List<string> Mismatches(IEnumerable<string> files, Func<string, string> text) =>
     [
         .. from file in files
            where file.StartsWith("agent/", StringComparison.Ordinal)

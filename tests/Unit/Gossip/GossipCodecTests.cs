@@ -23,7 +23,7 @@ public sealed class GossipCodecTests
     ];
 
     [Fact]
-    public void What_is_encoded_is_decoded_the_same()
+    public void Messages_survive_a_round_trip()
     {
         foreach (var message in Messages)
         {
@@ -55,7 +55,7 @@ public sealed class GossipCodecTests
     [InlineData("""{"t":"r","sender":"ID","sequence":1,"target":"ID","host":null,"port":1,"updates":[]}""")]
     [InlineData("""{"t":"r","sender":"ID","sequence":1,"target":"ID","host":"","port":1,"updates":[]}""")]
     [InlineData("""{"t":"r","sender":"ID","sequence":1,"target":"ID","host":"h","port":0,"updates":[]}""")]
-    public void Nonsense_is_refused(string text) =>
+    public void Malformed_messages_are_refused(string text) =>
         Assert.Throws<FormatException>(
             () => GossipCodec.Decode(Encoding.UTF8.GetBytes(text.Replace("ID", A.Hex, StringComparison.Ordinal))));
 
@@ -104,7 +104,7 @@ public sealed class GossipCodecTests
     }
 
     [Fact]
-    public void Whatever_bytes_arrive_decoding_refuses_with_a_format_error_and_steps_never_throw()
+    public void Random_bytes_cause_only_format_errors_and_steps_never_throw()
     {
         var random = new Random(1);
         var swim = new Swim(Record with { Id = B, Status = MemberStatus.Alive }, GossipRuns.Lan, random, Instant.Zero);

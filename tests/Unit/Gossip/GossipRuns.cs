@@ -35,7 +35,7 @@ internal static class GossipRuns
         var world = new GossipWorld(seed, 3 + (seed % 6), options, Weather.Fair with { Loss = 0.05 }, throughCodec: seed % 10 == 0);
         world.Checks.NobodyDies = true;
         world.StartAll();
-        Joins(world);
+        AwaitJoin(world);
         world.Run(60 * L);
         return world.Checks.Breaches;
     }
@@ -45,7 +45,7 @@ internal static class GossipRuns
     {
         var world = new GossipWorld(seed, 3 + (seed % 10), options, Weather.Rough, throughCodec: seed % 10 == 0);
         world.StartAll();
-        Joins(world);
+        AwaitJoin(world);
         world.Run(world.Random.Next(1000) * L / 250);
         var dead = world.Nodes[world.Random.Next(world.Nodes.Length)];
         world.Crash(dead);
@@ -69,7 +69,7 @@ internal static class GossipRuns
         for (var round = 0; round < 12; round++)
         {
             world.Run(world.Random.NextDouble() * 5 * L);
-            Trouble(world, weights);
+            InjectFault(world, weights);
         }
 
         world.Heal();
@@ -79,7 +79,7 @@ internal static class GossipRuns
             world.Start(node);
         }
 
-        Settles(world);
+        AwaitConvergence(world);
         return world.Checks.Breaches;
     }
 
@@ -91,7 +91,7 @@ internal static class GossipRuns
     {
         var world = new GossipWorld(seed, 4 + (seed % 7), options, Weather.Fair with { Loss = 0.05 });
         world.StartAll();
-        Joins(world);
+        AwaitJoin(world);
         world.Split(Enumerable.Range(0, world.Nodes.Length).Where(_ => world.Random.Next(2) == 0).ToHashSet());
         world.Run(100 * L);
         world.Heal();
@@ -99,7 +99,7 @@ internal static class GossipRuns
 
         // Each side reports the other's members as dead. All can refute that, so none may be confirmed.
         world.Checks.NobodyDies = true;
-        Settles(world);
+        AwaitConvergence(world);
         return world.Checks.Breaches;
     }
 
@@ -111,7 +111,7 @@ internal static class GossipRuns
         world.Checks.MayDie = slow.Id;
         world.Checks.NobodyDies = true;
         world.StartAll();
-        Joins(world);
+        AwaitJoin(world);
         for (var pause = 0; pause < 10; pause++)
         {
             // The member may wake just long enough to suspect a peer whose answer it has not read, and then pauses again.
@@ -133,7 +133,7 @@ internal static class GossipRuns
         var deaf = world.Nodes[world.Random.Next(world.Nodes.Length)];
         (world.Checks.NobodyDies, world.Checks.MayDie, world.Checks.Deaf) = (true, deaf.Id, deaf.Id);
         world.StartAll();
-        Joins(world);
+        AwaitJoin(world);
         foreach (var other in world.Nodes.Where(n => n != deaf))
         {
             world.Cut(other, deaf);
@@ -147,7 +147,7 @@ internal static class GossipRuns
 
         world.Heal();
         world.Weather = Weather.Fair;
-        Settles(world);
+        AwaitConvergence(world);
         return world.Checks.Breaches;
     }
 
@@ -157,7 +157,7 @@ internal static class GossipRuns
         var world = new GossipWorld(seed, 3 + (seed % 3), options, Weather.Fair);
         world.Checks.NobodyDies = true;
         world.StartAll();
-        Joins(world);
+        AwaitJoin(world);
         world.Run(2 * L);
         world.Cut(world.Nodes[0], world.Nodes[1]);
         if (seed % 2 == 0)
@@ -188,7 +188,7 @@ internal static class GossipRuns
     /// <summary>The time limit for merging after a heal: a few rejoin periods, an exchange, and the slowest prober's recovery.</summary>
     public static TimeSpan MergeBound => 15 * L;
 
-    private static void Trouble(GossipWorld world, double[] weights)
+    private static void InjectFault(GossipWorld world, double[] weights)
     {
         var node = world.Nodes[world.Random.Next(world.Nodes.Length)];
         var other = world.Nodes[world.Random.Next(world.Nodes.Length)];
@@ -239,9 +239,9 @@ internal static class GossipRuns
         return weights.Length - 1;
     }
 
-    private static void Joins(GossipWorld world) => Within(world, MergeBound, world.Checks.AllSeeAll);
+    private static void AwaitJoin(GossipWorld world) => Within(world, MergeBound, world.Checks.AllSeeAll);
 
-    private static void Settles(GossipWorld world)
+    private static void AwaitConvergence(GossipWorld world)
     {
         var paused = world.Running.Select(n => n.PausedUntil).Max();
         world.Run(paused > world.Now ? paused - world.Now : TimeSpan.Zero);

@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Unit.Gossip;
 /// <summary>
 /// Rings with far more members than voters: how fast updates spread, and how an agent's cost grows. Timing is <c>lan</c>.
 /// </summary>
-[Collection(ScaleRoom.Name)]
+[Collection(ScaleCollection.Name)]
 public sealed class GossipScaleTests(ITestOutputHelper log)
 {
     private const int Many = 1000;
@@ -18,15 +18,15 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     private static readonly Weather Lossy = Weather.Fair with { Loss = 0.02 };
 
     [Fact]
-    public void A_change_is_known_to_all_of_a_thousand_within_three_seconds() => KnownToAll(1);
+    public void A_change_reaches_1000_members_within_three_seconds() => AssertSpreads(1);
 
     [Theory]
     [Trait("Length", "long")]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_change_is_known_to_all_of_another_thousand_within_three_seconds(int seed) => KnownToAll(seed);
+    public void A_change_reaches_1000_members_within_three_seconds_with_more_seeds(int seed) => AssertSpreads(seed);
 
-    private void KnownToAll(int seed)
+    private void AssertSpreads(int seed)
     {
         var clock = Stopwatch.StartNew();
         var world = Settled(seed, Many, Lan);
@@ -45,7 +45,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
 
     /// <summary>All members use the same ten seed addresses.</summary>
     [Fact]
-    public void A_thousand_that_start_at_once_find_each_other()
+    public void A_thousand_members_that_start_at_once_find_each_other()
     {
         var world = new GossipWorld(1, Many, Lan, Lossy);
         world.StartAll();
@@ -57,20 +57,20 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     }
 
     [Fact]
-    public void When_news_is_told_once_by_each_some_never_hear_it() => Missed(SwimFault.TellsOnce);
+    public void If_each_member_sends_an_update_only_once_some_miss_it() => AssertMissed(SwimFault.TellsOnce);
 
     [Fact]
-    public void When_news_is_not_passed_on_hardly_anybody_hears_it() => Missed(SwimFault.PassesNothingOn);
+    public void If_updates_are_not_forwarded_members_miss_them() => AssertMissed(SwimFault.PassesNothingOn);
 
     [Fact]
-    public void When_all_ask_a_suspect_it_drowns()
+    public void If_all_members_probe_a_suspect_it_is_flooded()
     {
         var (_, _, perSecond) = Death(Settled(1, Many, Lan with { Fault = SwimFault.AllHearSuspects }));
         Assert.True(perSecond > 200, $"only {perSecond:0} datagrams a second");
     }
 
     [Fact]
-    public void What_an_agent_pays_does_not_grow_with_its_ring()
+    public void The_cost_per_agent_does_not_grow_with_the_ring()
     {
         var costs = new[] { 10, 100, Many }.Select(n => CostIn(n, Lan, 60)).ToList();
         log.WriteLine("agents | at rest, datagrams/s | bytes/s | comparing tables, bytes/s | one change, datagrams | bytes");
@@ -84,11 +84,11 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     }
 
     [Fact]
-    public void Whole_tables_that_are_exchanged_however_little_differs_are_found() =>
+    public void Always_exchanging_whole_tables_is_detected() =>
         Assert.True(ExchangedAtOnce(Lan with { Fault = SwimFault.ComparesNothing }) > 100_000);
 
     [Fact]
-    public void A_member_more_takes_little_memory()
+    public void Each_member_takes_little_memory()
     {
         var self = new MemberRecord(
             NodeId.Parse(new string('f', 32)), new NodeAddress("10.9.9.9"), 0, MemberStatus.Alive, new("a", "b", "", "1"));
@@ -106,7 +106,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
         GC.KeepAlive(swim);
     }
 
-    private static void Missed(SwimFault fault) =>
+    private static void AssertMissed(SwimFault fault) =>
         Assert.True(Change(Settled(1, Many, Lan with { Fault = fault })) > Bound, "the change reached all members in time");
 
     /// <summary>Creates an idle ring in which the initial updates have finished spreading.</summary>
@@ -164,7 +164,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     /// <summary>Bytes per member for one comparison of identical tables.</summary>
     private static double ExchangedAtOnce(SwimOptions options)
     {
-        var world = new GossipWorld(1, Many, options, Lossy) { Measures = true };
+        var world = new GossipWorld(1, Many, options, Lossy) { CountsBytes = true };
         world.StartTogether();
         world.Run(TimeSpan.FromSeconds(1.5));
         return world.ExchangeBytes / (double)Many;
@@ -175,7 +175,7 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
         // At first, members compare their tables at growing intervals; later once per period.
         var world = Settled(1, nodes, options);
         world.Run(TimeSpan.FromSeconds(30));
-        world.Measures = true;
+        world.CountsBytes = true;
         var (datagrams, bytes) = (world.Datagrams, world.DatagramBytes);
         world.Run(TimeSpan.FromSeconds(seconds));
         var rest = ((world.Datagrams - datagrams) / (double)seconds / nodes, (world.DatagramBytes - bytes) / (double)seconds / nodes);

@@ -13,17 +13,17 @@ public sealed class GossipSimulationTests(ITestOutputHelper log)
     private static readonly SwimOptions Lan = GossipRuns.Lan;
 
     [Fact]
-    public void Nobody_is_confirmed_while_only_datagrams_are_lost() =>
-        GossipRuns.Seeds(nameof(Nobody_is_confirmed_while_only_datagrams_are_lost), 100, seed => GossipRuns.OnlyLoss(seed, Lan));
+    public void Packet_loss_alone_confirms_no_member_dead() =>
+        GossipRuns.Seeds(nameof(Packet_loss_alone_confirms_no_member_dead), 100, seed => GossipRuns.OnlyLoss(seed, Lan));
 
     [Fact]
-    public void A_crashed_member_is_confirmed_by_all_and_welcome_when_it_is_back() =>
-        GossipRuns.Seeds(nameof(A_crashed_member_is_confirmed_by_all_and_welcome_when_it_is_back), 150, seed =>
+    public void A_crashed_member_is_confirmed_dead_by_all_and_can_rejoin() =>
+        GossipRuns.Seeds(nameof(A_crashed_member_is_confirmed_dead_by_all_and_can_rejoin), 150, seed =>
             GossipRuns.CrashAndRestart(seed, Lan));
 
     [Fact]
-    public void After_chaos_all_agree_and_stay_so() =>
-        GossipRuns.Seeds(nameof(After_chaos_all_agree_and_stay_so), 200, seed => GossipRuns.Chaos(seed, Lan));
+    public void After_chaos_the_ring_converges_for_good() =>
+        GossipRuns.Seeds(nameof(After_chaos_the_ring_converges_for_good), 200, seed => GossipRuns.Chaos(seed, Lan));
 
     [Fact]
     public void The_halves_of_a_total_partition_join_again_by_themselves() =>
@@ -31,22 +31,22 @@ public sealed class GossipSimulationTests(ITestOutputHelper log)
             GossipRuns.TotalPartition(seed, Lan));
 
     [Fact]
-    public void A_member_that_stops_now_and_then_confirms_nobody() =>
-        GossipRuns.Seeds(nameof(A_member_that_stops_now_and_then_confirms_nobody), 100, seed => GossipRuns.SlowMember(seed, Lan));
+    public void A_pausing_member_confirms_no_other_member_dead() =>
+        GossipRuns.Seeds(nameof(A_pausing_member_confirms_no_other_member_dead), 100, seed => GossipRuns.SlowMember(seed, Lan));
 
     [Fact]
-    public void A_deaf_member_is_confirmed_and_kills_nobody() =>
-        GossipRuns.Seeds(nameof(A_deaf_member_is_confirmed_and_kills_nobody), 50, seed => GossipRuns.DeafMember(seed, Lan));
+    public void Only_the_deaf_member_is_confirmed_dead() =>
+        GossipRuns.Seeds(nameof(Only_the_deaf_member_is_confirmed_dead), 50, seed => GossipRuns.DeafMember(seed, Lan));
 
     [Fact]
-    public void A_path_cut_between_two_is_gone_around() =>
-        GossipRuns.Seeds(nameof(A_path_cut_between_two_is_gone_around), 50, seed => GossipRuns.OnePathCut(seed, Lan));
+    public void Indirect_probes_bypass_a_cut_path() =>
+        GossipRuns.Seeds(nameof(Indirect_probes_bypass_a_cut_path), 50, seed => GossipRuns.OnePathCut(seed, Lan));
 
     [Fact]
-    public void A_death_in_a_ring_of_three_is_confirmed_after_three_leases_in_the_mean_and_four_at_most()
+    public void A_death_in_a_ring_of_three_is_confirmed_after_three_leases_on_average_and_four_at_most()
     {
         var times = new List<double>();
-        GossipRuns.Seeds(nameof(A_death_in_a_ring_of_three_is_confirmed_after_three_leases_in_the_mean_and_four_at_most), 200, seed =>
+        GossipRuns.Seeds(nameof(A_death_in_a_ring_of_three_is_confirmed_after_three_leases_on_average_and_four_at_most), 200, seed =>
         {
             var world = new GossipWorld(seed, 3, Lan, Weather.Fair);
             world.StartAll();
@@ -64,7 +64,7 @@ public sealed class GossipSimulationTests(ITestOutputHelper log)
     [Theory]
     [InlineData(50)]
     [InlineData(300)]
-    public void A_large_ring_joins_and_finds_its_dead(int nodes)
+    public void A_large_ring_forms_and_detects_a_dead_member(int nodes)
     {
         var world = new GossipWorld(nodes, nodes, Lan, Weather.Fair with { Loss = 0.02 });
         world.StartAll();

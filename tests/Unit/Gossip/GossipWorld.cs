@@ -19,12 +19,12 @@ internal sealed record Weather(double Loss = 0, double Double = 0, TimeSpan MaxD
 /// </summary>
 internal sealed class GossipWorld
 {
-    private readonly PriorityQueue<Happening, (Instant At, long Number)> _queue = new();
+    private readonly PriorityQueue<ScheduledEvent, (Instant At, long Number)> _queue = new();
     private readonly SwimOptions _options;
     private readonly bool _throughCodec;
     private readonly HashSet<(int From, int To)> _cut = [];
-    private readonly Dictionary<string, List<GossipNode>> _at = [];
-    private readonly Dictionary<NodeId, List<GossipNode>> _called = [];
+    private readonly Dictionary<string, List<GossipNode>> _byHost = [];
+    private readonly Dictionary<NodeId, List<GossipNode>> _byId = [];
     private long _number;
 
     public GossipWorld(int seed, int nodes, SwimOptions options, Weather weather, bool throughCodec = false)
@@ -48,7 +48,7 @@ internal sealed class GossipWorld
     public long Datagrams { get; private set; }
 
     /// <summary>If true, messages are encoded and their bytes are counted.</summary>
-    public bool Measures { get; set; }
+    public bool CountsBytes { get; set; }
 
     /// <summary>Without the seal and the headers of IP and UDP.</summary>
     public long DatagramBytes { get; private set; }
@@ -75,8 +75,8 @@ internal sealed class GossipWorld
     public GossipNode Add(NodeId id)
     {
         Nodes = Nodes.Add(new GossipNode(Nodes.Length, id, TimeSpan.Zero));
-        _at.Clear();
-        _called.Clear();
+        _byHost.Clear();
+        _byId.Clear();
         return Nodes[^1];
     }
 
@@ -109,7 +109,7 @@ internal sealed class GossipWorld
     /// <summary>Starts the node with no state except its id.</summary>
     public void Start(GossipNode node)
     {
-        _at.Clear(); // its address may have changed
+        _byHost.Clear(); // its address may have changed
         var facts = new MemberFacts("production", $"db{node.Index}", node.ClusterId, "0.1.0");
         var self = new MemberRecord(node.Id, node.Address, 0, MemberStatus.Alive, facts);
         node.Swim = new Swim(self, _options, new Random(Random.Next()), node.Clock(Now));
@@ -117,7 +117,7 @@ internal sealed class GossipWorld
         (node.PausedUntil, node.Wake) = (Instant.Zero, Instant.Zero);
         node.Life++;
         Checks.Started(node);
-        Stepped(node);
+        ProcessOutput(node);
     }
 
     public void Crash(GossipNode node)
@@ -161,7 +161,7 @@ internal sealed class GossipWorld
     public void Do(GossipNode node, Action<Swim, Instant> action)
     {
         action(node.Swim!, node.Clock(Now));
-        Stepped(node);
+        ProcessOutput(node);
     }
 
     public void Run(TimeSpan time)
@@ -193,9 +193,9 @@ internal sealed class GossipWorld
         return true;
     }
 
-    public void Schedule(Instant at, Action act) => _queue.Enqueue(new Happening(act), (at, ++_number));
+    public void Schedule(Instant at, Action act) => _queue.Enqueue(new ScheduledEvent(act), (at, ++_number));
 
-    private void Stepped(GossipNode node)
+    private void ProcessOutput(GossipNode node)
     {
         var output = node.Swim!.TakeOutput();
         Checks.Output(node, output);
@@ -241,7 +241,7 @@ internal sealed class GossipWorld
                 node.Swim.Tick(node.Clock(Now));
             }
 
-            Stepped(node);
+            ProcessOutput(node);
         }
     }
 
@@ -263,7 +263,7 @@ internal sealed class GossipWorld
             step(node.Swim, node.Clock(Now));
         }
 
-        Stepped(node);
+        ProcessOutput(node);
     }
 
     private void Send(GossipNode from, (string Host, int Port) to, GossipMessage message)
@@ -271,15 +271,15 @@ internal sealed class GossipWorld
         Datagrams++;
         var sent = _throughCodec ? GossipCodec.Decode(GossipCodec.Encode(message)) : message;
         var source = (from.Address.Host, from.Address.RingPort);
-        DatagramBytes += Measures ? GossipCodec.Encode(message).Length : 0;
-        foreach (var node in With(_at, to.Host, n => n.Address.Host))
+        DatagramBytes += CountsBytes ? GossipCodec.Encode(message).Length : 0;
+        foreach (var node in Find(_byHost, to.Host, n => n.Address.Host))
         {
             CountedDatagrams += node == Counted ? 1 : 0;
             for (var copies = Random.NextDouble() < Weather.Double ? 2 : 1; copies > 0; copies--)
             {
                 if (Random.NextDouble() >= Weather.Loss)
                 {
-                    Arrive(from, node, (swim, now) => swim.StepDatagram(now, source, sent));
+                    Deliver(from, node, (swim, now) => swim.StepDatagram(now, source, sent));
                 }
             }
         }
@@ -290,15 +290,15 @@ internal sealed class GossipWorld
     {
         var sent = _throughCodec ? GossipCodec.DecodeExchange(GossipCodec.Encode(message)) : message;
         var address = from.Swim!.Find(to)?.Address.Host;
-        ExchangeBytes += Measures ? GossipCodec.Encode(message).Length : 0;
-        foreach (var node in With(_called, to, n => n.Id).Where(n => n.Address.Host == address && !_cut.Contains((n.Index, from.Index))))
+        ExchangeBytes += CountsBytes ? GossipCodec.Encode(message).Length : 0;
+        foreach (var node in Find(_byId, to, n => n.Id).Where(n => n.Address.Host == address && !_cut.Contains((n.Index, from.Index))))
         {
-            Arrive(from, node, (swim, now) => swim.StepExchange(now, from.Id, sent));
+            Deliver(from, node, (swim, now) => swim.StepExchange(now, from.Id, sent));
         }
     }
 
     /// <summary>Returns the nodes with this key, in order.</summary>
-    private List<GossipNode> With<TKey>(Dictionary<TKey, List<GossipNode>> index, TKey key, Func<GossipNode, TKey> keyOf)
+    private List<GossipNode> Find<TKey>(Dictionary<TKey, List<GossipNode>> index, TKey key, Func<GossipNode, TKey> keyOf)
         where TKey : notnull
     {
         if (index.Count == 0)
@@ -312,7 +312,7 @@ internal sealed class GossipWorld
         return index.GetValueOrDefault(key) ?? [];
     }
 
-    private void Arrive(GossipNode from, GossipNode to, Action<Swim, Instant> step)
+    private void Deliver(GossipNode from, GossipNode to, Action<Swim, Instant> step)
     {
         var at = Now + TimeSpan.FromMicroseconds(50 + (Random.NextDouble() * Weather.MaxDelay.TotalMicroseconds));
         Schedule(at, () =>
@@ -329,9 +329,9 @@ internal sealed class GossipWorld
             }
 
             step(to.Swim, to.Clock(Now));
-            Stepped(to);
+            ProcessOutput(to);
         });
     }
 
-    private sealed record Happening(Action Act);
+    private sealed record ScheduledEvent(Action Act);
 }

@@ -12,18 +12,18 @@ public sealed class LocalHealthTests
     [InlineData("+++-", 2)]
     [InlineData("++++++++++++", 8)] // not worse than the worst
     [InlineData("++++++++++++-", 7)]
-    public void The_score_stays_between_well_and_worst(string signs, int score)
+    public void The_score_stays_between_zero_and_its_maximum(string signs, int score)
     {
         var health = new LocalHealth(8);
         foreach (var sign in signs)
         {
             if (sign == '+')
             {
-                health.Worse(1);
+                health.Degrade(1);
             }
             else
             {
-                health.Better();
+                health.Improve();
             }
         }
 

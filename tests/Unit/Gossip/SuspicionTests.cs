@@ -16,14 +16,14 @@ public sealed class SuspicionTests
     [InlineData(5, 3, 10, -8)]
     [InlineData(0, 0, 0, 2)] // nobody else is there to find the same
     [InlineData(0, 0, 2.5, -0.5)]
-    public void The_time_left_to_object_shrinks_with_each_accuser(int n, int k, double elapsed, double left)
+    public void The_suspicion_timeout_shrinks_with_each_accuser(int n, int k, double elapsed, double left)
     {
         var remaining = Suspicion.Remaining(n, k, TimeSpan.FromSeconds(elapsed), TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(30));
         Assert.Equal(left, remaining.TotalSeconds, 0.001);
     }
 
     [Fact]
-    public void An_accuser_counts_once_and_no_more_than_expected_count()
+    public void Each_accuser_counts_once_up_to_the_expected_number()
     {
         var ids = Enumerable.Range(1, 5).Select(i => NodeId.Parse(i.ToString("x32", null))).ToArray();
         var suspicion = new Suspicion(Instant.Zero, ids[0], 2, TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(12));

@@ -20,31 +20,31 @@ public sealed class SwimTests
     public SwimTests() => _swim = new Swim(Record(Me, "10.0.0.9", 0), Lan with { DepartedAfter = Long }, new Random(1), _now);
 
     [Fact]
-    public void Of_two_words_the_higher_incarnation_wins_whatever_the_order()
+    public void The_higher_incarnation_wins_in_any_order()
     {
-        Hear(Record(A, "10.0.0.1", 5));
-        Hear(Record(A, "10.0.0.1", 4) with { Status = MemberStatus.Confirmed });
-        Assert.Equal((5, MemberStatus.Alive), Held(A));
-        Hear(Record(A, "10.0.0.1", 5) with { Status = MemberStatus.Suspect }, B);
-        Hear(Record(A, "10.0.0.1", 5));
-        Assert.Equal((5, MemberStatus.Suspect), Held(A));
-        Hear(Record(A, "10.0.0.1", 6));
-        Assert.Equal((6, MemberStatus.Alive), Held(A));
+        Receive(Record(A, "10.0.0.1", 5));
+        Receive(Record(A, "10.0.0.1", 4) with { Status = MemberStatus.Confirmed });
+        Assert.Equal((5, MemberStatus.Alive), StateOf(A));
+        Receive(Record(A, "10.0.0.1", 5) with { Status = MemberStatus.Suspect }, B);
+        Receive(Record(A, "10.0.0.1", 5));
+        Assert.Equal((5, MemberStatus.Suspect), StateOf(A));
+        Receive(Record(A, "10.0.0.1", 6));
+        Assert.Equal((6, MemberStatus.Alive), StateOf(A));
         Assert.Equal(["joined the ring", $"is suspected by {B}", "is alive: it refuted the suspicion"], _changes.Select(c => c.Reason));
     }
 
     [Fact]
-    public void A_death_sentence_from_hearsay_only_makes_suspect_until_the_time_to_object_is_over()
+    public void A_member_reported_dead_is_only_suspect_until_the_suspicion_timeout()
     {
-        Hear(Record(A, "10.0.0.1", 5));
+        Receive(Record(A, "10.0.0.1", 5));
         var dead = Record(A, "10.0.0.1", 5) with { Status = MemberStatus.Confirmed };
-        Hear(dead, B);
-        Hear(dead, C);
-        Assert.Equal((5, MemberStatus.Suspect), Held(A));
+        Receive(dead, B);
+        Receive(dead, C);
+        Assert.Equal((5, MemberStatus.Suspect), StateOf(A));
         TickFor(Lan.SuspicionMin(3) - Lan.GossipPeriod);
-        Assert.Equal((5, MemberStatus.Suspect), Held(A));
+        Assert.Equal((5, MemberStatus.Suspect), StateOf(A));
         TickFor(Lan.GossipPeriod * 2);
-        Assert.Equal((5, MemberStatus.Confirmed), Held(A));
+        Assert.Equal((5, MemberStatus.Confirmed), StateOf(A));
     }
 
     [Theory]
@@ -54,24 +54,24 @@ public sealed class SwimTests
     [InlineData(7, MemberStatus.Alive, 8)] // of a former life
     [InlineData(7, MemberStatus.Confirmed, 8)]
     [InlineData(0, MemberStatus.Alive, 0)]
-    public void What_is_said_of_this_node_is_refuted_above_the_incarnation_that_was_named(long said, MemberStatus status, long mine)
+    public void A_claim_about_this_node_is_refuted_with_a_higher_incarnation(long said, MemberStatus status, long mine)
     {
-        Hear(Record(Me, "10.0.0.9", said) with { Status = status }, A);
-        Assert.Equal((mine, MemberStatus.Alive), Held(Me));
+        Receive(Record(Me, "10.0.0.9", said) with { Status = status }, A);
+        Assert.Equal((mine, MemberStatus.Alive), StateOf(Me));
         Assert.Equal(mine > 0, _changes.Count == 1);
     }
 
     [Fact]
-    public void An_accused_node_counts_itself_less_well()
+    public void An_accusation_worsens_the_nodes_health_score()
     {
-        Hear(Record(Me, "10.0.0.9", 0) with { Status = MemberStatus.Suspect }, A);
+        Receive(Record(Me, "10.0.0.9", 0) with { Status = MemberStatus.Suspect }, A);
         Assert.Equal(1, _swim.HealthScore);
     }
 
     [Fact]
-    public void A_suspect_is_told_in_the_ping_that_probes_it_and_a_stale_member_in_the_ack()
+    public void A_suspect_is_notified_in_its_ping_and_a_stale_member_in_the_ack()
     {
-        Hear(Record(A, "10.0.0.1", 5) with { Status = MemberStatus.Suspect }, B);
+        Receive(Record(A, "10.0.0.1", 5) with { Status = MemberStatus.Suspect }, B);
         var told = TickUntil(o => o.Datagrams.FirstOrDefault(d => d.Message is Ping { Target: { } target } && target == A).Message);
         Assert.Contains(told.Updates, u => u.Record is { Status: MemberStatus.Suspect, Incarnation: 5 } && u.Record.Id == A && u.From == B);
 
@@ -81,74 +81,74 @@ public sealed class SwimTests
     }
 
     [Fact]
-    public void A_member_that_moved_is_held_at_its_new_address_and_two_at_once_are_named()
+    public void A_moved_member_gets_its_new_address_and_a_possible_duplicate_id_is_reported()
     {
-        Hear(Record(A, "10.0.0.1", 1));
-        Hear(Record(A, "10.0.0.2", 2));
+        Receive(Record(A, "10.0.0.1", 1));
+        Receive(Record(A, "10.0.0.2", 2));
         Assert.Equal("10.0.0.2", _swim.Members.Single(m => m.Id == A).Address.Host);
         Assert.Equal("gossips from 10.0.0.2:9638 while alive at 10.0.0.1:9638: it moved, or two nodes share one id", _changes[^1].Reason);
 
-        Hear(Record(Me, "10.0.0.7", 0));
-        Assert.Equal((1, MemberStatus.Alive), Held(Me));
+        Receive(Record(Me, "10.0.0.7", 0));
+        Assert.Equal((1, MemberStatus.Alive), StateOf(Me));
         Assert.Equal("found its id at 10.0.0.7:9638: it ran there before, or two nodes share one id", _changes[^1].Reason);
     }
 
     [Fact]
     public void A_dead_member_departs_when_another_has_its_address()
     {
-        Hear(Record(A, "10.0.0.1", 1) with { Status = MemberStatus.Confirmed });
-        Hear(Record(B, "10.0.0.1", 0));
-        Assert.Equal((1, MemberStatus.Departed), Held(A));
-        Assert.Equal((0, MemberStatus.Alive), Held(B));
+        Receive(Record(A, "10.0.0.1", 1) with { Status = MemberStatus.Confirmed });
+        Receive(Record(B, "10.0.0.1", 0));
+        Assert.Equal((1, MemberStatus.Departed), StateOf(A));
+        Assert.Equal((0, MemberStatus.Alive), StateOf(B));
 
-        Hear(Record(A, "10.0.0.3", 2));
-        Assert.Equal((2, MemberStatus.Alive), Held(A));
+        Receive(Record(A, "10.0.0.3", 2));
+        Assert.Equal((2, MemberStatus.Alive), StateOf(A));
     }
 
     [Fact]
-    public void Who_leaves_by_its_own_word_stays_departed_until_a_higher_incarnation_lives()
+    public void A_member_that_left_stays_departed_until_it_has_a_higher_incarnation()
     {
-        Hear(Record(A, "10.0.0.1", 1));
-        Hear(Record(A, "10.0.0.1", 2) with { Status = MemberStatus.Departed });
-        Hear(Record(A, "10.0.0.1", 2));
-        Hear(Record(A, "10.0.0.1", 1) with { Status = MemberStatus.Suspect }, B);
-        Assert.Equal((2, MemberStatus.Departed), Held(A));
-        Hear(Record(A, "10.0.0.1", 3));
-        Assert.Equal((3, MemberStatus.Alive), Held(A));
+        Receive(Record(A, "10.0.0.1", 1));
+        Receive(Record(A, "10.0.0.1", 2) with { Status = MemberStatus.Departed });
+        Receive(Record(A, "10.0.0.1", 2));
+        Receive(Record(A, "10.0.0.1", 1) with { Status = MemberStatus.Suspect }, B);
+        Assert.Equal((2, MemberStatus.Departed), StateOf(A));
+        Receive(Record(A, "10.0.0.1", 3));
+        Assert.Equal((3, MemberStatus.Alive), StateOf(A));
     }
 
     [Fact]
-    public void A_node_that_leaves_says_so_at_once_and_does_not_object_any_more()
+    public void A_leaving_node_announces_it_at_once_and_stops_refuting()
     {
-        Hear(Record(A, "10.0.0.1", 1));
+        Receive(Record(A, "10.0.0.1", 1));
         _ = _swim.TakeOutput();
         _swim.Leave(_now);
         Assert.Contains(
             _swim.TakeOutput().Datagrams, d => d.Message.Updates.Any(u => u.Record.Id == Me && u.Record.Status == MemberStatus.Departed));
-        Hear(Record(Me, "10.0.0.9", 1) with { Status = MemberStatus.Departed }, A);
-        Assert.Equal((1, MemberStatus.Departed), Held(Me));
+        Receive(Record(Me, "10.0.0.9", 1) with { Status = MemberStatus.Departed }, A);
+        Assert.Equal((1, MemberStatus.Departed), StateOf(Me));
     }
 
     [Fact]
-    public void Who_is_dead_for_long_is_given_up_and_after_as_long_again_forgotten()
+    public void A_dead_member_departs_after_a_timeout_and_is_forgotten_after_another()
     {
-        Hear(Record(A, "10.0.0.1", 1) with { Status = MemberStatus.Confirmed });
+        Receive(Record(A, "10.0.0.1", 1) with { Status = MemberStatus.Confirmed });
         TickFor(Long + Lan.Period);
-        Assert.Equal((1, MemberStatus.Departed), Held(A));
+        Assert.Equal((1, MemberStatus.Departed), StateOf(A));
         TickFor(Long + Lan.Period);
         Assert.DoesNotContain(_swim.Members, m => m.Id == A);
-        Hear(Record(A, "10.0.0.1", 1) with { Status = MemberStatus.Departed }, B);
+        Receive(Record(A, "10.0.0.1", 1) with { Status = MemberStatus.Departed }, B);
         Assert.DoesNotContain(_swim.Members, m => m.Id == A);
     }
 
     [Fact]
-    public void An_answer_from_another_than_the_one_meant_proves_nothing()
+    public void An_ack_from_the_wrong_member_does_not_answer_a_probe()
     {
-        Hear(Record(A, "10.0.0.1", 1));
+        Receive(Record(A, "10.0.0.1", 1));
         var ping = TickUntil(o => o.Datagrams.FirstOrDefault(d => d.Message is Ping { Target: not null }).Message);
         Step(new Ack(B, ping.Sequence, B, []), "10.0.0.1");
         TickFor(Lan.Period * 2);
-        Assert.Equal((1, MemberStatus.Suspect), Held(A));
+        Assert.Equal((1, MemberStatus.Suspect), StateOf(A));
     }
 
     [Fact]
@@ -156,13 +156,13 @@ public sealed class SwimTests
     {
         for (var i = 1; i <= 4200; i++)
         {
-            Hear(Record(NodeId.Parse(i.ToString("x32", null)), $"10.1.{i / 250}.{i % 250}", 1));
+            Receive(Record(NodeId.Parse(i.ToString("x32", null)), $"10.1.{i / 250}.{i % 250}", 1));
         }
 
         Assert.Equal(4096, _swim.Members.Count);
         var first = NodeId.Parse(1.ToString("x32", null));
-        Hear(Record(first, "10.1.0.1", 2) with { Status = MemberStatus.Departed });
-        Hear(Record(A, "10.2.0.1", 1));
+        Receive(Record(first, "10.1.0.1", 2) with { Status = MemberStatus.Departed });
+        Receive(Record(A, "10.2.0.1", 1));
         Assert.Equal(4096, _swim.Members.Count);
         Assert.DoesNotContain(_swim.Members, m => m.Id == first);
         Assert.Contains(_swim.Members, m => m.Id == A);
@@ -170,7 +170,7 @@ public sealed class SwimTests
     }
 
     [Fact]
-    public void An_offer_of_a_table_is_answered_with_the_own_one()
+    public void A_table_offer_is_answered_with_the_local_table()
     {
         _swim.StepExchange(_now, A, new StateExchange(ExchangeKind.Offer, [Record(A, "10.0.0.1", 1), Record(B, "10.0.0.2", 1)]));
         var (to, answer) = Assert.Single(_swim.TakeOutput().Exchanges);
@@ -181,7 +181,7 @@ public sealed class SwimTests
     }
 
     [Fact]
-    public void Tables_that_hold_the_same_are_compared_by_their_sums_and_only_what_differs_is_sent()
+    public void Tables_are_compared_by_digest_and_only_differences_are_sent()
     {
         var other = new Swim(Record(A, "10.0.0.1", 1), Lan, new Random(2), _now);
         var crowd = Enumerable.Range(1, 300)
@@ -192,7 +192,7 @@ public sealed class SwimTests
         Assert.Empty(_swim.TakeOutput().Exchanges);
 
         // Each knows of one change that the other does not.
-        Hear(Record(B, "10.0.0.2", 1));
+        Receive(Record(B, "10.0.0.2", 1));
         other.StepExchange(_now, Me, new StateExchange(ExchangeKind.Answer, [crowd[7] with { Incarnation = 2 }]));
         _ = other.TakeOutput();
         Compare();
@@ -209,17 +209,17 @@ public sealed class SwimTests
     }
 
     [Fact]
-    public void What_an_older_agent_leaves_out_is_taken_from_who_knows_it_and_nobody_objects()
+    public void Facts_that_an_older_agent_omits_are_kept_and_cause_no_refutation()
     {
         var leads = Record(A, "10.0.0.1", 1) with { Facts = Record(A, "10.0.0.1", 1).Facts with { Leads = 7 } };
-        Hear(Record(A, "10.0.0.1", 1), B);
-        Hear(leads);
-        Hear(Record(A, "10.0.0.1", 1), B);
+        Receive(Record(A, "10.0.0.1", 1), B);
+        Receive(leads);
+        Receive(Record(A, "10.0.0.1", 1), B);
         Assert.Equal(7, _swim.Find(A)!.Facts.Leads);
 
         _swim.SetFacts(_now, _swim.Self.Facts with { Leads = 8 });
         var mine = _swim.Self.Incarnation;
-        Hear(_swim.Self with { Facts = _swim.Self.Facts with { Leads = 0 } }, B);
+        Receive(_swim.Self with { Facts = _swim.Self.Facts with { Leads = 0 } }, B);
         Assert.Equal(mine, _swim.Self.Incarnation);
     }
 
@@ -252,14 +252,14 @@ public sealed class SwimTests
     private static MemberRecord Record(NodeId id, string host, long incarnation) =>
         new(id, new NodeAddress(host), incarnation, MemberStatus.Alive, new MemberFacts("production", "db", "", "0.1.0"));
 
-    private (long Incarnation, MemberStatus Status) Held(NodeId id)
+    private (long Incarnation, MemberStatus Status) StateOf(NodeId id)
     {
         var held = _swim.Members.Single(m => m.Id == id);
         return (held.Incarnation, held.Status);
     }
 
     /// <summary>Delivers an update from a sender that is not in the member table.</summary>
-    private void Hear(MemberRecord record, NodeId? from = null) =>
+    private void Receive(MemberRecord record, NodeId? from = null) =>
         Step(new News(Id('f'), 0, [new MemberUpdate(record, from ?? record.Id)]), "10.0.0.15");
 
     private void Step(GossipMessage message, string host)

@@ -12,7 +12,7 @@ public sealed class GuardDeadlineTests
     private static readonly GuardDeadline Order = new(new Instant(700), new ProcessName(4711, 88), new Instant(1_000));
 
     [Fact]
-    public void An_order_and_a_sign_are_read_as_they_were_meant()
+    public void A_deadline_and_a_status_survive_a_round_trip()
     {
         Assert.Equal(Order, GuardDeadline.Parse(Order.Line(Boot), Boot));
         var unarmed = Order with { Mysqld = ProcessName.None, FenceAt = Instant.Never };
@@ -33,20 +33,20 @@ public sealed class GuardDeadlineTests
     [InlineData("order 700 mysqld 4711 88 fence 99999999999999999999 boot " + Boot)]
     [InlineData("order 700 mysqld 4711 88 fence 1000 boot 00000000-0000-4000-8000-000000000002")]
     [InlineData("sign 700 guard 12 34 holds 4711 88 boot " + Boot)]
-    public void Garbage_and_the_words_of_another_boot_are_no_order(string? line) => Assert.Null(GuardDeadline.Parse(line, Boot));
+    public void Garbage_and_lines_from_another_boot_are_ignored(string? line) => Assert.Null(GuardDeadline.Parse(line, Boot));
 
     [Theory]
     [InlineData(999, false)]
     [InlineData(1_000, true)]
     [InlineData(long.MaxValue - 1, true)]
-    public void An_order_is_due_from_its_instant_on(long now, bool due) => Assert.Equal(due, Order.IsDue(new Instant(now)));
+    public void An_order_is_due_at_and_after_its_deadline(long now, bool due) => Assert.Equal(due, Order.IsDue(new Instant(now)));
 
     [Fact]
-    public void Without_an_instant_an_order_is_never_due() =>
+    public void An_order_without_a_deadline_is_never_due() =>
         Assert.False((Order with { FenceAt = Instant.Never }).IsDue(Instant.Never));
 
     [Fact]
-    public void A_sign_covers_an_order_only_with_that_very_mysqld_in_hand()
+    public void A_status_covers_an_order_only_for_the_same_mysqld_process()
     {
         var sign = new GuardStatus(Order.At, new ProcessName(12, 34), Order.Mysqld);
         Assert.True(sign.Covers(Order));
@@ -57,7 +57,7 @@ public sealed class GuardDeadlineTests
     }
 
     [Fact]
-    public void A_line_that_was_written_in_part_is_not_read()
+    public void A_partly_written_line_is_not_read()
     {
         using var directory = new TemporaryDirectory();
         var path = Path.Combine(directory.Path, "line");
@@ -90,7 +90,7 @@ public sealed class GuardDeadlineTests
     }
 
     [Fact]
-    public async Task A_reader_beside_a_writer_sees_whole_lines_only()
+    public async Task A_concurrent_reader_sees_only_whole_lines()
     {
         using var directory = new TemporaryDirectory();
         using var written = new LineFile(Path.Combine(directory.Path, "line"));

@@ -26,7 +26,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task It_kills_at_the_deadline_and_not_before()
+    public async Task The_guard_kills_at_the_deadline_and_not_before()
     {
         using var guard = new RunningGuard();
         _ = await guard.OrderAsync(Victim, Instant.Never); // on a busy machine, startup outlasts the deadline below
@@ -49,7 +49,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task A_deadline_that_is_advanced_or_lifted_in_time_kills_nobody()
+    public async Task A_deadline_that_is_extended_or_lifted_in_time_causes_no_kill()
     {
         using var guard = new RunningGuard();
         _ = await guard.OrderAsync(Victim, Instant.Never); // on a busy machine, startup outlasts the first deadline
@@ -66,7 +66,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task Garbage_changes_nothing_the_order_before_it_stands()
+    public async Task An_invalid_line_leaves_the_previous_order_in_force()
     {
         using var guard = new RunningGuard();
         _ = await guard.OrderAsync(Victim, RunningGuard.Now + TimeSpan.FromSeconds(1));
@@ -84,7 +84,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task A_process_that_got_the_number_of_mysqld_is_spared()
+    public async Task A_process_that_reuses_the_pid_of_mysqld_is_not_killed()
     {
         using var guard = new RunningGuard();
         var earlier = Victim with { StartTime = Victim.StartTime - 1 };
@@ -95,13 +95,13 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task A_new_guard_goes_by_the_order_that_the_dead_one_had()
+    public async Task A_new_guard_enforces_the_previous_guards_order()
     {
         using var guard = new RunningGuard();
         _ = await guard.OrderAsync(Victim, RunningGuard.Now + TimeSpan.FromSeconds(3));
         guard.Process.Kill();
         await guard.Process.WaitForExitAsync();
-        var second = guard.Begin();
+        var second = guard.StartGuard();
         await guard.UntilAsync("the second one kills", () => _victim.HasExited);
         Assert.False(second.HasExited);
     }
@@ -111,7 +111,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     {
         using var guard = new RunningGuard();
         _ = await guard.OrderAsync(Victim, Instant.Never);
-        var second = guard.Begin();
+        var second = guard.StartGuard();
         await guard.UntilAsync("the second one ends", () => second.HasExited);
         Assert.Equal(1, second.ExitCode);
         Assert.Contains("another guard of this node runs already", guard.Printed, StringComparison.Ordinal);
@@ -119,7 +119,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task It_ends_when_neither_an_agent_nor_a_mysqld_is_there()
+    public async Task The_guard_exits_if_neither_agent_nor_mysqld_is_running()
     {
         using var guard = new RunningGuard("--until-idle");
         _ = await guard.OrderAsync(Victim, Instant.Never);
@@ -129,7 +129,7 @@ public sealed class GuardProcessTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task It_costs_next_to_nothing()
+    public async Task The_guard_uses_little_CPU_and_memory()
     {
         using var guard = new RunningGuard();
         for (var i = 0; i < 500; i++)

@@ -18,7 +18,7 @@ public sealed class GuardWatchTests
     [InlineData(9, false, true, 3, "Start")]
     [InlineData(9, false, false, 60, "None")]
     public void A_guard_is_started_or_killed(double silence, bool lives, bool own, double sinceStart, string care) =>
-        Assert.Equal(care, GuardWatch.Care(Seconds(silence), lives, own, Seconds(sinceStart), Timing).ToString());
+        Assert.Equal(care, GuardWatch.Decide(Seconds(silence), lives, own, Seconds(sinceStart), Timing).ToString());
 
     [Theory]
     [InlineData(2.9, false)]
@@ -27,7 +27,7 @@ public sealed class GuardWatchTests
         Assert.Equal(missing, GuardWatch.IsMissing(Seconds(silence), Timing));
 
     [Fact]
-    public void The_next_leader_waits_longer_than_a_guard_on_any_clock_may_take()
+    public void The_next_leader_waits_longer_than_the_guard_at_maximum_clock_drift()
     {
         foreach (var timing in new[] { Timing.Fast, Timing.Lan, Timing.Balanced, Timing.Wan })
         {

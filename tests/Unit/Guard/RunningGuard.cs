@@ -19,7 +19,7 @@ internal sealed class RunningGuard : IDisposable
     {
         _ = Directory.CreateDirectory(Run);
         (_orders, _signs) = (GuardFiles.Orders(Run), GuardFiles.Signs(Run));
-        Process = Begin(flags);
+        Process = StartGuard(flags);
     }
 
     public Process Process { get; }
@@ -33,7 +33,7 @@ internal sealed class RunningGuard : IDisposable
     public static Instant Now => BootClock.Now;
 
     /// <summary>Starts another guard for the same node.</summary>
-    public Process Begin(params string[] flags)
+    public Process StartGuard(params string[] flags)
     {
         var start = new ProcessStartInfo("/bin/sh");
         var dotnet = Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../../dotnet");
@@ -53,12 +53,12 @@ internal sealed class RunningGuard : IDisposable
     {
         var order = new GuardDeadline(Now, mysqld, fenceAt);
         _orders.Write(order.Line(BootClock.BootId));
-        return await UntilAsync("the order is confirmed", () => Sign is { } sign && sign.At >= order.At ? sign : null);
+        return await UntilAsync("the order is confirmed", () => Status is { } sign && sign.At >= order.At ? sign : null);
     }
 
     public void Write(string line) => _orders.Write(line);
 
-    public GuardStatus? Sign => GuardStatus.Parse(_signs.Read(), BootClock.BootId);
+    public GuardStatus? Status => GuardStatus.Parse(_signs.Read(), BootClock.BootId);
 
     public async Task<T> UntilAsync<T>(string what, Func<T?> seen)
         where T : class

@@ -18,10 +18,10 @@ public sealed class HookRunnerTests : IDisposable
     /// <summary>The limit for hooks that are meant to time out. Long enough for their first commands on a busy machine.</summary>
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(3);
     private readonly string _directory = Directory.CreateTempSubdirectory("mysqlha-hooks").FullName;
-    private readonly EventHistory _book = new(1);
+    private readonly EventHistory _events = new(1);
     private readonly CancellationTokenSource _stopping = new();
 
-    private string Told => Path.Combine(_directory, "told");
+    private string Output => Path.Combine(_directory, "told");
 
     public void Dispose()
     {
@@ -34,15 +34,15 @@ public sealed class HookRunnerTests : IDisposable
     [InlineData("promoted", "became-leader")]
     [InlineData("follows", "became-follower")]
     [InlineData("fence", "fenced")]
-    public async Task An_event_runs_its_hook_and_then_the_one_for_all(string code, string hook)
+    public async Task An_event_runs_its_own_hook_and_then_the_generic_hook(string code, string hook)
     {
-        Write(hook, $"echo \"$MYSQLHA_HOOK $MYSQLHA_EVENT $MYSQLHA_EPOCH $MYSQLHA_NODE_NAME $MYSQLHA_TEXT\" >> {Told}");
-        Write("event", $"echo \"$MYSQLHA_HOOK $MYSQLHA_EVENT_ID\" >> {Told}");
+        Write(hook, $"echo \"$MYSQLHA_HOOK $MYSQLHA_EVENT $MYSQLHA_EPOCH $MYSQLHA_NODE_NAME $MYSQLHA_TEXT\" >> {Output}");
+        Write("event", $"echo \"$MYSQLHA_HOOK $MYSQLHA_EVENT_ID\" >> {Output}");
         var following = Runner().FollowEventsAsync(_stopping.Token);
-        Happens(code, epoch: 9);
+        Raise(code, epoch: 9);
 
         var me = SampleCluster.SeenByLeader.Member(SampleCluster.SeenByLeader.Self)!;
-        await ToldAsync($"{hook} {code} 9 {me.Name} {code} happened", "event 1");
+        await ExpectOutputAsync($"{hook} {code} 9 {me.Name} {code} happened", "event 1");
         await _stopping.CancelAsync();
         await following;
     }
@@ -50,38 +50,38 @@ public sealed class HookRunnerTests : IDisposable
     [Fact]
     public async Task A_failover_is_an_epoch_that_another_node_leads()
     {
-        Write("failed-over", $"echo \"$MYSQLHA_OLD_LEADER_ID to $MYSQLHA_LEADER_ID\" >> {Told}");
+        Write("failed-over", $"echo \"$MYSQLHA_OLD_LEADER_ID to $MYSQLHA_LEADER_ID\" >> {Output}");
         var view = SampleCluster.SeenByLeader;
         var (old, now) = (view.History[^2], view.History[^1]);
         Assert.NotEqual(old.Leader, now.Leader);
         _ = Runner().FollowEventsAsync(_stopping.Token);
-        Happens("epoch-established", now.Number, old.Leader); // the same node leads again: only the ackers changed
-        Happens("epoch-established", now.Number, now.Leader);
+        Raise("epoch-established", now.Number, old.Leader); // the same node leads again: only the ackers changed
+        Raise("epoch-established", now.Number, now.Leader);
 
-        await ToldAsync($"{old.Leader.Hex} to {view.Leader!.Value.Hex}");
+        await ExpectOutputAsync($"{old.Leader.Hex} to {view.Leader!.Value.Hex}");
     }
 
     [Fact]
     public async Task Hooks_run_one_after_the_other_in_the_order_of_events()
     {
-        Write("event", $"echo \"begin $MYSQLHA_EVENT\" >> {Told}; sleep 0.05; echo \"end $MYSQLHA_EVENT\" >> {Told}");
+        Write("event", $"echo \"begin $MYSQLHA_EVENT\" >> {Output}; sleep 0.05; echo \"end $MYSQLHA_EVENT\" >> {Output}");
         _ = Runner().FollowEventsAsync(_stopping.Token);
-        Happens("a");
-        Happens("b");
-        Happens("c");
+        Raise("a");
+        Raise("b");
+        Raise("c");
 
-        await ToldAsync("begin a", "end a", "begin b", "end b", "begin c", "end c");
+        await ExpectOutputAsync("begin a", "end a", "begin b", "end b", "begin c", "end c");
     }
 
     [Fact]
-    public async Task A_hook_that_takes_too_long_is_killed_with_what_it_started_and_the_next_one_runs()
+    public async Task A_hook_that_times_out_is_killed_with_its_children_and_the_next_one_runs()
     {
-        Write("event", $"echo $MYSQLHA_EVENT >> {Told}; [ $MYSQLHA_EVENT = b ] || sh -c 'echo $$ > {_directory}/child; sleep 600'");
+        Write("event", $"echo $MYSQLHA_EVENT >> {Output}; [ $MYSQLHA_EVENT = b ] || sh -c 'echo $$ > {_directory}/child; sleep 600'");
         _ = Runner(limit: Short).FollowEventsAsync(_stopping.Token);
-        Happens("a");
-        Happens("b");
+        Raise("a");
+        Raise("b");
 
-        await ToldAsync("a", "b");
+        await ExpectOutputAsync("a", "b");
         var child = int.Parse((await File.ReadAllTextAsync(Path.Combine(_directory, "child"))).Trim(), provider: null);
         await UntilAsync(() => !Directory.Exists($"/proc/{child}"), "the hook's child is still running");
     }
@@ -89,19 +89,19 @@ public sealed class HookRunnerTests : IDisposable
     [Theory]
     [InlineData("( sleep 600 & echo $! > {0}/child )")]
     [InlineData("( setsid sleep 600 & echo $! > {0}/child )")]
-    public async Task What_it_started_is_killed_with_it_also_where_its_parent_has_ended(string start)
+    public async Task A_hooks_orphaned_children_are_killed_with_it(string start)
     {
-        Write("event", $"{start.Replace("{0}", _directory, StringComparison.Ordinal)}; echo $MYSQLHA_EVENT >> {Told}; sleep 600");
+        Write("event", $"{start.Replace("{0}", _directory, StringComparison.Ordinal)}; echo $MYSQLHA_EVENT >> {Output}; sleep 600");
         _ = Runner(limit: Short).FollowEventsAsync(_stopping.Token);
-        Happens("a");
+        Raise("a");
 
-        await ToldAsync("a");
+        await ExpectOutputAsync("a");
         var child = int.Parse((await File.ReadAllTextAsync(Path.Combine(_directory, "child"))).Trim(), provider: null);
         await UntilAsync(() => !IsAlive(child), "the hook's child is still running");
     }
 
     [Fact]
-    public async Task Why_a_hook_is_not_run_is_told_once_and_again_when_it_is_another_reason()
+    public async Task The_reason_for_skipping_a_hook_is_logged_once_per_change()
     {
         var log = new RecordedLog();
         var runner = Runner(log: log);
@@ -123,29 +123,29 @@ public sealed class HookRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_hook_gets_no_input_and_of_the_agents_environment_only_what_is_no_secret()
+    public async Task A_hook_gets_no_input_and_only_safe_environment_variables()
     {
         Environment.SetEnvironmentVariable("MYSQLHA_TEST_SECRET", "s3cret");
-        Write("event", $"cat >> {Told}; env | sort | grep -v MYSQLHA_ | cut -d= -f1 | tr '\\n' ' ' >> {Told}");
+        Write("event", $"cat >> {Output}; env | sort | grep -v MYSQLHA_ | cut -d= -f1 | tr '\\n' ' ' >> {Output}");
         _ = Runner().FollowEventsAsync(_stopping.Token);
-        Happens("a");
+        Raise("a");
 
         await UntilAsync(
-            () => File.Exists(Told) && File.ReadAllText(Told).Contains("PATH", StringComparison.Ordinal), "the hook did not run");
-        var names = (await File.ReadAllTextAsync(Told)).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            () => File.Exists(Output) && File.ReadAllText(Output).Contains("PATH", StringComparison.Ordinal), "the hook did not run");
+        var names = (await File.ReadAllTextAsync(Output)).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         Assert.Empty(names.Except(["PATH", "HOME", "LANG", "TZ", "PWD", "OLDPWD", "SHLVL", "_"]));
     }
 
     [Fact]
-    public async Task What_wrote_much_and_left_a_child_with_its_pipes_is_not_waited_for()
+    public async Task Large_output_and_a_child_that_holds_the_pipes_do_not_block_the_runner()
     {
-        Write("event", $"sleep 600 & head -c 1000000 /dev/zero | tr '\\0' x; echo; echo $! >> {_directory}/child; echo done >> {Told}");
+        Write("event", $"sleep 600 & head -c 1000000 /dev/zero | tr '\\0' x; echo; echo $! >> {_directory}/child; echo done >> {Output}");
         // A runner that waited for the pipes would handle the second event only after this limit.
         _ = Runner(limit: 10 * Deadline).FollowEventsAsync(_stopping.Token);
-        Happens("a");
-        Happens("b");
+        Raise("a");
+        Raise("b");
 
-        await ToldAsync("done", "done");
+        await ExpectOutputAsync("done", "done");
         foreach (var pid in await File.ReadAllLinesAsync(Path.Combine(_directory, "child")))
         {
             using var child = Process.GetProcessById(int.Parse(pid, provider: null));
@@ -156,7 +156,7 @@ public sealed class HookRunnerTests : IDisposable
     [Theory]
     [InlineData(UnixFileMode.UserRead | UnixFileMode.UserWrite, "is not executable")]
     [InlineData(UnixFileMode.UserRead | UnixFileMode.UserExecute | UnixFileMode.OtherWrite, "can be written by anybody")]
-    public void What_is_not_executable_or_anybodys_to_write_is_not_run(UnixFileMode mode, string why)
+    public void A_non_executable_or_world_writable_hook_is_not_run(UnixFileMode mode, string why)
     {
         Write("event", "true");
         File.SetUnixFileMode(Path.Combine(_directory, "event"), mode);
@@ -176,7 +176,7 @@ public sealed class HookRunnerTests : IDisposable
     [InlineData("echo the disk is old; exit 3", false, null, "it ended with 3: ‹the disk is old›")]
     [InlineData("sleep 600", false, null, "it was killed at its time limit of 3 s")]
     [InlineData("kill -9 $$", false, null, "it ended with 137")]
-    public async Task A_suitability_hook_says_whether_and_how_much_this_node_should_lead(
+    public async Task A_suitability_hook_sets_eligibility_and_priority(
         string script, bool suitable, int? priority, string problem)
     {
         Write("suitability", script);
@@ -187,14 +187,14 @@ public sealed class HookRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_hook_that_is_taken_away_while_it_runs_keeps_no_node_from_leading()
+    public async Task A_hook_deleted_while_it_runs_does_not_make_the_node_unsuitable()
     {
         Write("suitability", "rm \"$0\"; sleep 600");
         Assert.Equal(Suitability.Unknown, await Runner(limit: Short).AskSuitabilityAsync(CancellationToken.None));
     }
 
     [Fact]
-    public async Task Only_changes_of_suitability_are_told_and_a_hook_that_is_taken_away_counts_no_more()
+    public async Task Only_suitability_changes_are_reported_and_deleting_the_hook_resets_it()
     {
         var told = new List<Suitability>();
         Write("suitability", "exit 1");
@@ -223,17 +223,17 @@ public sealed class HookRunnerTests : IDisposable
 
     private HookRunner Runner(TimeSpan? limit = null, RecordedLog? log = null) => new(
         new HookOptions(_directory, limit ?? Deadline, TimeSpan.FromMilliseconds(20)),
-        _book,
+        _events,
         () => SampleCluster.SeenByLeader,
         log is null ? NullLogger.Instance : log);
 
-    private void Happens(string code, long epoch = 0, NodeId? node = null) =>
-        _book.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent(code, $"{code} happened", EventScope.Node, node, epoch)]);
+    private void Raise(string code, long epoch = 0, NodeId? node = null) =>
+        _events.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent(code, $"{code} happened", EventScope.Node, node, epoch)]);
 
     private void Write(string name, string script) => ShellScript.Write(Path.Combine(_directory, name), script);
 
-    private Task ToldAsync(params string[] lines) => UntilAsync(
-        () => File.Exists(Told) && File.ReadAllLines(Told).SequenceEqual(lines),
+    private Task ExpectOutputAsync(params string[] lines) => UntilAsync(
+        () => File.Exists(Output) && File.ReadAllLines(Output).SequenceEqual(lines),
         $"expected output: {string.Join(" / ", lines)}");
 
     private async Task UntilAsync(Func<bool> condition, string otherwise)
@@ -241,7 +241,7 @@ public sealed class HookRunnerTests : IDisposable
         var since = Stopwatch.GetTimestamp();
         while (!condition())
         {
-            var told = File.Exists(Told) ? await File.ReadAllTextAsync(Told) : "nothing";
+            var told = File.Exists(Output) ? await File.ReadAllTextAsync(Output) : "nothing";
             Assert.True(Stopwatch.GetElapsedTime(since) < Deadline, $"{otherwise}; output: {told}");
             await Task.Delay(10);
         }

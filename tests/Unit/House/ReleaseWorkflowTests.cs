@@ -27,7 +27,7 @@ public sealed partial class ReleaseWorkflowTests : IDisposable
     }
 
     [GpgFact]
-    public void A_release_has_all_files_with_their_sums_and_a_signature_that_gpg_takes()
+    public void A_release_has_all_files_with_checksums_and_a_valid_signature()
     {
         var release = _folder.CreateSubdirectory("release").FullName;
         File.WriteAllText(Path.Combine(release, "mysqlha_0.2.0_amd64.deb"), "package");
@@ -69,7 +69,7 @@ public sealed partial class ReleaseWorkflowTests : IDisposable
     }
 
     [Fact]
-    public void A_tag_that_is_not_of_these_sources_is_refused_with_all_that_does_not_fit()
+    public void A_tag_that_does_not_match_the_sources_is_refused_with_every_mismatch()
     {
         var (code, said) = Run($"'{Repository.Root}/tools/package' --release v99.0.0");
         Assert.Equal(1, code);

@@ -86,17 +86,17 @@ internal static class Repository
     internal static IEnumerable<string> FromFolder(string root)
     {
         var ignored = File.ReadAllLines(Path.Combine(root, ".gitignore")).Where(l => l.Length > 0 && l[0] != '#').ToList();
-        return Within(new DirectoryInfo(root), "");
+        return Walk(new DirectoryInfo(root), "");
 
-        IEnumerable<string> Within(DirectoryInfo folder, string path) =>
+        IEnumerable<string> Walk(DirectoryInfo folder, string path) =>
             from entry in folder.EnumerateFileSystemInfos()
             let isFolder = entry is DirectoryInfo
-            where entry.Name != ".git" && !ignored.Any(i => Names(i, entry.Name, isFolder))
+            where entry.Name != ".git" && !ignored.Any(i => Matches(i, entry.Name, isFolder))
             from file in entry is not DirectoryInfo inner ? [$"{path}{entry.Name}"]
-                : inner.LinkTarget is null ? Within(inner, $"{path}{entry.Name}/") : []
+                : inner.LinkTarget is null ? Walk(inner, $"{path}{entry.Name}/") : []
             select file;
 
-        static bool Names(string rule, string name, bool isFolder) =>
+        static bool Matches(string rule, string name, bool isFolder) =>
             FileSystemName.MatchesSimpleExpression(rule.TrimEnd('/'), name, ignoreCase: false) && (isFolder || !rule.EndsWith('/'));
     }
 }

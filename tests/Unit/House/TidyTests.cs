@@ -64,7 +64,7 @@ public sealed partial class TidyTests
 
     /// <summary>Journald's MESSAGE_ID is derived from the number, and users search for it.</summary>
     [Fact]
-    public void Each_kind_of_log_line_has_a_number_of_its_own() =>
+    public void Each_log_message_has_a_unique_number() =>
         Repository.None(
             from file in Repository.Sources.Where(f => f.StartsWith("agent/", StringComparison.Ordinal))
             from line in Repository.Lines(file)
@@ -83,11 +83,11 @@ public sealed partial class TidyTests
             select $"{file}: {line.Trim()}");
 
     [Fact]
-    public void The_root_has_only_entries_that_a_newcomer_can_place() =>
+    public void The_root_has_only_the_allowed_entries() =>
         Repository.None(Repository.Tracked.Select(f => f.Split('/')[0]).Distinct().Except(RootEntries));
 
     [Fact]
-    public void Nothing_tracked_names_a_path_of_some_machine_or_the_host_of_a_registry() =>
+    public void No_tracked_file_contains_a_machine_path_or_a_registry_host() =>
         Repository.None(
             from file in Repository.Tracked.Where(f => !Binary().IsMatch(f))
             from line in Repository.Lines(file).Select((text, index) => (text, Number: index + 1))
@@ -98,7 +98,7 @@ public sealed partial class TidyTests
     [InlineData("cd /" + "work/main", true)]
     [InlineData("in /" + "home/ann/src", true)]
     [InlineData("tests/" + "work/x", false)]
-    public void A_machine_path_is_told_from_other_paths(string line, bool machine) => Assert.Equal(machine, MachinePath().IsMatch(line));
+    public void Machine_paths_are_recognised(string line, bool machine) => Assert.Equal(machine, MachinePath().IsMatch(line));
 
     [Fact]
     public void The_commands_of_the_readme_can_be_run()

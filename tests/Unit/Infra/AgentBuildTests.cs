@@ -10,7 +10,7 @@ public sealed class AgentBuildTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void What_a_killed_build_left_is_removed_by_the_next_one_and_one_that_runs_is_let_be()
+    public void A_build_removes_the_folders_of_killed_builds_but_not_of_running_ones()
     {
         var left = _folder.CreateSubdirectory("0123abcd");
         File.WriteAllText(Path.Combine(left.FullName, "half"), "x");

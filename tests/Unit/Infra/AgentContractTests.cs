@@ -24,7 +24,7 @@ public sealed partial class AgentContractTests
     [InlineData("clientUser", "app_7")]
     [InlineData("mysqlSettings", """{"sql_mode": "a \"b\" \\ c: # d", "max_connections": 500, "performance_schema": true}""")]
     [InlineData("mysqlSettings", """{"sql_mode": "", "ft_stopword_file": "a\u2028b\u2029c\ufeff", "time_zone": "+02:00"}""")]
-    public void The_agent_reads_what_is_rendered_for_it_as_it_was_meant(string key, string value)
+    public void The_agent_reads_the_rendered_configuration_as_planned(string key, string value)
     {
         var plan = Good.Plan((key, value));
         foreach (var node in plan.Nodes)
@@ -46,7 +46,7 @@ public sealed partial class AgentContractTests
     }
 
     [Fact]
-    public void The_agent_reads_what_is_handed_on_to_it_and_what_is_wished_of_one_node()
+    public void The_agent_reads_passed_through_settings_and_per_node_tags()
     {
         var plan = Good.Plan(
             ("agent",
@@ -105,7 +105,7 @@ public sealed partial class AgentContractTests
     }
 
     [Fact]
-    public async Task The_commands_that_the_steps_use_are_the_agents()
+    public async Task The_commands_that_the_steps_use_exist_in_the_agent()
     {
         foreach (var (step, commands) in new[]
         {

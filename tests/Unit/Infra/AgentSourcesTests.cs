@@ -11,7 +11,7 @@ public sealed class AgentSourcesTests : IDisposable
     private static readonly string[] NotBuilt = ["agent/Cli/README.md", "agent/BannedSymbols.txt"];
 
     // A subset of the sources that is enough to distinguish versions.
-    private static readonly string[] Some =
+    private static readonly string[] SampleFiles =
     [
         "Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj", "agent/Program.cs", "agent/Model/GtidSet.cs",
         "agent/Api/Page/words.js", "agent/ApplicationLeases/election.sql",
@@ -25,7 +25,7 @@ public sealed class AgentSourcesTests : IDisposable
     public void The_sources_are_found_from_where_the_tests_run() => Assert.Equal(Repository.Root, AgentSources.Find()!.Root);
 
     [Fact]
-    public void All_that_git_has_of_the_agent_is_built_and_nothing_else()
+    public void Exactly_the_tracked_agent_files_are_built()
     {
         string[] shared = ["Directory.Build.props", "Directory.Packages.props"];
         var tracked = Repository.Tracked.Where(f => f.StartsWith("agent/", StringComparison.Ordinal)).Except(NotBuilt).Concat(shared);
@@ -33,7 +33,7 @@ public sealed class AgentSourcesTests : IDisposable
     }
 
     [Fact]
-    public void The_version_is_that_of_the_sources_and_of_the_runtime_alone()
+    public void The_version_depends_only_on_the_sources_and_the_runtime()
     {
         var sources = AgentSources.Find()!;
         var version = sources.Version("linux-x64");
@@ -48,7 +48,7 @@ public sealed class AgentSourcesTests : IDisposable
     [InlineData("the letters' case of an earlier name")]
     [InlineData("what ./test writes")]
     [InlineData("what systems and editors leave")]
-    public void The_version_is_the_same_on_every_desk(string difference)
+    public void The_version_is_the_same_on_every_workstation(string difference)
     {
         var sources = Copy();
         var version = sources.Version("linux-x64");
@@ -57,13 +57,13 @@ public sealed class AgentSourcesTests : IDisposable
             case "a clone with core.autocrlf":
                 foreach (var file in sources.Files())
                 {
-                    Write(file, Encoding.UTF8.GetString(File.ReadAllBytes(Place(file))).ReplaceLineEndings("\r\n"));
+                    Write(file, Encoding.UTF8.GetString(File.ReadAllBytes(PathOf(file))).ReplaceLineEndings("\r\n"));
                 }
 
                 break;
             case "the letters' case of an earlier name":
-                File.Move(Place("agent/Model/GtidSet.cs"), Place("agent/Model/gtidSet.cs2"));
-                File.Move(Place("agent/Model/gtidSet.cs2"), Place("agent/Model/gtidSet.cs"));
+                File.Move(PathOf("agent/Model/GtidSet.cs"), PathOf("agent/Model/gtidSet.cs2"));
+                File.Move(PathOf("agent/Model/gtidSet.cs2"), PathOf("agent/Model/gtidSet.cs"));
                 break;
             case "what ./test writes":
                 Write("agent/obj/project.assets.json", "{}");
@@ -92,7 +92,7 @@ public sealed class AgentSourcesTests : IDisposable
     [InlineData("agent/Api/Page/words.js", "//")]
     [InlineData("agent/ApplicationLeases/election.sql", "-- ")]
     [InlineData("Directory.Packages.props", "<Project />")]
-    public void Another_agent_has_another_version(string file, string text)
+    public void A_source_change_changes_the_version(string file, string text)
     {
         var sources = Copy();
         var version = sources.Version("linux-x64");
@@ -102,19 +102,19 @@ public sealed class AgentSourcesTests : IDisposable
 
     /// <summary>This lets .NET patches reach the nodes, and keeps two SDKs from building different agents from one commit.</summary>
     [Fact]
-    public void The_net_that_machines_get_is_declared_and_another_one_is_another_version()
+    public void The_dotnet_runtime_is_pinned_and_changing_it_changes_the_version()
     {
         var sources = Copy();
         var version = sources.Version("linux-x64");
         Assert.Matches(@"^10\.0\.\d+$", sources.Runtime);
-        var project = File.ReadAllText(Place("agent/agent.csproj"));
+        var project = File.ReadAllText(PathOf("agent/agent.csproj"));
         Write("agent/agent.csproj", project.Replace($">{sources.Runtime}<", ">10.0.999<", StringComparison.Ordinal));
         Assert.Equal("10.0.999", sources.Runtime);
         Assert.NotEqual(version, sources.Version("linux-x64"));
     }
 
     [Fact]
-    public void No_two_tracked_files_differ_in_the_case_of_their_letters_alone() =>
+    public void No_two_tracked_files_differ_only_in_case() =>
         Repository.None(
             from file in Repository.Tracked
             group file by file.ToUpperInvariant() into same
@@ -123,20 +123,20 @@ public sealed class AgentSourcesTests : IDisposable
 
     private AgentSources Copy()
     {
-        foreach (var file in Some)
+        foreach (var file in SampleFiles)
         {
-            _ = Directory.CreateDirectory(Path.GetDirectoryName(Place(file))!);
-            File.Copy(Path.Combine(Repository.Root, file), Place(file));
+            _ = Directory.CreateDirectory(Path.GetDirectoryName(PathOf(file))!);
+            File.Copy(Path.Combine(Repository.Root, file), PathOf(file));
         }
 
         return AgentSources.At(_folder.FullName)!;
     }
 
-    private string Place(string file) => Path.Combine(_folder.FullName, file);
+    private string PathOf(string file) => Path.Combine(_folder.FullName, file);
 
     private void Write(string file, string text)
     {
-        _ = Directory.CreateDirectory(Path.GetDirectoryName(Place(file))!);
-        File.WriteAllText(Place(file), text);
+        _ = Directory.CreateDirectory(Path.GetDirectoryName(PathOf(file))!);
+        File.WriteAllText(PathOf(file), text);
     }
 }

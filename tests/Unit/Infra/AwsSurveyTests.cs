@@ -12,16 +12,16 @@ public sealed class AwsSurveyTests
     private const string Image = "aws:ssm/getParameter:getParameter";
 
     [Fact]
-    public async Task What_aws_does_not_tell_ends_a_run_before_it_begins_in_one_sentence_for_each_cause()
+    public async Task Failed_required_lookups_abort_the_run_with_one_line_per_cause()
     {
         var aws = new FakeAws { Refuses = new Dictionary<string, string> { [Volumes] = "no", [Subnets] = "no", [Image] = "not found" } };
-        var told = await StackRun.RefusedAsync(new Dictionary<string, string>(), aws);
+        var error = await StackRun.RefusedAsync(new Dictionary<string, string>(), aws);
         Assert.Equal(
             [
                 "AWS does not report the image of Ubuntu 26.04, so nothing was changed: not found",
                 "AWS does not report this stack's data volumes and this stack's subnets, so nothing was changed: no",
             ],
-            told.Split('\n').Order());
+            error.Split('\n').Order());
     }
 
     [Theory]
@@ -29,10 +29,10 @@ public sealed class AwsSurveyTests
     [InlineData("Status(StatusCode=\"Unknown\", Detail=\"invocation of a:b/c:c returned an error: reading X: none\")", "reading X: none")]
     [InlineData("Status(StatusCode=\"Unavailable\", Detail=\"no provider\")", "no provider")]
     [InlineData("Invoke of 'a:b/c:c' failed: wrong (name)", "Invoke of 'a:b/c:c' failed: wrong (name)")]
-    public void Of_what_a_provider_says_what_aws_said_is_told(string message, string told) => Assert.Equal(told, Questions.Reason(message));
+    public void The_AWS_error_is_extracted_from_the_message(string message, string error) => Assert.Equal(error, Questions.Reason(message));
 
     [Fact]
-    public async Task Of_two_volumes_of_one_name_the_one_in_use_counts_and_the_other_is_warned_of()
+    public async Task With_two_volumes_of_one_name_the_attached_one_is_used_and_the_other_causes_a_warning()
     {
         var made = FakeAws.VolumesOf(Good.Plan());
         var left = made[1] with { Id = "vol-0", Gb = 900 };
@@ -44,7 +44,7 @@ public sealed class AwsSurveyTests
     }
 
     [Fact]
-    public async Task Zones_that_nobody_chose_are_the_first_that_have_the_type_and_later_those_that_the_stack_is_in()
+    public async Task Default_zones_are_the_first_that_offer_the_type_and_do_not_change_later()
     {
         var aws = new FakeAws { Zones = ["eu-central-1d", "eu-central-1-ham-1a", "eu-central-1a", "eu-central-1e", "eu-central-1b"] };
         var first = (await StackRun.SurveyAsync(Good.Settings(), aws)).Plan;
@@ -57,28 +57,28 @@ public sealed class AwsSurveyTests
     }
 
     [Fact]
-    public async Task A_type_that_cannot_be_had_where_it_is_needed_is_refused()
+    public async Task An_instance_type_that_a_required_zone_does_not_offer_is_refused()
     {
-        async Task<string> ToldAsync(FakeAws aws, params (string Key, string Value)[] settings) =>
+        async Task<string> ErrorAsync(FakeAws aws, params (string Key, string Value)[] settings) =>
             (await StackRun.RefusedAsync(settings.ToDictionary(s => s.Key, s => s.Value), aws)).Split("\n  ")[1];
 
         Assert.Equal(
             "instanceType 'm7g.large': eu-central-1 has no such type: use a type that it offers, like m7g.large",
-            await ToldAsync(new FakeAws { Zones = [] }));
+            await ErrorAsync(new FakeAws { Zones = [] }));
         FakeAws two = new() { Zones = ["eu-central-1a", "eu-central-1c"] };
         Assert.Equal(
             "aws:region 'eu-central-1': it has m7g.large only in eu-central-1a and eu-central-1c, and without a third zone the loss of "
             + "one can cost the majority: use another region or instanceType, or set nodes to 1",
-            await ToldAsync(two));
+            await ErrorAsync(two));
         Assert.Equal(
             "instanceType 'm7g.large': eu-central-1b lacks it, and node2 would be there; eu-central-1a, eu-central-1c have it: use "
             + "another type or other zones",
-            await ToldAsync(two, ("zones", """["eu-central-1a","eu-central-1b","eu-central-1c"]""")));
+            await ErrorAsync(two, ("zones", """["eu-central-1a","eu-central-1b","eu-central-1c"]""")));
         Assert.Equal("eu-central-1a", Assert.Single((await StackRun.SurveyAsync(Good.Settings(("nodes", "1")), two)).Plan.Nodes).Zone);
     }
 
     [Fact]
-    public async Task Addresses_and_processors_that_an_account_may_not_have_are_told_before_the_first_is_made()
+    public async Task Address_and_processor_quotas_are_checked_before_anything_is_created()
     {
         var aws = new FakeAws
         {
@@ -94,15 +94,15 @@ public sealed class AwsSurveyTests
             (await StackRun.RefusedAsync(new Dictionary<string, string>(), aws)).Split("\n  ")[1..]);
 
         // Existing resources are not counted again.
-        var living = new FakeAws
+        var existing = new FakeAws
         {
             Volumes = FakeAws.VolumesOf(Good.Plan()), Subnets = Good.Plan().Subnets, Addresses = (3, 2), Quotas = aws.Quotas,
         };
-        Assert.Empty((await StackRun.SurveyAsync(Good.Settings(), living)).Warnings);
+        Assert.Empty((await StackRun.SurveyAsync(Good.Settings(), existing)).Warnings);
     }
 
     [Fact]
-    public async Task What_may_not_be_asked_is_a_warning_and_the_run_goes_on()
+    public async Task A_denied_optional_lookup_is_a_warning_and_the_run_continues()
     {
         string[] optional =
         [
@@ -119,7 +119,7 @@ public sealed class AwsSurveyTests
     }
 
     [Fact]
-    public async Task A_stack_that_was_renamed_finds_its_own_by_its_former_name_and_keeps_that()
+    public async Task A_renamed_stack_finds_its_resources_by_its_former_name_and_keeps_that_name()
     {
         const string Former = "shop/mysql-ha-stack/old";
         MadeVolume[] made =
@@ -141,7 +141,7 @@ public sealed class AwsSurveyTests
     }
 
     [Fact]
-    public async Task Anothers_stack_of_the_same_name_is_not_this_one()
+    public async Task Another_organisations_stack_of_the_same_name_is_ignored()
     {
         var plan = Good.Plan(("dataGb", "500"), ("clientUser", "theirs"));
         MadeVolume[] Of(string stack) =>

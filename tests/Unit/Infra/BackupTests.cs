@@ -13,16 +13,16 @@ public sealed class BackupTests : IDisposable
     private const string Bucket = "aws:s3/bucket:Bucket";
     private const string To = """{"to": "s3://shop-backups/mysql", "keep": "30d", "rate": 50}""";
 
-    private static readonly (string Key, string Value)[] Asked = [("backup", To), ("instanceProfile", "backups")];
+    private static readonly (string Key, string Value)[] Config = [("backup", To), ("instanceProfile", "backups")];
 
     private readonly DirectoryInfo _etc = Directory.CreateTempSubdirectory("mha-backup-key-");
 
     public void Dispose() => _etc.Delete(recursive: true);
 
     [Fact]
-    public void Agents_are_told_where_backups_go()
+    public void The_agent_configuration_has_the_backup_destination()
     {
-        var plan = Good.Plan(Asked);
+        var plan = Good.Plan(Config);
         const string Line = """
             backup: {"keep":"30d","key":"/etc/mysqlha/backup.key","rate":"50","region":"eu-central-1","to":"s3://shop-backups/mysql"}
             """;
@@ -40,20 +40,20 @@ public sealed class BackupTests : IDisposable
     [InlineData("""{"scratchGb": 9}""", "backup.scratchGb '9': use a whole number from 10 to 16384")]
     [InlineData("""{"scratchGb": "100G"}""", "backup.scratchGb '100G': use a whole number")]
     [InlineData("""{"scratch": "/tmp"}""", "backup.scratch is unknown")]
-    public void A_wrong_value_is_refused(string value, string sentence)
+    public void A_wrong_value_is_refused(string value, string expected)
     {
         var refused = Assert.Throws<PlanException>(() => Good.Plan(("backup", value), ("instanceProfile", "backups")));
-        Assert.Contains(sentence, Assert.Single(refused.Problems), StringComparison.Ordinal);
+        Assert.Contains(expected, Assert.Single(refused.Problems), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Without_a_profile_the_machines_could_not_use_the_bucket() => Assert.Contains(
+    public void An_existing_bucket_requires_an_instance_profile() => Assert.Contains(
         "' without instanceProfile: ", Assert.Throws<PlanException>(() => Good.Plan(("backup", To))).Message, StringComparison.Ordinal);
 
     [Fact]
-    public async Task The_key_is_made_once_and_given_to_each_node_before_its_agent_starts()
+    public async Task The_key_is_created_once_and_installed_on_each_node_before_its_agent_starts()
     {
-        var run = await StackRun.OfAsync(Asked.ToDictionary(a => a.Key, a => a.Value), stack: "prod");
+        var run = await StackRun.OfAsync(Config.ToDictionary(a => a.Key, a => a.Value), stack: "prod");
         Assert.NotEqual(true, run.Named("backup-key").Options.Protect); // otherwise backups could not be disabled
         Assert.Equal($"{StackRun.Marker}-backup-key", run.Named("backup-key-now").Text("stdin"));
         Assert.All(
@@ -86,7 +86,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task The_machines_may_use_that_bucket_and_nothing_else()
+    public async Task The_machines_may_use_only_the_backup_bucket()
     {
         var run = await StackRun.OfAsync();
         var statements = JsonDocument.Parse(run.Named("backups-rights").Text("policy")!).RootElement.GetProperty("Statement");
@@ -100,7 +100,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_role_that_the_machines_have_already_is_let_in_by_the_bucket()
+    public async Task The_bucket_policy_admits_the_machines_existing_role()
     {
         var run = await StackRun.OfAsync(new Dictionary<string, string> { ["instanceProfile"] = "shop" });
         Assert.Empty(run.Of("aws:iam/role:Role"));
@@ -110,7 +110,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stack_of_an_earlier_version_gets_backups_when_it_asks_for_them()
+    public async Task A_stack_of_an_earlier_version_gets_backups_only_if_configured()
     {
         var made = FakeAws.With(Good.Plan());
         var run = await StackRun.OfAsync(aws: made);
@@ -123,7 +123,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stack_that_began_with_backups_goes_on_with_them_until_it_wants_none()
+    public async Task A_stack_created_with_backups_keeps_them_until_they_are_disabled()
     {
         var made = new FakeAws { Volumes = FakeAws.VolumesOf(ClusterPlan.Of(Good.Settings() with { HasNewDefaults = true })) };
         _ = Assert.Single((await StackRun.OfAsync(aws: made)).Of(Bucket));
@@ -133,7 +133,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [LinuxFact]
-    public async Task A_machine_takes_a_key_once_and_says_what_it_has()
+    public async Task A_machine_installs_a_key_once_and_reports_the_installed_key()
     {
         var put = Steps.PutBackupKey(Good.Plan().Nodes[1]).Replace("chown mysqlha:mysqlha", "true", StringComparison.Ordinal);
         Assert.Equal((0, "the first\n"), await RunAsync(Steps.CurrentBackupKey(), "the first"));

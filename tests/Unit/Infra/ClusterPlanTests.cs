@@ -6,7 +6,7 @@ namespace MySqlHa.Tests.Unit.Infra;
 public sealed class ClusterPlanTests
 {
     [Fact]
-    public void Nodes_are_dealt_to_the_zones_in_turn_each_with_an_address_in_its_zones_subnet()
+    public void Nodes_are_assigned_to_zones_round_robin_with_an_address_in_the_zones_subnet()
     {
         var plan = Good.Plan(("nodes", "5"));
         Assert.Equal(["eu-central-1a", "eu-central-1b", "eu-central-1c", "eu-central-1a", "eu-central-1b"], plan.Nodes.Select(n => n.Zone));
@@ -19,7 +19,7 @@ public sealed class ClusterPlanTests
     [InlineData(4, 3, 2, 1)]
     [InlineData(5, 5, 3, 2)]
     [InlineData(9, 7, 4, 3)]
-    public void Voters_are_odd_and_a_majority_of_them_decides(int nodes, int voters, int quorum, int acks)
+    public void The_voter_count_is_odd_and_the_quorum_is_a_majority(int nodes, int voters, int quorum, int acks)
     {
         var plan = Good.Plan(("nodes", $"{nodes}"));
         Assert.Equal((nodes, voters, quorum, acks), (plan.Nodes.Count, plan.Voters, plan.Quorum, plan.AcksPerCommit));
@@ -37,7 +37,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void A_further_node_changes_nothing_of_the_others()
+    public void Adding_nodes_does_not_change_the_existing_ones()
     {
         var (three, five) = (Good.Plan(), Good.Plan(("nodes", "5")));
         Assert.Equal(three.Nodes, five.Nodes.Take(3));
@@ -48,7 +48,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void A_release_is_another_one_when_the_agent_or_its_configuration_is_and_says_whether_mysqld_is_concerned()
+    public void The_release_id_tracks_agent_and_configuration_but_the_mysqld_id_ignores_the_agent()
     {
         var plan = Good.Plan();
         var node = plan.Nodes[0];
@@ -73,7 +73,7 @@ public sealed class ClusterPlanTests
     [InlineData("g5.xlarge", "x64", null)]
     [InlineData("a1.large", "arm64", null)]
     [InlineData("m7i.metal-24xl", "x64", null)]
-    public void The_name_of_an_instance_type_tells_its_architecture_and_often_its_memory(string name, string architecture, double? memory)
+    public void An_instance_type_name_gives_the_architecture_and_often_the_memory(string name, string architecture, double? memory)
     {
         Assert.Equal(architecture, InstanceTypeName.ArchitectureOf(name)!.Name);
         Assert.Equal(memory, InstanceTypeName.MemoryGb(name));
@@ -89,7 +89,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void Between_members_everything_of_theirs_is_open_and_to_others_what_is_configured()
+    public void Cluster_ports_are_open_between_members_and_to_others_only_as_configured()
     {
         string Open(params (string, string)[] values) => string.Join(
             " ",
@@ -106,7 +106,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public void What_is_open_to_the_whole_internet_is_warned_of()
+    public void Ports_open_to_the_whole_internet_cause_warnings()
     {
         Assert.Equal(["ssh is", "the census"], Openings.Warnings(Good.Settings()).Select(w => string.Join(' ', w.Split(' ').Take(2))));
         Assert.Empty(Openings.Warnings(Good.Settings(("sshFrom", """["192.0.2.7/32"]"""), ("censusFrom", """["192.0.2.7/32"]"""))));

@@ -17,7 +17,7 @@ public sealed class DataVolumeTests
     [Theory]
     [InlineData("150")]
     [InlineData("16384")]
-    public async Task A_larger_volume_is_asked_for_and_the_machine_told_how_large_it_is(string size)
+    public async Task A_larger_size_is_passed_to_the_volume_and_to_the_machine(string size)
     {
         var run = await StackRun.OfAsync(new Dictionary<string, string> { ["dataGb"] = size }, volumes: Made);
         Assert.All(run.Of("aws:ebs/volume:Volume"), v => Assert.Equal(double.Parse(size), v.Inputs["size"]));
@@ -28,13 +28,13 @@ public sealed class DataVolumeTests
     }
 
     [Fact]
-    public async Task A_smaller_one_is_refused_in_a_preview_before_anything_is_registered() => Assert.Equal(
+    public async Task A_smaller_size_is_refused_in_a_preview_before_anything_is_registered() => Assert.Equal(
         "The configuration cannot be used (1 to fix):\n  dataGb '149': mysql.production-node2-data (vol-2) has 150 GiB, and an EBS "
         + "volume can grow, not shrink: use a whole number from 150 to 16384",
         await StackRun.RefusedAsync(new Dictionary<string, string> { ["dataGb"] = "149" }, new FakeAws { Volumes = Made }));
 
     [Fact]
-    public async Task Volumes_of_this_very_stack_are_asked_for_that_are_not_on_their_way_out()
+    public async Task The_lookup_selects_this_stacks_volumes_that_are_not_being_deleted()
     {
         var run = await StackRun.OfAsync(stack: "blue");
         var (_, args) = Assert.Single(run.Calls, call => call.Token == "aws:ebs/getEbsVolumes:getEbsVolumes");
@@ -51,7 +51,7 @@ public sealed class DataVolumeTests
     }
 
     [Fact]
-    public async Task Data_is_never_replaced_for_another_zone_and_a_last_snapshot_is_taken_before_any_of_it_is_deleted()
+    public async Task A_zone_change_never_replaces_a_data_volume_and_deletion_takes_a_final_snapshot()
     {
         var run = await StackRun.OfAsync();
         Assert.All(run.Of("aws:ebs/volume:Volume"), volume =>
@@ -70,16 +70,16 @@ public sealed class DataVolumeTests
     [InlineData("ext4", 200, "node2: has grown its ext4 to all 200 GiB of its data volume vol-0abc", "resize2fs /dev/nvme1n1")]
     [InlineData("ext4", 149, "its data volume vol-0abc (/dev/nvme1n1) has 149 GiB after 60 s, and dataGb says 150: look at", "")]
     [InlineData("btrfs", 150, "its data volume vol-0abc (/dev/nvme1n1) has a file system of type btrfs, and ext4 and xfs are", "")]
-    public async Task The_file_system_is_grown_by_what_it_is(string kind, int gib, string told, string by)
+    public async Task The_file_system_is_grown_with_the_tool_for_its_type(string kind, int gib, string expected, string tool)
     {
         var (code, output) = await GrowAsync(kind, gib);
-        Assert.Equal(by.Length > 0 ? 0 : 1, code);
-        Assert.Contains(told, output, StringComparison.Ordinal);
-        Assert.Contains($"[{by}]", output + "[]", StringComparison.Ordinal);
+        Assert.Equal(tool.Length > 0 ? 0 : 1, code);
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+        Assert.Contains($"[{tool}]", output + "[]", StringComparison.Ordinal);
     }
 
     [LinuxFact]
-    public async Task One_that_fills_its_volume_says_nothing_and_one_that_cannot_grow_says_why()
+    public async Task A_full_size_file_system_prints_nothing_and_a_failed_resize_prints_the_error()
     {
         Assert.Equal((0, "[resize2fs /dev/nvme1n1]\n"), await GrowAsync("ext4", 150, "stat() { echo 7; }"));
         var (code, output) = await GrowAsync("ext4", 150, "resize2fs() { echo resize2fs 1.47; echo 'Read-only file system'; return 1; }");

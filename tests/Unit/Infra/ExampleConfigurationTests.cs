@@ -12,7 +12,7 @@ public sealed partial class ExampleConfigurationTests
     private const string Bag = "mysql-ha-stack:";
 
     [Fact]
-    public void The_example_says_what_holds_without_it()
+    public void The_example_has_the_default_values()
     {
         var config = Config();
         var example = SettingsReader.Read("dev", config["aws:region"], Values());
@@ -26,7 +26,7 @@ public sealed partial class ExampleConfigurationTests
         Assert.Equal(["us-west-2a", "us-west-2b", "us-west-2c"], SettingsReader.Read("dev", "us-west-2", Values()).Zones);
 
     [Fact]
-    public void The_example_works_in_subnets_that_exist()
+    public void The_example_works_in_existing_subnets()
     {
         var values = Values();
         values["subnetIds"] = """["subnet-0000000a", "subnet-0000000b", "subnet-0000000c"]""";

@@ -29,7 +29,7 @@ public sealed class ExistingNetworkTests
     };
 
     [Fact]
-    public async Task Nothing_of_a_network_and_no_public_address_is_made_in_subnets_that_exist()
+    public async Task With_existing_subnets_no_network_resources_or_public_addresses_are_created()
     {
         var run = await StackRun.OfAsync(Team, aws: new FakeAws { Team = new FakeTeam { Taken = ["10.7.0.254", "10.7.0.252"] } });
         string[] network =
@@ -46,7 +46,7 @@ public sealed class ExistingNetworkTests
     }
 
     [Fact]
-    public async Task Machines_and_volumes_get_what_the_team_gives()
+    public async Task Machines_and_volumes_use_the_teams_settings()
     {
         var run = await StackRun.OfAsync(Team);
         Assert.All(run.Of("aws:ec2/instance:Instance"), machine =>
@@ -87,7 +87,7 @@ public sealed class ExistingNetworkTests
     }
 
     [Fact]
-    public async Task A_cluster_that_is_there_keeps_its_addresses_whoever_comes_beside_it()
+    public async Task An_existing_cluster_keeps_its_addresses_regardless_of_other_hosts()
     {
         var settings = Team.ToDictionary(pair => pair.Key, pair => pair.Value);
         var first = await StackRun.OfAsync(settings);
@@ -112,7 +112,7 @@ public sealed class ExistingNetworkTests
     }
 
     [Fact]
-    public async Task Subnets_are_made_in_a_free_part_of_a_network_that_exists()
+    public async Task Subnets_are_created_in_a_free_range_of_an_existing_VPC()
     {
         var settings = new Dictionary<string, string> { ["vpcId"] = FakeTeam.Vpc, ["network"] = "10.7.64.0/20" };
         var run = await StackRun.OfAsync(settings);
@@ -121,9 +121,9 @@ public sealed class ExistingNetworkTests
         Assert.Empty(run.Of("aws:ec2/vpc:Vpc").Concat(run.Of("aws:ec2/internetGateway:InternetGateway")).Concat(run.Of("aws:ec2/eip:Eip")));
 
         settings["network"] = "10.7.0.0/20";
-        var told = await StackRun.RefusedAsync(settings, new FakeAws());
+        var error = await StackRun.RefusedAsync(settings, new FakeAws());
         Assert.Contains(
-            "network '10.7.0.0/20': it overlaps with subnet-0000000a (10.7.0.0/24): use a free part of 10.7.0.0/16", told,
+            "network '10.7.0.0/20': it overlaps with subnet-0000000a (10.7.0.0/24): use a free part of 10.7.0.0/16", error,
             StringComparison.Ordinal);
         settings["network"] = "10.8.0.0/20";
         Assert.Contains(
@@ -133,7 +133,7 @@ public sealed class ExistingNetworkTests
 
     /// <summary>All problems are reported together, and no resource is registered.</summary>
     [Fact]
-    public async Task What_does_not_fit_together_is_refused_with_everything_that_is_wrong()
+    public async Task An_inconsistent_configuration_is_refused_with_all_its_problems()
     {
         var team = new FakeTeam
         {
@@ -146,7 +146,7 @@ public sealed class ExistingNetworkTests
             GroupVpc = "vpc-00000003",
             KeyState = "PendingDeletion",
         };
-        var told = await StackRun.RefusedAsync(
+        var error = await StackRun.RefusedAsync(
             new Dictionary<string, string>(Team) { ["vpcId"] = FakeTeam.Vpc }, new FakeAws { Team = team });
         Assert.All(
             new[]
@@ -159,7 +159,7 @@ public sealed class ExistingNetworkTests
                 "subnetIds 'subnet-0000000b': its default route is an internet gateway",
                 "securityGroupIds 'sg-0000000a': it belongs to vpc-00000003",
             },
-            problem => Assert.Contains(problem, told, StringComparison.Ordinal));
+            problem => Assert.Contains(problem, error, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -181,9 +181,9 @@ public sealed class ExistingNetworkTests
     [InlineData("resourceTags", """{"Name": "1"}""", "resourceTags.Name is set by the cluster itself: remove this tag")]
     [InlineData("resourceTags", """{"a": "<b>"}""", "resourceTags.a '<b>': use up to 256 letters, digits, spaces")]
     [InlineData("namePrefix", "a b", "namePrefix 'a b': use 1 to 64 letters, digits and")]
-    public void Wrong_values_are_refused_by_key_and_value(string key, string value, string told)
+    public void The_error_for_an_invalid_value_has_the_key_and_the_value(string key, string value, string error)
     {
         var failure = Assert.Throws<PlanException>(() => Good.Settings((key, value)));
-        Assert.Contains(told, failure.Message, StringComparison.Ordinal);
+        Assert.Contains(error, failure.Message, StringComparison.Ordinal);
     }
 }

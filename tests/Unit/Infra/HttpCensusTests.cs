@@ -11,7 +11,7 @@ public sealed class HttpCensusTests
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task The_leader_is_the_node_that_says_so_of_itself_to_the_real_api()
+    public async Task The_leader_is_found_through_the_real_api()
     {
         // One port for all, as on machines; each node has an address of its own.
         await using var leader = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
@@ -25,7 +25,7 @@ public sealed class HttpCensusTests
     }
 
     [Fact]
-    public async Task Of_two_that_say_so_the_one_of_the_newer_epoch_leads()
+    public async Task If_two_nodes_claim_to_lead_the_newer_epoch_wins()
     {
         await using var old = await FakeAgent.StartAsync("127.0.0.81", 0, () => (200, """{"epoch": 4, "reasons": []}"""));
         await using var current = await FakeAgent.StartAsync("127.0.0.82", old.Port, () => (200, """{"epoch": 5, "reasons": []}"""));
@@ -35,19 +35,19 @@ public sealed class HttpCensusTests
     }
 
     [Fact]
-    public async Task Who_is_not_in_order_is_told_where_anybody_answers()
+    public async Task Unhealthy_nodes_are_reported_if_any_node_answers()
     {
         await using var well = await FakeAgent.StartAsync("127.0.0.81", 0, () => (200, """{"reasons": []}"""));
         await using var unwell = await FakeAgent.StartAsync("127.0.0.82", well.Port, () => (503, """{"reasons": []}"""));
         CensusNode[] nodes = [new("node1", "127.0.0.81", ""), new("node2", "127.0.0.82", ""), new("node3", "127.0.0.83", "")];
         var census = new HttpCensus(well.Port);
 
-        Assert.Equal(["node2", "node3"], (await census.UnwellAsync(nodes)).Select(n => n.Name));
-        Assert.Empty(await census.UnwellAsync([nodes[2]]));
+        Assert.Equal(["node2", "node3"], (await census.UnhealthyAsync(nodes)).Select(n => n.Name));
+        Assert.Empty(await census.UnhealthyAsync([nodes[2]]));
     }
 
     [Fact]
-    public async Task A_leader_that_comes_later_is_waited_for()
+    public async Task The_census_waits_for_a_leader()
     {
         var asked = 0;
         await using var agent = await FakeAgent.StartAsync(
@@ -60,7 +60,7 @@ public sealed class HttpCensusTests
     }
 
     [Fact]
-    public async Task With_no_leader_in_time_the_message_says_what_each_node_said_last()
+    public async Task On_timeout_the_error_has_each_nodes_last_answer()
     {
         const string Body = """
             {
@@ -88,7 +88,7 @@ public sealed class HttpCensusTests
     }
 
     [Fact]
-    public async Task Who_is_in_the_ring_is_the_leader_or_who_knows_the_newest_epoch_and_nobody_who_is_silent()
+    public async Task The_chosen_member_is_the_leader_or_has_the_newest_epoch_and_is_never_a_silent_node()
     {
         var leads = 503;
         await using var leader = await FakeAgent.StartAsync("127.0.0.81", 0, () => (leads, """{"epoch": 4, "reasons": []}"""));

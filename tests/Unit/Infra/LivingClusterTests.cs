@@ -19,7 +19,7 @@ public sealed class LivingClusterTests
         """["eu-central-1a","eu-central-1b","eu-central-1d"]""",
         "zones [eu-central-1a, eu-central-1b, eu-central-1d]: the data of node3 is in eu-central-1c (vol-3), and a volume cannot leave its "
         + "zone: keep eu-central-1c in the list; you can add more zones.")]
-    public async Task What_a_cluster_keeps_for_life_is_refused(string key, string value, string problem)
+    public async Task Changing_an_immutable_setting_is_refused(string key, string value, string problem)
     {
         var aws = FakeAws.With(Good.Plan());
         var message = await StackRun.RefusedAsync(new Dictionary<string, string> { [key] = value }, aws);
@@ -27,7 +27,7 @@ public sealed class LivingClusterTests
     }
 
     [Fact]
-    public async Task All_of_it_is_told_at_once()
+    public async Task All_problems_are_reported_together()
     {
         var message = await StackRun.RefusedAsync(
             new Dictionary<string, string> { ["group"] = "blue", ["architecture"] = "x64", ["dataGb"] = "10" }, FakeAws.With(Good.Plan()));
@@ -38,7 +38,7 @@ public sealed class LivingClusterTests
     [InlineData(3)]
     [InlineData(5)]
     [InlineData(9)]
-    public void Other_zones_leave_every_node_where_it_is(int nodes)
+    public void Reordering_or_adding_zones_moves_no_node(int nodes)
     {
         var plan = Good.Plan(("nodes", $"{nodes}"));
         string[] zones = ["eu-central-1a", "eu-central-1b", "eu-central-1c"];
@@ -57,7 +57,7 @@ public sealed class LivingClusterTests
     }
 
     [Fact]
-    public void Volumes_of_the_first_release_say_no_address_and_their_nodes_keep_it_all_the_same()
+    public void Nodes_keep_their_addresses_although_first_release_volumes_have_no_address_tag()
     {
         var plan = Good.Plan(("nodes", "7"));
         var found = new Found(
@@ -66,7 +66,7 @@ public sealed class LivingClusterTests
     }
 
     [Fact]
-    public void A_further_node_goes_to_the_zone_that_has_the_fewest()
+    public void A_new_node_goes_to_the_zone_with_the_fewest_nodes()
     {
         var more = After(Good.Plan(), 5, ["eu-central-1a", "eu-central-1b", "eu-central-1c", "eu-central-1d"]);
         Assert.Equal(Good.Plan().Nodes.Select(node => node.PrivateIp), more.Nodes.Take(3).Select(node => node.PrivateIp));
@@ -75,12 +75,12 @@ public sealed class LivingClusterTests
     }
 
     [Fact]
-    public void A_node_whose_data_somebody_deleted_leaves_a_zone_that_is_given_up()
+    public void A_node_whose_volume_was_deleted_moves_out_of_a_removed_zone()
     {
         var plan = Good.Plan();
         var found = new Found([.. FakeAws.VolumesOf(plan).Take(2)], plan.Subnets);
         var zones = Zones(["eu-central-1a", "eu-central-1b", "eu-central-1d"]);
-        Assert.Empty(MadeVolumes.Against(Good.Settings(zones), found.Volumes));
+        Assert.Empty(MadeVolumes.Check(Good.Settings(zones), found.Volumes));
         var later = ClusterPlan.Of(Good.Settings(zones), found);
         Assert.Equal(plan.Nodes.Take(2), later.Nodes.Take(2));
         // The removed subnet's range cannot be reused, because that subnet is deleted last.
@@ -88,7 +88,7 @@ public sealed class LivingClusterTests
     }
 
     [Fact]
-    public void A_network_whose_subnets_are_all_there_has_none_for_another_zone_until_one_is_given_back()
+    public void A_network_without_a_free_subnet_refuses_another_zone()
     {
         string[] four = ["eu-central-1a", "eu-central-1b", "eu-central-1c", "eu-central-1d"];
         (string, string) network = ("network", "10.20.0.0/22");

@@ -11,7 +11,7 @@ public sealed class LoadBalancerTests
     private const string Targets = "aws:lb/targetGroup:TargetGroup";
 
     [Fact]
-    public async Task Without_the_key_there_is_none_and_its_endpoints_are_empty()
+    public async Task By_default_there_is_no_load_balancer_and_the_endpoints_are_empty()
     {
         var run = await StackRun.OfAsync();
         Assert.DoesNotContain(run.Resources, r => r.Type.StartsWith("aws:lb/", StringComparison.Ordinal));
@@ -22,7 +22,7 @@ public sealed class LoadBalancerTests
     [Theory]
     [InlineData("internal", true)]
     [InlineData("internet-facing", false)]
-    public async Task One_address_in_all_zones_leads_writers_to_the_leader_and_readers_to_the_followers(string scheme, bool isInternal)
+    public async Task One_address_in_all_zones_routes_writers_to_the_leader_and_readers_to_followers(string scheme, bool isInternal)
     {
         var run = await OfAsync(scheme);
         var balancer = Assert.Single(run.Of("aws:lb/loadBalancer:LoadBalancer"));
@@ -45,7 +45,7 @@ public sealed class LoadBalancerTests
     }
 
     [Fact]
-    public async Task Agents_are_asked_over_http_whether_their_node_is_in_order_and_one_that_is_not_loses_its_connections()
+    public async Task Health_checks_use_the_agents_http_api_and_an_unhealthy_node_loses_its_connections()
     {
         var run = await OfAsync("internal");
         foreach (var (name, port) in new[] { ("load-balancer-writers", 6446.0), ("load-balancer-readers", 6447.0) })
@@ -80,7 +80,7 @@ public sealed class LoadBalancerTests
     }
 
     [Fact]
-    public async Task Clients_reach_it_and_it_reaches_the_nodes_and_their_agents_and_nothing_else()
+    public async Task Clients_reach_the_balancer_and_it_reaches_only_the_proxy_and_agent_ports()
     {
         var run = await OfAsync("internal", ("sshFrom", """["192.0.2.0/24"]"""), ("censusFrom", """["192.0.2.0/24"]"""));
         var balancer = run.Of(Group).Single(g => g.Name == "firewall-load-balancer");
@@ -100,7 +100,7 @@ public sealed class LoadBalancerTests
     }
 
     [Fact]
-    public async Task A_preview_does_not_know_its_name_yet()
+    public async Task The_endpoint_is_unknown_in_a_preview()
     {
         var run = await StackRun.OfAsync(Settings("internal"), preview: true);
         _ = Assert.Single(run.Of("aws:lb/loadBalancer:LoadBalancer"));
@@ -109,7 +109,7 @@ public sealed class LoadBalancerTests
 
     /// <summary>The provider replaces a load balancer that loses a subnet, although AWS can remove the subnet in place.</summary>
     [Fact]
-    public async Task A_zone_that_goes_would_take_its_name_along_and_the_preview_says_how_to_keep_it()
+    public async Task Removing_a_zone_would_rename_the_balancer_and_the_preview_says_how_to_avoid_that()
     {
         var plan = Good.Plan();
         var settings = Good.Settings(

@@ -16,13 +16,13 @@ public sealed class MembersScriptTests
     [InlineData(MemberStanding.Leaving, "db1\ndb2\ndb3\n")]
     [InlineData(MemberStanding.Removed, "db1\ndb2\n")]
     [InlineData(MemberStanding.Stranger, "db1\ndb2\n")]
-    public async Task It_reads_the_names_of_the_members_and_nothing_else(MemberStanding ofTheLast, string names)
+    public async Task The_script_reads_exactly_the_member_names(MemberStanding standing, string names)
     {
-        var seen = SampleCluster.SeenByFollower;
+        var view = SampleCluster.SeenByFollower;
         await using var api = await RunningApi.StartAsync(
-            seen with
+            view with
             {
-                Members = [.. seen.Members.Select(m => m with { Standing = m.Name == "db3" ? ofTheLast : MemberStanding.Voter })],
+                Members = [.. view.Members.Select(m => m with { Standing = m.Name == "db3" ? standing : MemberStanding.Voter })],
             });
         var status = "";
         // Retry: the command times out after seconds, and a busy machine may take longer to answer.

@@ -9,11 +9,11 @@ public sealed class MonthlyCostTests
         + "also between zones, snapshots and taxes";
 
     [Fact]
-    public void A_month_of_the_default_is_its_machines_disks_and_addresses() =>
+    public void The_default_monthly_cost_covers_machines_disks_and_addresses() =>
         Assert.Equal("about 217 USD (3 x m7g.large 179, disks 28, public addresses 11)" + Ending, MonthlyCost.Of(Good.Plan()));
 
     [Fact]
-    public void A_balancer_and_larger_machines_cost_more_and_a_price_that_is_not_known_is_not_made_up()
+    public void A_balancer_and_larger_machines_cost_more_and_an_unknown_price_is_not_guessed()
     {
         (string, string)[] balancer = [("loadBalancer", "internet-facing"), ("clientsFrom", """["10.9.0.0/16"]""")];
         Assert.Equal(

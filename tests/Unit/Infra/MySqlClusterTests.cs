@@ -37,7 +37,7 @@ public sealed class MySqlClusterTests
 
     /// <summary>Pulumi's automatic suffix would make the name too long for a load balancer.</summary>
     [Fact]
-    public async Task A_load_balancer_of_a_cluster_with_a_long_name_has_a_name_that_aws_takes()
+    public async Task A_cluster_with_a_long_name_gets_valid_load_balancer_names()
     {
         var run = await ProgramRun.OfAsync(census => _ = new MySqlCluster(
             "the_orders.of-all-our-customers",
@@ -84,7 +84,7 @@ public sealed class MySqlClusterTests
     }
 
     [Fact]
-    public async Task What_is_wrong_is_told_by_the_argument()
+    public async Task An_error_names_the_invalid_argument()
     {
         var failure = await Assert.ThrowsAsync<RunException>(() => ProgramRun.OfAsync(census =>
             _ = new MySqlCluster("shop", new MySqlClusterArgs { Nodes = 2, Timing = "slow" }, census)));
@@ -111,7 +111,7 @@ public sealed class MySqlClusterTests
     }
 
     [Fact]
-    public void Every_key_of_a_stack_is_an_argument_and_no_other() =>
+    public void The_arguments_are_exactly_the_stacks_keys() =>
         Assert.Equal(SettingsReader.Keys.Order(), InputNames.Of(typeof(MySqlClusterArgs)).Select(input => input.Name).Order());
 
     /// <summary>
@@ -119,7 +119,7 @@ public sealed class MySqlClusterTests
     /// supports strings, numbers, booleans, and lists, maps and classes of these.
     /// </summary>
     [Fact]
-    public void The_component_keeps_the_rules_of_pulumis_host()
+    public void The_component_meets_the_requirements_of_pulumis_host()
     {
         var component = Assert.Single(
             typeof(MySqlCluster).Assembly.GetTypes(), type => typeof(ComponentResource).IsAssignableFrom(type) && !type.IsAbstract);

@@ -17,7 +17,7 @@ public sealed class OneNodeTests : IDisposable
     public void Dispose() => _etc.Delete(recursive: true);
 
     [Fact]
-    public async Task It_is_one_machine_that_leads_and_the_outputs_are_its_own()
+    public async Task A_single_machine_leads_and_the_outputs_point_to_it()
     {
         var run = await StackRun.OfAsync(One, leader: "node1");
         _ = Assert.Single(run.Of("aws:ec2/instance:Instance"));
@@ -28,7 +28,7 @@ public sealed class OneNodeTests : IDisposable
     }
 
     [Fact]
-    public void Its_agent_reads_that_it_is_alone_and_those_of_three_that_they_are_not()
+    public void The_topology_is_standalone_for_one_node_and_leader_for_three()
     {
         AgentOptions Read(ClusterPlan plan) =>
             AgentOptionsFile.Read(Release.Of(plan, plan.Nodes[0], "v").AgentYaml, "agent.yaml", AgentContractTests.NoFlags);
@@ -40,7 +40,7 @@ public sealed class OneNodeTests : IDisposable
     }
 
     [Fact]
-    public void A_plan_of_one_warns_and_does_with_one_zone()
+    public void A_one_node_plan_has_a_warning_and_needs_only_one_zone()
     {
         var plan = Good.Plan(("nodes", "1"), ("zones", """["eu-central-1b"]"""));
         Assert.Equal((1, 1, 0), (plan.Voters, plan.Quorum, plan.AcksPerCommit));
@@ -51,7 +51,7 @@ public sealed class OneNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task Three_are_two_more_and_the_first_keeps_machine_disk_and_mysqld()
+    public async Task Growing_to_three_keeps_the_first_nodes_machine_disk_and_mysqld()
     {
         var (one, three) = (await StackRun.OfAsync(One, leader: "node1"), await StackRun.OfAsync(leader: "node1"));
         foreach (var name in new[] { "node1-machine", "node1-data", "node1-attachment", "node1-prepare" })
@@ -67,7 +67,7 @@ public sealed class OneNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task Three_do_not_become_one_which_a_preview_says_already()
+    public async Task Shrinking_from_three_nodes_to_one_is_refused_in_the_preview()
     {
         MadeVolume[] made =
         [
@@ -86,12 +86,12 @@ public sealed class OneNodeTests : IDisposable
     [InlineData("topology: standalone\n", "agent v is not on the machine")]
     [InlineData("peers:\n", "nodes is 1, and it is a member of a cluster, which does not shrink to one node: set nodes to 3 or more; noth")]
     [InlineData(null, "agent v is not on the machine")]
-    public async Task And_a_member_does_not_take_it(string? runs, string told)
+    public async Task A_cluster_member_refuses_a_standalone_configuration(string? installed, string expected)
     {
         var plan = Good.Plan(("nodes", "1"));
-        if (runs is not null)
+        if (installed is not null)
         {
-            File.WriteAllText(Path.Combine(_etc.FullName, "agent.yaml"), runs);
+            File.WriteAllText(Path.Combine(_etc.FullName, "agent.yaml"), installed);
             File.WriteAllText(Path.Combine(_etc.FullName, "release"), "0123456789ab");
         }
 
@@ -100,6 +100,6 @@ public sealed class OneNodeTests : IDisposable
             .Replace("/opt/mysqlha", Path.Combine(_etc.FullName, "opt"), StringComparison.Ordinal);
         var (code, output) = await LocalShell.RunAsync("-s", step);
         Assert.Equal(1, code);
-        Assert.StartsWith($"node1 (10.20.0.11): {told}", output, StringComparison.Ordinal);
+        Assert.StartsWith($"node1 (10.20.0.11): {expected}", output, StringComparison.Ordinal);
     }
 }

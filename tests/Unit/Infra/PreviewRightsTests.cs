@@ -60,7 +60,7 @@ public sealed partial class PreviewRightsTests
     };
 
     [Fact]
-    public async Task The_role_for_previews_may_read_all_that_a_preview_reads_and_change_nothing()
+    public async Task The_preview_role_permits_every_read_of_a_preview_and_no_changes()
     {
         var allowed = Allowed();
         Assert.All(allowed, action => Assert.Matches(@"^\w+:(Describe|Get|List)\w+$", action));

@@ -62,7 +62,7 @@ internal sealed class ProgramRun(bool preview) : IMocks
         }
 
         return Task.FromResult<(string?, object)>(
-            ($"{args.Name}-id", preview ? args.Inputs : args.Inputs.SetItems(StackRun.Made(args))));
+            ($"{args.Name}-id", preview ? args.Inputs : args.Inputs.SetItems(StackRun.OutputsOf(args))));
     }
 
     public Task<object> CallAsync(MockCallArgs args) => Task.FromResult(_aws.Answer(args.Token!, args.Args));

@@ -23,9 +23,9 @@ public sealed class ProvisioningPackageTests : IDisposable
 
     [LinuxFact]
     [Trait("Length", "long")]
-    public async Task A_program_elsewhere_has_the_component_the_agent_and_ssh_keys_from_the_package()
+    public async Task An_external_program_gets_the_component_the_agent_and_ssh_keys_from_the_package()
     {
-        _ = await SaysAsync(_work, Path.Combine(Repository.Root, "tests", "PulumiStandIn", "feed"), Feed);
+        _ = await RunAsync(_work, Path.Combine(Repository.Root, "tests", "PulumiStandIn", "feed"), Feed);
         var agents = Directory.CreateDirectory(Path.Combine(_work, "agents")).FullName;
         foreach (var architecture in new[] { "amd64", "arm64" })
         {
@@ -46,12 +46,12 @@ public sealed class ProvisioningPackageTests : IDisposable
             $"-p:RestoreFallbackFolders={Packages}");
 
         // The example of the manual compiles, and a program with mocks runs.
-        _ = await DotnetAsync(Program("example", "docs/pulumi/csharp/Program.cs"), "build");
-        var said = await DotnetAsync(Program("mocked", "tests/Unit/Infra/Outside/Mocked.cs.txt"), "run");
-        Assert.Contains("command:remote:CopyToRemote orders-node1-agent", said, StringComparison.Ordinal);
+        _ = await DotnetAsync(CreateProject("example", "docs/pulumi/csharp/Program.cs"), "build");
+        var stdout = await DotnetAsync(CreateProject("mocked", "tests/Unit/Infra/Outside/Mocked.cs.txt"), "run");
+        Assert.Contains("command:remote:CopyToRemote orders-node1-agent", stdout, StringComparison.Ordinal);
 
-        var key = said.Split('\n').Single(line => line.StartsWith("key ", StringComparison.Ordinal))["key ".Length..].Split('|');
-        var made = await SaysAsync(_work, key[0], [.. key[1..], "comment"]);
+        var key = stdout.Split('\n').Single(line => line.StartsWith("key ", StringComparison.Ordinal))["key ".Length..].Split('|');
+        var made = await RunAsync(_work, key[0], [.. key[1..], "comment"]);
         Assert.StartsWith("-----BEGIN OPENSSH PRIVATE KEY-----", made, StringComparison.Ordinal);
     }
 
@@ -83,9 +83,9 @@ public sealed class ProvisioningPackageTests : IDisposable
               }
             }
             """);
-        _ = await SaysAsync(folder, "npm", "install", "--no-audit", "--no-fund", "typescript@5");
+        _ = await RunAsync(folder, "npm", "install", "--no-audit", "--no-fund", "typescript@5");
         string[] strict = ["--strict", "--noEmit", "--module", "nodenext", "--moduleResolution", "nodenext", "mysqlha.d.ts", "index.ts"];
-        _ = await SaysAsync(folder, Path.Combine(folder, "node_modules", ".bin", "tsc"), strict);
+        _ = await RunAsync(folder, Path.Combine(folder, "node_modules", ".bin", "tsc"), strict);
     }
 
     /// <summary>The same check with pyright. Pulumi uses snake_case names in Python.</summary>
@@ -109,7 +109,7 @@ public sealed class ProvisioningPackageTests : IDisposable
                 def __init__(self, name: str, *, {string.Join(", ", Inputs(typeof(MySqlClusterArgs)).Select(i => $"{i} = ..."))}): ...
                 {string.Join("\n    ", outputs.Select(output => $"{Snake(output.Name)}: object"))}
             """);
-        _ = await SaysAsync(folder, "npm", "install", "--no-audit", "--no-fund", "pyright@1");
+        _ = await RunAsync(folder, "npm", "install", "--no-audit", "--no-fund", "pyright@1");
 
         // A checker that misreads these types would accept anything, so it must find each mistake in this file.
         await File.WriteAllTextAsync(Path.Combine(folder, "wrong.py"), """
@@ -118,7 +118,7 @@ public sealed class ProvisioningPackageTests : IDisposable
             MySqlCluster("a", data_gb="200")  # pyright: ignore[reportArgumentType]
             MySqlCluster("a", tags={"node3": {"no_failover": True}})  # pyright: ignore[reportArgumentType]
             """);
-        _ = await SaysAsync(folder, Path.Combine(folder, "node_modules", ".bin", "pyright"), "--warnings", "__main__.py", "wrong.py");
+        _ = await RunAsync(folder, Path.Combine(folder, "node_modules", ".bin", "pyright"), "--warnings", "__main__.py", "wrong.py");
     }
 
     private static string PythonTypeOf(Type type) => type switch
@@ -149,7 +149,7 @@ public sealed class ProvisioningPackageTests : IDisposable
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
     /// <summary>Creates a folder with a single-file project.</summary>
-    private string Program(string name, string source)
+    private string CreateProject(string name, string source)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_work, name)).FullName;
         File.Copy(Path.Combine(Repository.Root, source), Path.Combine(folder, "Program.cs"));
@@ -167,9 +167,9 @@ public sealed class ProvisioningPackageTests : IDisposable
         return folder;
     }
 
-    private static Task<string> DotnetAsync(string folder, params string[] words) => SaysAsync(folder, "dotnet", words);
+    private static Task<string> DotnetAsync(string folder, params string[] words) => RunAsync(folder, "dotnet", words);
 
-    private static async Task<string> SaysAsync(string folder, string program, params string[] words)
+    private static async Task<string> RunAsync(string folder, string program, params string[] words)
     {
         var start = new ProcessStartInfo(program, words)
         {
@@ -178,7 +178,7 @@ public sealed class ProvisioningPackageTests : IDisposable
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         using var process = Process.Start(start)!;
         using var late = new CancellationTokenSource(Timeout);
-        var (said, wrong) = (process.StandardOutput.ReadToEndAsync(late.Token), process.StandardError.ReadToEndAsync(late.Token));
+        var (stdout, stderr) = (process.StandardOutput.ReadToEndAsync(late.Token), process.StandardError.ReadToEndAsync(late.Token));
         try
         {
             await process.WaitForExitAsync(late.Token);
@@ -189,7 +189,7 @@ public sealed class ProvisioningPackageTests : IDisposable
             throw;
         }
 
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', words)}: {await said}{await wrong}");
-        return await said;
+        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', words)}: {await stdout}{await stderr}");
+        return await stdout;
     }
 }

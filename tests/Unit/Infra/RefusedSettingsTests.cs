@@ -74,7 +74,7 @@ public sealed class RefusedSettingsTests
     [InlineData("owner", "old", "owner 'old': use the full name of a stack, ORGANIZATION/PROJECT/STACK")]
     [InlineData("waitSeconds", "0", "waitSeconds '0': use a whole number from 30 to 3600")]
     [InlineData("node", "3", "node: there is no such key; use one of group, nodes, zones")]
-    public void A_value_that_is_not_allowed_is_named_with_what_is(string key, string value, string problem)
+    public void An_invalid_value_is_reported_with_the_allowed_values(string key, string value, string problem)
     {
         var problems = Assert.Throws<PlanException>(() => Good.Settings((key, value))).Problems;
         Assert.Contains(problems, p => p.StartsWith(problem, StringComparison.Ordinal));
@@ -82,7 +82,7 @@ public sealed class RefusedSettingsTests
     }
 
     [Fact]
-    public void All_problems_are_told_at_once()
+    public void All_problems_are_reported_together()
     {
         var values = new Dictionary<string, string>
         {
@@ -96,7 +96,7 @@ public sealed class RefusedSettingsTests
     }
 
     [Fact]
-    public void A_region_must_be_given_and_look_like_one() =>
+    public void The_region_must_be_well_formed() =>
         Assert.Contains(
             "aws:region 'Frankfurt': use a region like eu-central-1",
             Assert.Throws<PlanException>(() => SettingsReader.Read("dev", "Frankfurt", new Dictionary<string, string>())).Problems);
@@ -110,7 +110,7 @@ public sealed class RefusedSettingsTests
     }
 
     [Fact]
-    public void A_private_key_that_is_none_is_refused_and_not_shown()
+    public void An_invalid_private_key_is_refused_and_not_shown()
     {
         var wrong = Assert.Throws<PlanException>(
             () => Good.Settings(("sshPublicKey", "ssh-ed25519 AAAA me"), ("sshPrivateKey", "hunter2")));
@@ -123,7 +123,7 @@ public sealed class RefusedSettingsTests
     [InlineData("shop-prod-eu", true)]
     [InlineData("dev", false)]
     [InlineData("product", false)]
-    public void Data_of_a_production_stack_is_protected_unless_told_otherwise(string stack, bool isProtected)
+    public void Data_of_a_production_stack_is_protected_by_default(string stack, bool isProtected)
     {
         Assert.Equal(isProtected, SettingsReader.Read(stack, Good.Region, new Dictionary<string, string>()).ProtectData);
         Assert.False(SettingsReader.Read(stack, Good.Region, new Dictionary<string, string> { ["protectData"] = "false" }).ProtectData);

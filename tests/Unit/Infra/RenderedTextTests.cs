@@ -46,7 +46,7 @@ public sealed class RenderedTextTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_text_is_as_it_was_approved(string name)
+    public void A_text_matches_its_approved_file(string name)
     {
         var file = Path.Combine(Repository.Root, "tests", "Unit", "Infra", "Approved", name);
         if (Environment.GetEnvironmentVariable("UPDATE_APPROVED") == "1")
@@ -73,7 +73,7 @@ public sealed class RenderedTextTests
     }
 
     [Fact]
-    public void A_script_that_is_not_whole_is_not_named_but_shown()
+    public void Only_a_complete_script_is_replaced_by_its_name()
     {
         var script = Shell.Script("reach");
         Assert.Equal("<Scripts/reach.sh>\n", Fold(script));
@@ -82,13 +82,13 @@ public sealed class RenderedTextTests
 
     [LinuxTheory]
     [MemberData(nameof(Scripts))]
-    public async Task A_shell_can_read_it(string name)
+    public async Task Every_script_has_valid_shell_syntax(string name)
     {
         Assert.Equal((0, ""), await LocalShell.RunAsync("-n", Texts[name]));
     }
 
     [LinuxFact]
-    public async Task Any_value_reaches_a_step_as_it_is()
+    public async Task Any_value_reaches_a_step_unchanged()
     {
         const string Value = "it's $HOME `id` \\ \"x\"\nEND";
         var (code, output) = await LocalShell.RunAsync("-s", $"v={Shell.Quoted(Value)}; printf '%s' \"$v\"");

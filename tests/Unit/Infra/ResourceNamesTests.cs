@@ -21,7 +21,7 @@ public sealed class ResourceNamesTests
         }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     [Fact]
-    public async Task Every_resource_is_known_by_what_was_approved()
+    public async Task Every_resource_has_its_approved_identity()
     {
         var stacks = new SortedDictionary<string, List<string>>(StringComparer.Ordinal);
         foreach (var (stack, settings) in Stacks)

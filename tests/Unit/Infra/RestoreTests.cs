@@ -10,7 +10,7 @@ public sealed class RestoreTests : IDisposable
 {
     private const string Key = "# for people\nMYSQLHA-BACKUP-KEY-1 5f0c1e0d2b7a9c44 c2VjcmV0";
 
-    private static readonly (string Key, string Value)[] Asked = [("restoreFrom", "s3://shop-backups/mysql"), ("restoreKey", Key)];
+    private static readonly (string Key, string Value)[] Config = [("restoreFrom", "s3://shop-backups/mysql"), ("restoreKey", Key)];
 
     private readonly DirectoryInfo _machine = Directory.CreateTempSubdirectory("mha-restore-");
 
@@ -23,9 +23,9 @@ public sealed class RestoreTests : IDisposable
     [InlineData("restoreKey", null, "restoreFrom 's3://shop-backups/mysql': the backup key is missing")]
     [InlineData("restoreFrom", null, "restoreKey is given without restoreFrom")]
     [InlineData("backup", """{"to": "none"}""", "restoreFrom 's3://shop-backups/mysql': without backups of its own")]
-    public void A_wrong_value_is_refused(string key, string? value, string sentence)
+    public void A_wrong_value_is_refused(string key, string? value, string expected)
     {
-        var all = Asked.ToDictionary(a => a.Key, a => a.Value);
+        var all = Config.ToDictionary(a => a.Key, a => a.Value);
         _ = all.Remove(key);
         if (value is not null)
         {
@@ -33,13 +33,13 @@ public sealed class RestoreTests : IDisposable
         }
 
         var refused = Assert.Throws<PlanException>(() => Good.Plan([.. all.Select(a => (a.Key, a.Value))]));
-        Assert.StartsWith(sentence, Assert.Single(refused.Problems), StringComparison.Ordinal);
+        Assert.StartsWith(expected, Assert.Single(refused.Problems), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task The_first_node_restores_before_any_agent_starts()
     {
-        var run = await StackRun.OfAsync(Asked.ToDictionary(a => a.Key, a => a.Value));
+        var run = await StackRun.OfAsync(Config.ToDictionary(a => a.Key, a => a.Value));
         var step = Assert.Single(run.Resources, r => r.Name.EndsWith("-restore", StringComparison.Ordinal));
         Assert.Equal("node1-restore", step.Name);
         Assert.True(run.Named("node1-stage").Position < step.Position && step.Position < run.Named("node1-first-round").Position);
@@ -48,7 +48,7 @@ public sealed class RestoreTests : IDisposable
     }
 
     [LinuxFact]
-    public async Task A_machine_restores_once_and_says_why_it_does_not_again()
+    public async Task A_machine_restores_once_and_reports_why_it_skips_later_restores()
     {
         var program = Path.Combine(_machine.FullName, "opt/versions/1/mysqlha");
         _ = Directory.CreateDirectory(Path.GetDirectoryName(program)!);
@@ -65,14 +65,14 @@ public sealed class RestoreTests : IDisposable
             mkdir -p "$9" && touch "$9/ibdata1"
             """);
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        var (code, said) = await RunAsync();
+        var (code, output) = await RunAsync();
         Assert.Equal(1, code);
         Assert.Contains(
-            "no such bucket\nnode1 (10.20.0.11): nothing was restored from s3://shop-backups/mysql", said, StringComparison.Ordinal);
-        (code, said) = await RunAsync();
-        Assert.True(code == 0, said);
-        Assert.Contains("restore --from s3://shop-backups/mysql --region eu-central-1 --key ", said, StringComparison.Ordinal);
-        Assert.EndsWith(" --to latest\n", said, StringComparison.Ordinal);
+            "no such bucket\nnode1 (10.20.0.11): nothing was restored from s3://shop-backups/mysql", output, StringComparison.Ordinal);
+        (code, output) = await RunAsync();
+        Assert.True(code == 0, output);
+        Assert.Contains("restore --from s3://shop-backups/mysql --region eu-central-1 --key ", output, StringComparison.Ordinal);
+        Assert.EndsWith(" --to latest\n", output, StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(data, "restored")));
         Assert.Empty(Directory.GetFiles(Path.Combine(_machine.FullName, "etc")));
         Assert.Equal(
@@ -82,7 +82,7 @@ public sealed class RestoreTests : IDisposable
     /// <summary>Runs the step in a temporary folder, as the current user.</summary>
     private Task<(int Code, string Output)> RunAsync()
     {
-        var plan = Good.Plan(Asked);
+        var plan = Good.Plan(Config);
         return LocalShell.RunAsync("-s", Steps.Restore(plan, plan.Nodes[0], "1", plan.Settings.Restore!)
             .Replace(Paths.Data, Path.Combine(_machine.FullName, "data"), StringComparison.Ordinal)
             .Replace("/etc/mysqlha", Path.Combine(_machine.FullName, "etc"), StringComparison.Ordinal)

@@ -8,14 +8,14 @@ namespace MySqlHa.Tests.Unit.Infra;
 public sealed class RingAuthorityTests
 {
     [Fact]
-    public void It_is_the_certificate_of_each_key_that_the_ring_accepts()
+    public void The_output_has_the_certificate_of_each_key_that_the_ring_accepts()
     {
         var keys = RingKeys.Of(RingKey.Create("new"), RingKey.Create("old"));
         Assert.Equal(keys.AuthorityPem, RingAuthority.Of(keys.ToFileText()).ReplaceLineEndings("\n"));
     }
 
     [Fact]
-    public void Of_what_is_no_whole_key_nothing_comes_out()
+    public void An_incomplete_key_gives_an_empty_output()
     {
         var lines = RingKey.Create("a").ToFileText().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         string[] texts = ["", "x", string.Join('\n', lines[..4]), string.Join('\n', [.. lines[..4], lines[3], lines[5]])];

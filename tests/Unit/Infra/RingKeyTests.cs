@@ -14,7 +14,7 @@ public sealed class RingKeyTests : IDisposable
     [Theory]
     [InlineData(false, "node3")]
     [InlineData(true, "node1")]
-    public async Task It_is_read_of_a_member_or_at_first_of_the_first_machine_and_given_to_each(bool first, string from)
+    public async Task The_key_is_read_from_a_member_or_initially_the_first_machine_and_sent_to_all(bool first, string from)
     {
         var run = await StackRun.OfAsync(leader: "node3", first: first);
         var read = run.Named("ring-key-now");
@@ -26,7 +26,7 @@ public sealed class RingKeyTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_machine_has_it_read_again_and_those_that_are_there_are_left_alone()
+    public async Task A_new_machine_triggers_a_new_read_of_the_key_and_existing_machines_are_unchanged()
     {
         var five = await StackRun.OfAsync(new Dictionary<string, string> { ["nodes"] = "5" });
         var read = five.Named("ring-key-now");
@@ -37,7 +37,7 @@ public sealed class RingKeyTests : IDisposable
     }
 
     [LinuxFact]
-    public async Task A_node_says_what_it_has_and_a_machine_that_is_none_yet_what_it_is_told()
+    public async Task An_installed_key_wins_over_the_supplied_key()
     {
         Assert.Equal((0, "the first\n"), await RunAsync(Steps.CurrentRingKey(), "the first"));
         Write("release", "0123456789ab");
@@ -49,7 +49,7 @@ public sealed class RingKeyTests : IDisposable
     }
 
     [LinuxFact]
-    public async Task A_machine_takes_a_key_once()
+    public async Task A_machine_installs_a_key_only_once()
     {
         var put = Steps.PutRingKey(Good.Plan().Nodes[1]).Replace("chown mysqlha:mysqlha", "true", StringComparison.Ordinal);
         Assert.Equal((1, "node2 (10.20.1.11): no ring key came over standard input: run pulumi up again\n"), await RunAsync(put, ""));

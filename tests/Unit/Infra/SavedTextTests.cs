@@ -21,7 +21,7 @@ public sealed class SavedTextTests
     [MemberData(nameof(Saved))]
     public void Keys_and_settings_are_read_whichever_way_their_file_was_saved(string encoding, string lineEnd)
     {
-        string Given(string text) => AsPulumiHandsItOver(text, encoding, lineEnd);
+        string Given(string text) => DecodeLikePulumi(text, encoding, lineEnd);
         Assert.Equal(PrivateKey, SavedText.Clean(Given(PrivateKey)));
         var settings = Good.Settings(
             ("sshPublicKey", Given(PublicKey + "\n")), ("sshPrivateKey", Given(PrivateKey)), ("mysqlSettings", Given(Settings + "\n")),
@@ -30,16 +30,16 @@ public sealed class SavedTextTests
     }
 
     [Fact]
-    public void Letters_that_cannot_be_known_any_more_are_refused_with_the_way_out()
+    public void Undecodable_characters_are_refused_with_a_remedy()
     {
-        var given = AsPulumiHandsItOver("""{"sql_mode": "ä"}""", "latin1", "\n");
+        var given = DecodeLikePulumi("""{"sql_mode": "ä"}""", "latin1", "\n");
         var wrong = Assert.Throws<PlanException>(() => Good.Settings(("mysqlSettings", given)));
         Assert.Equal(["mysqlSettings contains characters that are not UTF-8: save the text as UTF-8"], wrong.Problems);
         Assert.Equal("orders", Good.Settings(("group", "orders"), ("mysqlSettings", """{"sql_mode": "ä"}""")).Group);
     }
 
     /// <summary>Pulumi reads the file's bytes as UTF-8 and replaces invalid sequences with U+FFFD.</summary>
-    private static string AsPulumiHandsItOver(string text, string encoding, string lineEnd)
+    private static string DecodeLikePulumi(string text, string encoding, string lineEnd)
     {
         var kind = Encoding.GetEncoding(encoding.Split(' ')[0]);
         var mark = encoding is "utf-8" or "utf-16 without a mark" or "latin1" ? [] : kind.GetPreamble();

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Unit.Infra;
 /// the step must still run. A change marker, replaced before the step began, triggers it.
 /// </summary>
 [Collection(PulumiCollection.Name)]
-public sealed class SecondThoughtsTests
+public sealed class ChangeMarkerTests
 {
     private const string Local = "command:local:Command";
 
@@ -20,23 +20,23 @@ public sealed class SecondThoughtsTests
     [InlineData(
         "instanceType", "m7g.xlarge", "node1-machine", "node2-machine", "node3-machine", "node1-release", "node2-release", "node3-release")]
     [InlineData("sshFrom", """["192.0.2.0/24"]""")]
-    public async Task A_change_is_noted_where_it_is_one_and_nowhere_else(string key, string value, params string[] changed)
+    public async Task A_change_updates_only_the_affected_markers(string key, string value, params string[] changed)
     {
-        var (before, after) = (await NotesAsync([]), await NotesAsync(new() { [key] = value }));
+        var (before, after) = (await MarkersAsync([]), await MarkersAsync(new() { [key] = value }));
         Assert.Equal(
-            changed.Order(), after.Where(note => before.GetValueOrDefault(note.Key) != note.Value).Select(n => n.Key).Order());
-        Assert.Equal(before, await NotesAsync([]));
+            changed.Order(), after.Where(marker => before.GetValueOrDefault(marker.Key) != marker.Value).Select(n => n.Key).Order());
+        Assert.Equal(before, await MarkersAsync([]));
     }
 
     [Fact]
-    public async Task A_note_runs_nothing_that_could_fail_and_comes_before_all_that_acts_on_it()
+    public async Task A_marker_runs_no_command_and_precedes_the_steps_that_it_triggers()
     {
         var run = await StackRun.OfAsync();
-        foreach (var note in run.Of(Local).Where(r => r.Name.EndsWith("-change", StringComparison.Ordinal)))
+        foreach (var marker in run.Of(Local).Where(r => r.Name.EndsWith("-change", StringComparison.Ordinal)))
         {
-            Assert.False(note.Inputs.ContainsKey("create"));
-            Assert.All(run.Resources.Where(r => r.List<object>("triggers").Contains($"{note.Name}-id")),
-                step => Assert.True(note.Position < step.Position));
+            Assert.False(marker.Inputs.ContainsKey("create"));
+            Assert.All(run.Resources.Where(r => r.List<object>("triggers").Contains($"{marker.Name}-id")),
+                step => Assert.True(marker.Position < step.Position));
         }
 
         foreach (var node in new[] { "node1", "node2", "node3" })
@@ -54,7 +54,7 @@ public sealed class SecondThoughtsTests
     }
 
     [Fact]
-    public async Task Only_what_was_done_to_a_machine_makes_the_next_one_wait_for_it()
+    public async Task Only_a_change_to_a_machine_makes_the_next_machine_wait_for_it()
     {
         // Otherwise the stack would wait for a node that a bad setting keeps down, before correcting that setting.
         var run = await StackRun.OfAsync();
@@ -64,7 +64,7 @@ public sealed class SecondThoughtsTests
     }
 
     [Fact]
-    public async Task A_machine_that_is_off_is_started_and_its_address_stays_its_own()
+    public async Task A_stopped_machine_is_started_and_keeps_its_address()
     {
         var run = await StackRun.OfAsync();
         foreach (var node in new[] { "node1", "node2", "node3" })
@@ -78,7 +78,7 @@ public sealed class SecondThoughtsTests
     }
 
     /// <summary>The triggers of each change marker, by name.</summary>
-    private static async Task<Dictionary<string, string>> NotesAsync(Dictionary<string, string> settings) =>
+    private static async Task<Dictionary<string, string>> MarkersAsync(Dictionary<string, string> settings) =>
         (await StackRun.OfAsync(settings)).Of(Local).Where(r => r.Name.EndsWith("-change", StringComparison.Ordinal))
             .ToDictionary(r => r.Name[..^"-change".Length], r => string.Join(' ', r.List<object>("triggers")));
 }

@@ -18,7 +18,7 @@ public sealed class SshAgentTests : IDisposable
     }
 
     [LinuxFact]
-    public async Task An_agent_that_has_ended_is_told_before_anything_is_registered_and_does_not_matter_to_a_preview()
+    public async Task A_dead_ssh_agent_is_reported_before_anything_is_registered_but_ignored_in_a_preview()
     {
         var path = Path.Combine(_folder.FullName, "agent");
         Environment.SetEnvironmentVariable(Variable, path);

@@ -31,7 +31,7 @@ public sealed class SshKeyTests
 
     /// <summary>Users log in with OpenSSH, so it must accept the key.</summary>
     [LinuxFact]
-    public async Task OpenSSH_reads_it()
+    public async Task OpenSSH_reads_the_key()
     {
         var file = Path.GetTempFileName();
         try

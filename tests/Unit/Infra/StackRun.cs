@@ -53,7 +53,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
         bool first = false, IReadOnlyList<MadeVolume>? volumes = null, FakeAws? aws = null)
     {
         var run = new StackRun(preview, leader, first, aws ?? new FakeAws { Volumes = volumes ?? [] });
-        await run.GoAsync(settings, stack);
+        await run.RunAsync(settings, stack);
         return run;
     }
 
@@ -61,7 +61,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
     public static async Task<string> RefusedAsync(IReadOnlyDictionary<string, string> settings, FakeAws aws, bool preview = true)
     {
         var run = new StackRun(preview, "node1", first: false, aws);
-        var failure = await Assert.ThrowsAsync<RunException>(() => run.GoAsync(settings, "dev"));
+        var failure = await Assert.ThrowsAsync<RunException>(() => run.RunAsync(settings, "dev"));
         Assert.Equal("pulumi:pulumi:Stack", Assert.Single(run._asked.Keys).Type);
         return failure.Message;
     }
@@ -80,7 +80,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
         return survey!;
     }
 
-    private async Task GoAsync(IReadOnlyDictionary<string, string>? settings, string stack)
+    private async Task RunAsync(IReadOnlyDictionary<string, string>? settings, string stack)
     {
         var archive = Path.Combine(Path.GetTempPath(), $"mysqlha-{Guid.NewGuid():N}.tar.gz");
         await File.WriteAllTextAsync(archive, "an agent");
@@ -140,7 +140,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
             });
         }
 
-        return Task.FromResult<(string?, object)>(($"{args.Name}-id", _preview ? args.Inputs : args.Inputs.SetItems(Made(args))));
+        return Task.FromResult<(string?, object)>(($"{args.Name}-id", _preview ? args.Inputs : args.Inputs.SetItems(OutputsOf(args))));
     }
 
     public Task<object> CallAsync(MockCallArgs args)
@@ -168,7 +168,7 @@ internal sealed class StackRun : IMocks, IServiceProvider
         }
     }
 
-    internal static Dictionary<string, object> Made(MockResourceArgs args) => args.Type switch
+    internal static Dictionary<string, object> OutputsOf(MockResourceArgs args) => args.Type switch
     {
         // The automatic public address, which a machine has until it gets its Elastic IP.
         "aws:ec2/instance:Instance" => new() { ["publicIp"] = $"203.0.113.{args.Name![4]}" },

@@ -30,7 +30,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task Disks_are_encrypted_gp3_and_the_metadata_service_wants_a_session()
+    public async Task Disks_are_encrypted_gp3_and_the_metadata_service_requires_a_token()
     {
         var run = await StackRun.OfAsync();
         Assert.All(
@@ -46,7 +46,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task What_comes_in_is_what_is_configured_and_the_members_themselves()
+    public async Task Ingress_is_limited_to_the_configured_ranges_and_the_members()
     {
         var rules = await IngressAsync(new() { ["sshFrom"] = """["192.0.2.0/24"]""", ["clientsFrom"] = """["10.9.0.0/16"]""" });
         Assert.Equal(
@@ -60,7 +60,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task By_default_neither_mysql_nor_the_ring_is_open_to_anybody_but_the_members() =>
+    public async Task By_default_mysql_and_the_ring_are_open_only_to_members() =>
         Assert.DoesNotContain(
             await IngressAsync([]),
             rule => new[] { "3306", "6446", "6447", "9638" }.Any(port => rule.Contains(port, StringComparison.Ordinal))
@@ -104,7 +104,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task A_machine_is_known_before_it_is_first_spoken_to()
+    public async Task A_machines_host_key_is_known_before_the_first_connection()
     {
         var run = await StackRun.OfAsync();
         foreach (var resource in run.Resources.Where(r => r.Type.StartsWith("command:remote:", StringComparison.Ordinal)))
@@ -125,7 +125,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task Nothing_starts_before_all_is_laid_down_and_then_one_node_after_the_other_in_two_rounds()
+    public async Task All_nodes_are_staged_first_and_then_started_one_by_one_in_two_rounds()
     {
         var run = await StackRun.OfAsync();
         string[] rounds = ["first-round", "second-round"];
@@ -145,7 +145,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task A_step_runs_again_on_another_machine_and_a_secret_is_made_only_once()
+    public async Task A_step_runs_again_on_a_replaced_machine_and_a_secret_is_created_only_once()
     {
         var run = await StackRun.OfAsync();
         string[] once = ["ring-key", "backup-key", "password"];
@@ -168,7 +168,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task The_outputs_name_who_leads_now_and_nothing_else_depends_on_it()
+    public async Task The_outputs_name_the_current_leader_and_nothing_else_depends_on_it()
     {
         var before = await StackRun.OfAsync(leader: "node2");
         var later = await StackRun.OfAsync(leader: "node3");
@@ -177,21 +177,21 @@ public sealed class StackTests
         Assert.Equal("10.20.1.11", await ValueAsync(before, "leaderPrivateIp"));
         Assert.Equal("http://198.51.100.2:9631/census", await ValueAsync(before, "censusUrl"));
         Assert.Equal("198.51.100.3", await ValueAsync(later, "leaderIp"));
-        Assert.Equal(Shown(before), Shown(later));
+        Assert.Equal(ComparedInputs(before), ComparedInputs(later));
         Assert.Equal(
             "ssh -i mysqlha.key ubuntu@198.51.100.2 -t sudo mysql --defaults-extra-file=/var/lib/mysqlha/client.cnf --host=10.20.1.11",
             await ValueAsync(before, "mysqlCommand"));
     }
 
     [Fact]
-    public async Task Without_a_leader_a_run_ends_with_what_the_census_said_and_nothing_else()
+    public async Task Without_a_leader_a_run_fails_with_only_the_census_error()
     {
         var failure = await Assert.ThrowsAsync<RunException>(() => StackRun.OfAsync(leader: "nobody", first: true));
         Assert.Equal("nobody leads", failure.Message);
     }
 
     [Fact]
-    public async Task A_preview_with_nothing_made_yet_asks_nobody_and_says_that_it_does_not_know()
+    public async Task A_preview_of_a_new_stack_contacts_no_node_and_leaves_inputs_unknown()
     {
         var run = await StackRun.OfAsync(preview: true);
         run.Census.VerifyNoOtherCalls();
@@ -203,7 +203,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task Five_nodes_are_two_more_and_the_first_three_keep_everything()
+    public async Task Growing_to_five_nodes_leaves_the_first_three_unchanged()
     {
         var three = await StackRun.OfAsync();
         var five = await StackRun.OfAsync(new Dictionary<string, string> { ["nodes"] = "5" });
@@ -262,7 +262,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task A_key_pair_of_ones_own_is_used_and_the_stacks_own_stays()
+    public async Task A_custom_key_pair_is_used_and_the_generated_one_is_kept()
     {
         const string Private = $"-----BEGIN OPENSSH PRIVATE KEY-----\n{StackRun.Marker}\n-----END OPENSSH PRIVATE KEY-----\n";
         var run = await StackRun.OfAsync(
@@ -274,7 +274,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public async Task A_wrong_configuration_is_refused_whole_before_any_resource()
+    public async Task An_invalid_configuration_is_refused_with_all_errors_before_any_resource()
     {
         var failure = await Assert.ThrowsAsync<RunException>(
             () => StackRun.OfAsync(new Dictionary<string, string> { ["nodes"] = "2", ["timing"] = "slow", ["tyming"] = "lan" }));
@@ -289,17 +289,17 @@ public sealed class StackTests
     internal static List<string> RulesOf(RecordedResource group, string direction) =>
         [.. group.List<ImmutableDictionary<string, object>>(direction).Select(rule =>
         {
-            var whom = rule.TryGetValue("self", out var self) && self is true
+            var peer = rule.TryGetValue("self", out var self) && self is true
                 ? "the nodes"
                 : string.Join(',', (ImmutableArray<object>)(rule.GetValueOrDefault("securityGroups") ?? rule["cidrBlocks"]));
-            return $"{rule["protocol"]} {rule["fromPort"]}-{rule["toPort"]} {(direction == "ingress" ? "from" : "to")} {whom}";
+            return $"{rule["protocol"]} {rule["fromPort"]}-{rule["toPort"]} {(direction == "ingress" ? "from" : "to")} {peer}";
         }).Order(StringComparer.Ordinal)];
 
     private static async Task<string> ValueAsync(StackRun run, string output) =>
         $"{await OutputUtilities.GetValueAsync(run.Outputs[output])}";
 
     /// <summary>The inputs that an engine would compare.</summary>
-    private static IEnumerable<string> Shown(StackRun run) => run.Resources
+    private static IEnumerable<string> ComparedInputs(StackRun run) => run.Resources
         .SelectMany(r => r.Texts().Where(t => !r.Options.IgnoreChanges.Contains(t.Path.Split('.')[0]))
             .Select(t => $"{r.Name} {t.Path} {t.Text}"))
         .Order(StringComparer.Ordinal);

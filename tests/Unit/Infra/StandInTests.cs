@@ -30,7 +30,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task Outside_of_a_preview_what_a_mock_leaves_out_is_known_and_empty()
+    public async Task Outside_a_preview_an_output_that_a_mock_omits_is_known_and_null()
     {
         Output<string>? seen = null;
         _ = await RunAsync(preview: false, () => seen = Run("first", "x").Stderr.Apply(text => text is null ? "nothing" : text));
@@ -39,7 +39,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task A_resource_waits_for_what_its_inputs_and_its_options_name()
+    public async Task A_resource_waits_for_the_dependencies_in_its_inputs_and_options()
     {
         var mocks = await RunAsync(preview: false, () =>
         {
@@ -53,7 +53,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task A_secret_stays_one_in_what_is_made_of_it()
+    public async Task A_value_derived_from_a_secret_is_secret()
     {
         Output<string>? both = null;
         _ = await RunAsync(preview: false, () => both = Output.Format($"{Output.CreateSecret("s")} and {Output.Create("p")}"));
@@ -63,7 +63,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task What_fails_in_a_mock_fails_the_run_and_what_depends_on_it_is_not_registered()
+    public async Task A_failure_in_a_mock_fails_the_run_and_dependents_are_not_registered()
     {
         var mocks = new EchoMocks { Fails = "first" };
         var failure = await Assert.ThrowsAnyAsync<Exception>(
@@ -73,7 +73,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task A_run_ends_at_its_first_failure_and_does_not_wait_for_what_else_is_under_way()
+    public async Task A_run_ends_at_its_first_failure_without_waiting_for_other_resources()
     {
         var never = new TaskCompletionSource();
         var mocks = new EchoMocks { Fails = "failing", Slow = ("slow", never.Task) };
@@ -94,7 +94,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task What_a_program_throws_is_told_with_its_frames_unless_it_wants_none()
+    public async Task An_exception_is_reported_with_its_stack_trace_unless_it_is_a_RunException()
     {
         var failure = await Assert.ThrowsAsync<RunException>(
             () => RunAsync(preview: false, () => Output.Create(1).Apply(Fail(new InvalidOperationException("no luck")))));
@@ -108,7 +108,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task An_input_that_fails_fails_each_resource_that_takes_it_in_words_of_its_own()
+    public async Task A_failing_input_fails_each_resource_that_uses_it_with_a_serialisation_error()
     {
         Output<string>[] outputs = [];
         _ = await Assert.ThrowsAnyAsync<Exception>(() => RunAsync(preview: false, () =>
@@ -124,7 +124,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public async Task Without_an_engine_a_program_ends_with_the_sdks_own_words()
+    public async Task Without_an_engine_a_program_fails_with_the_sdks_error()
     {
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => Deployment.RunAsync(() => { }));
         Assert.Contains("Program run without the Pulumi engine available", failure.Message, StringComparison.Ordinal);

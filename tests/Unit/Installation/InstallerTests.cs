@@ -32,17 +32,17 @@ public sealed class InstallerTests
     }
 
     [Fact]
-    public async Task All_that_is_in_the_way_is_told_at_once_and_nothing_is_changed()
+    public async Task All_problems_are_reported_together_and_nothing_is_changed()
     {
-        PaperMachine[] machines =
+        FakeMachine[] machines =
         [
-            new("db1", [.. PaperMachine.Fresh("10.0.0.11"), "taken 3306 mysqld 812", "databases shop,blog"])
+            new("db1", [.. FakeMachine.Fresh("10.0.0.11"), "taken 3306 mysqld 812", "databases shop,blog"])
             {
                 Closed = ["udp 10.0.0.12 9638", "tcp 10.0.0.12 3306"],
             },
-            new("db2", [.. PaperMachine.Fresh("10.0.0.12").Select(f => f == "free 20000 20000" ? "free 300 300" : f)]),
+            new("db2", [.. FakeMachine.Fresh("10.0.0.12").Select(f => f == "free 20000 20000" ? "free 300 300" : f)]),
             new("db3") { Refusal = "ssh: connect to host db3 port 22: Connection refused" },
-            new("db4", [.. PaperMachine.Fresh("10.0.0.14").Select(f => f.Replace("amd64", "arm64", StringComparison.Ordinal))]),
+            new("db4", [.. FakeMachine.Fresh("10.0.0.14").Select(f => f.Replace("amd64", "arm64", StringComparison.Ordinal))]),
         ];
 
         var (report, _) = await RunAsync(machines);
@@ -62,10 +62,10 @@ public sealed class InstallerTests
     }
 
     [Fact]
-    public async Task Nodes_that_run_are_only_waited_for()
+    public async Task Running_nodes_are_left_unchanged()
     {
-        PaperMachine[] machines =
-            [.. new[] { "db1", "db2", "db3" }.Select((name, i) => new PaperMachine(name, PaperMachine.Node(name, $"10.0.0.1{i + 1}")))];
+        FakeMachine[] machines =
+            [.. new[] { "db1", "db2", "db3" }.Select((name, i) => new FakeMachine(name, FakeMachine.Node(name, $"10.0.0.1{i + 1}")))];
 
         var (report, _) = await RunAsync(machines);
 
@@ -74,13 +74,13 @@ public sealed class InstallerTests
     }
 
     [Fact]
-    public async Task A_further_machine_gets_the_key_of_those_that_run_and_their_number_of_voters()
+    public async Task An_added_machine_gets_the_key_and_voter_count_of_the_running_nodes()
     {
-        PaperMachine[] machines =
+        FakeMachine[] machines =
         [
             .. new[] { "db1", "db2", "db3" }.Select(
-                (name, i) => new PaperMachine(name, PaperMachine.Node(name, $"10.0.0.1{i + 1}", "group: production\nvoters: 5\n"))),
-            new("db4", PaperMachine.Fresh("10.0.0.14")),
+                (name, i) => new FakeMachine(name, FakeMachine.Node(name, $"10.0.0.1{i + 1}", "group: production\nvoters: 5\n"))),
+            new("db4", FakeMachine.Fresh("10.0.0.14")),
         ];
 
         var (report, _) = await RunAsync(machines);
@@ -94,13 +94,13 @@ public sealed class InstallerTests
     }
 
     [Fact]
-    public async Task A_newer_package_comes_to_one_node_after_the_other_and_to_the_leader_last()
+    public async Task An_upgrade_runs_one_node_at_a_time_with_the_leader_last()
     {
         var order = new List<string>();
-        PaperMachine[] machines =
+        FakeMachine[] machines =
         [
-            .. new[] { "db1", "db2", "db3" }.Select((name, i) => new PaperMachine(
-                name, [.. PaperMachine.Node(name, $"10.0.0.1{i + 1}"), "older yes", $"role {(i == 0 ? "leader" : "follower")}"])
+            .. new[] { "db1", "db2", "db3" }.Select((name, i) => new FakeMachine(
+                name, [.. FakeMachine.Node(name, $"10.0.0.1{i + 1}"), "older yes", $"role {(i == 0 ? "leader" : "follower")}"])
             {
                 Ran = script => order.Add($"{name} {script}"),
             }),
@@ -113,7 +113,7 @@ public sealed class InstallerTests
     }
 
     [Fact]
-    public async Task A_step_that_fails_ends_it_with_the_reason()
+    public async Task A_failed_step_stops_the_installation_and_reports_the_reason()
     {
         var machines = ThreeFresh(("packages", "apt-get install failed: no space"));
 
@@ -137,14 +137,14 @@ public sealed class InstallerTests
             "db1 (10.0.0.11, Debian GNU/Linux 13 (trixie)): needs MySQL, mysqlha 0.2.0, the ring key, agent.yaml, to be started", told[0]);
     }
 
-    private static PaperMachine[] ThreeFresh((string Script, string Why)? failure = null) =>
+    private static FakeMachine[] ThreeFresh((string Script, string Why)? failure = null) =>
     [
-        new("db1", PaperMachine.Fresh("10.0.0.11")),
-        new("db2", PaperMachine.Fresh("10.0.0.12")),
-        new("ann@db3.example.com", PaperMachine.Fresh("10.0.0.13")) { Failure = failure },
+        new("db1", FakeMachine.Fresh("10.0.0.11")),
+        new("db2", FakeMachine.Fresh("10.0.0.12")),
+        new("ann@db3.example.com", FakeMachine.Fresh("10.0.0.13")) { Failure = failure },
     ];
 
-    private static async Task<(InstallReport Report, List<string> Told)> RunAsync(PaperMachine[] machines, bool dryRun = false)
+    private static async Task<(InstallReport Report, List<string> Told)> RunAsync(FakeMachine[] machines, bool dryRun = false)
     {
         var told = new List<string>();
         var hosts = machines.Select(m => m.Host).ToList();

@@ -4,7 +4,7 @@ using MySqlHa.Installation;
 namespace MySqlHa.Tests.Unit.Installation;
 
 /// <summary>A fake machine that reports fixed facts and records the scripts that it receives.</summary>
-internal sealed class PaperMachine(string host, params string[] facts) : IMachine
+internal sealed class FakeMachine(string host, params string[] facts) : IMachine
 {
     private const string Survey = "survey";
 
@@ -93,7 +93,7 @@ internal sealed class PaperMachine(string host, params string[] facts) : IMachin
     {
         private readonly Queue<string> _lines = new(["open udp/9638", "ready"]);
 
-        public Task TellAsync(string line, CancellationToken cancellation)
+        public Task WriteLineAsync(string line, CancellationToken cancellation)
         {
             if (closed.Contains(line))
             {
@@ -107,7 +107,7 @@ internal sealed class PaperMachine(string host, params string[] facts) : IMachin
             return Task.CompletedTask;
         }
 
-        public Task<string?> HearAsync(CancellationToken cancellation) => Task.FromResult(_lines.TryDequeue(out var line) ? line : null);
+        public Task<string?> NextLineAsync(CancellationToken cancellation) => Task.FromResult(_lines.TryDequeue(out var line) ? line : null);
 
         public void Dispose()
         {

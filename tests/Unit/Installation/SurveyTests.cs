@@ -13,7 +13,7 @@ public sealed class SurveyTests
     [InlineData("system ubuntu 22.04 Ubuntu 22.04.5 LTS", false)]
     [InlineData("system fedora 43 Fedora Linux 43", false)]
     [InlineData("system linuxmint 23 Linux Mint 23\nlike ubuntu debian", true)]
-    public void Systems_that_have_the_packages_are_known(string facts, bool supported) =>
+    public void Supported_systems_are_recognised(string facts, bool supported) =>
         Assert.Equal(supported, new Survey(facts.Split('\n')).IsSupported);
 
     [Theory]
@@ -24,13 +24,13 @@ public sealed class SurveyTests
     [InlineData("stack yes", "the Pulumi stack installed it")]
     [InlineData("data yes", "has the data of a node in /var/lib/mysqlha but no")]
     [InlineData("missing  ip perl", "install ip, perl")]
-    public void What_is_in_the_way_is_told_with_a_remedy(string facts, string told)
+    public void Each_problem_is_reported_with_a_remedy(string facts, string expected)
     {
-        var all = PaperMachine.Fresh("10.0.0.11").Where(f => f[0] is not ('l' or 'o')).Concat(facts.Split('\n'));
-        var machine = new PaperMachine("db1");
+        var all = FakeMachine.Fresh("10.0.0.11").Where(f => f[0] is not ('l' or 'o')).Concat(facts.Split('\n'));
+        var machine = new FakeMachine("db1");
         var candidate = Candidate.Of([(machine, new Survey([.. all]))], [new DebianFile("", "1", "amd64", [])])[0];
 
-        Assert.Contains(told, Assert.Single(Obstacles.Of(candidate)), StringComparison.Ordinal);
+        Assert.Contains(expected, Assert.Single(Obstacles.Of(candidate)), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -55,9 +55,9 @@ public sealed class SurveyTests
     [Fact]
     public void Clusters_are_not_mixed()
     {
-        var own = PaperMachine.Node("db1", "10.0.0.11", "group: a\n");
-        var other = PaperMachine.Node("db2", "10.0.0.12", "group: b\ntopology: standalone\n").Select(f => f == "key 1234" ? "key 5678" : f);
-        var all = Of(own, other, PaperMachine.Fresh("10.0.0.11"));
+        var own = FakeMachine.Node("db1", "10.0.0.11", "group: a\n");
+        var other = FakeMachine.Node("db2", "10.0.0.12", "group: b\ntopology: standalone\n").Select(f => f == "key 1234" ? "key 5678" : f);
+        var all = Of(own, other, FakeMachine.Fresh("10.0.0.11"));
 
         Assert.Equal(
             [
@@ -71,9 +71,9 @@ public sealed class SurveyTests
             Obstacles.Among(all, null));
         Assert.Equal(
             ["2 machines are too few for a cluster: name 3 or more; for a single node see docs/members.md"],
-            Obstacles.Among(Of(PaperMachine.Fresh("10.0.0.1"), PaperMachine.Fresh("10.0.0.2")), null));
+            Obstacles.Among(Of(FakeMachine.Fresh("10.0.0.1"), FakeMachine.Fresh("10.0.0.2")), null));
     }
 
     private static IReadOnlyList<Candidate> Of(params IEnumerable<string>[] machines) =>
-        Candidate.Of([.. machines.Select((facts, i) => (new PaperMachine($"db{i + 1}") as IMachine, new Survey([.. facts])))], []);
+        Candidate.Of([.. machines.Select((facts, i) => (new FakeMachine($"db{i + 1}") as IMachine, new Survey([.. facts])))], []);
 }

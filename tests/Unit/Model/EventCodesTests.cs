@@ -10,11 +10,11 @@ public sealed partial class EventCodesTests
 {
     /// <summary>Scans the core's source for literals in the first argument of each call that creates an event.</summary>
     [Fact]
-    public void Every_code_of_an_event_is_known_and_none_besides()
+    public void The_list_of_event_codes_matches_the_source()
     {
-        var told =
+        var emitted =
             from file in Repository.Sources.Where(f => f.StartsWith("agent/Core/", StringComparison.Ordinal))
-            from made in Made().Matches(string.Join('\n', Repository.Lines(file)))
+            from made in EventCall().Matches(string.Join('\n', Repository.Lines(file)))
             from code in Literal().Matches(made.Groups[1].Value)
             from whole in code.Groups[1].Value == "member-"
                 ? Enum.GetNames<MemberStatus>().Select(s => "member-" + s.ToLowerInvariant())
@@ -22,23 +22,23 @@ public sealed partial class EventCodesTests
             select whole;
 
         // Maintenance tasks on the leader's server define their own event codes.
-        string[] tellers =
+        string[] taskFiles =
         [
             "agent/Replication/AccountKeeper.cs", "agent/Runtime/DataEffects.cs", "agent/Runtime/EngineUpkeep.cs",
             "agent/Runtime/BaseCopying.cs", "agent/Runtime/BackupProving.cs", "agent/Replication/ChangeReaders.cs",
             "agent/Replication/ReadLockWatch.cs", "agent/Replication/AccountGate.cs",
         ];
-        var keeper = string.Join('\n', tellers.SelectMany(Repository.Lines));
-        var accounts = Noted().Matches(keeper).Select(m => m.Groups[1].Value);
-        Assert.Equal(told.Concat(accounts).Distinct().Order(StringComparer.Ordinal), EventCodes.All.Order(StringComparer.Ordinal));
+        var keeper = string.Join('\n', taskFiles.SelectMany(Repository.Lines));
+        var accounts = EventReason().Matches(keeper).Select(m => m.Groups[1].Value);
+        Assert.Equal(emitted.Concat(accounts).Distinct().Order(StringComparer.Ordinal), EventCodes.All.Order(StringComparer.Ordinal));
     }
 
     [GeneratedRegex(@"\b(?:Event|Agreed)\(\s*([^,]*)")]
-    private static partial Regex Made();
+    private static partial Regex EventCall();
 
     // Matches reasons that become events, not answers to operators.
     [GeneratedRegex(@"(?<!(?:Done|Refused), )new Reason\(\s*""([a-z-]+)""")]
-    private static partial Regex Noted();
+    private static partial Regex EventReason();
 
     [GeneratedRegex("\"([a-z-]+)\"")]
     private static partial Regex Literal();

@@ -10,20 +10,20 @@ public sealed class GtidSetTests
 
     /// <summary>Uses hash sets of single transactions as the reference.</summary>
     [Fact]
-    public void Sets_are_united_subtracted_and_compared_as_sets_of_transactions_are()
+    public void Union_difference_and_comparison_match_plain_sets()
     {
         var random = new Random(1);
         for (var round = 0; round < 20_000; round++)
         {
             var (a, plainA) = Draw(random);
             var (b, plainB) = Draw(random);
-            Same(plainA.Union(plainB), a.Union(b));
-            Same(plainA.Except(plainB), a.Minus(b));
+            AssertSame(plainA.Union(plainB), a.Union(b));
+            AssertSame(plainA.Except(plainB), a.Minus(b));
             Assert.Equal(plainB.IsSubsetOf(plainA), a.Contains(b));
             Assert.Equal(plainA.SetEquals(plainB), a.Equals(b));
             Assert.Equal(plainA.Count, a.Count);
             Assert.All(plainB, t => Assert.Equal(plainA.Contains(t), a.Contains(t.Source, t.Number)));
-            Same(plainA.Where(t => !t.Source.StartsWith(Sources[0], StringComparison.Ordinal)), a.WithoutServer(Sources[0]));
+            AssertSame(plainA.Where(t => !t.Source.StartsWith(Sources[0], StringComparison.Ordinal)), a.WithoutServer(Sources[0]));
         }
     }
 
@@ -35,10 +35,10 @@ public sealed class GtidSetTests
     [InlineData(
         "00000001-0000-0000-0000-00000000000A:1:TAG:4-5:2\n",
         "00000001-0000-0000-0000-00000000000a:1,00000001-0000-0000-0000-00000000000a:tag:2:4-5")]
-    public void Its_text_is_the_same_for_equal_sets(string text, string canonical) =>
+    public void Equal_sets_have_the_same_text(string text, string canonical) =>
         Assert.Equal(canonical, GtidSet.Parse(text).ToString());
 
-    private static void Same(IEnumerable<(string Source, long Number)> expected, GtidSet actual)
+    private static void AssertSame(IEnumerable<(string Source, long Number)> expected, GtidSet actual)
     {
         var rebuilt = expected.Reverse().Aggregate(GtidSet.Empty, (set, t) => set.Union(GtidSet.Of(t.Source, t.Number)));
         Assert.Equal(rebuilt, actual);
@@ -49,7 +49,7 @@ public sealed class GtidSetTests
 
     /// <summary>MySQL assigns no higher number, and merging or splitting intervals needs a successor that does not overflow.</summary>
     [Fact]
-    public void Numbers_end_one_before_the_last_that_there_is()
+    public void The_highest_number_is_one_below_the_maximum_long()
     {
         const string Uuid = "11111111-1111-1111-1111-111111111111";
         var all = GtidSet.Parse($"{Uuid}:1-{GtidSet.LastNumber}");

@@ -15,7 +15,7 @@ public sealed class LargeGtidSetTests
     private const int Intervals = 400_000;
 
     [Fact]
-    public void Each_transaction_is_found_without_a_look_at_all_others()
+    public void A_lookup_does_not_scan_all_intervals()
     {
         var since = Stopwatch.GetTimestamp();
         var set = GtidSet.Parse(Text(Intervals));
@@ -27,11 +27,11 @@ public sealed class LargeGtidSetTests
             }
         }
 
-        Quick(since);
+        AssertFast(since);
     }
 
     [Fact]
-    public void Sets_of_many_sources_are_put_together_at_once()
+    public void Sets_with_many_sources_are_built_quickly()
     {
         var since = Stopwatch.GetTimestamp();
         var collector = new GtidCollector();
@@ -46,11 +46,11 @@ public sealed class LargeGtidSetTests
         Assert.Equal(set, GtidSet.Parse(string.Join(',', text)));
         Assert.True(set.Contains(set.Minus(GtidSet.Of($"{Uuid}:t5", 7))));
         Assert.Equal(99_999, set.Minus(GtidSet.Of($"{Uuid}:t5", 7)).Count);
-        Quick(since);
+        AssertFast(since);
     }
 
     [Fact]
-    public void What_is_wrong_in_a_long_text_is_named_without_all_of_it()
+    public void A_parse_error_quotes_only_part_of_a_long_text()
     {
         var wrong = Assert.Throws<FormatException>(() => GtidSet.Parse($"{Text(1000)}:5-x"));
         Assert.Contains("'5-x' in '", wrong.Message, StringComparison.Ordinal);
@@ -61,7 +61,7 @@ public sealed class LargeGtidSetTests
     internal static string Text(int intervals, string uuid = Uuid, long from = 1) =>
         $"{uuid}:{string.Join(':', Enumerable.Range(0, intervals).Select(i => $"{from + (i * 3L)}-{from + (i * 3L) + 1}"))}";
 
-    private static void Quick(long since)
+    private static void AssertFast(long since)
     {
         var took = Stopwatch.GetElapsedTime(since);
         Assert.True(took.TotalSeconds < 60, $"took {took}");

@@ -27,7 +27,7 @@ public sealed class MysqlWordsTests
         "MySQL's error 13146 (a column has another type here) on table shop.orders, in transaction " + Gtid)]
     [InlineData(13121, "Relay log read failure: Could not parse it.", "MySQL's error 13121 (the relay log cannot be read)")]
     [InlineData(0, "", "")]
-    public void An_appliers_error_is_told_by_number_and_place(int number, string said, string expected) =>
+    public void An_applier_error_is_reported_by_number_and_location(int number, string said, string expected) =>
         Assert.Equal(expected, MysqlWords.OfApplier(number, said));
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class MysqlWordsTests
         "x: Error 'Duplicate entry 'S3CRET\n' for key 'a'' on query. Default database: 'S3CRET'. Query: 'INSERT …', Error_code: MY-001062",
         "x: MySQL's error 1062 (a row with this key exists already)")]
     [InlineData("db2 is 7.0 s behind; at most 5 s", "db2 is 7.0 s behind; at most 5 s")]
-    public void So_it_is_in_sentences_of_early_agents(string text, string expected) => Assert.Equal(expected, MysqlWords.WithoutRows(text));
+    public void Messages_of_old_agents_are_redacted(string text, string expected) => Assert.Equal(expected, MysqlWords.WithoutRows(text));
 
     [Theory]
     [InlineData("[ERROR] [MY-000067] [Server] unknown variable 'a=5'.", "[ERROR] [MY-000067] [Server] unknown variable 'a=5'.")]
@@ -57,20 +57,20 @@ public sealed class MysqlWordsTests
         "[ERROR] [MY-012124] [InnoDB] Record in index x was not found: TUPLE (info_bits=0, 1 fields): {[4] S3CRET}",
         "[ERROR] [MY-012124] [InnoDB] Record in index x was not found …")]
     [InlineData("Query (7f1): UPDATE a SET b = 'S3CRET'", " …")]
-    public void A_line_of_mysqlds_log_ends_before_data(string line, string expected) => Assert.Equal(expected, MysqlWords.OfLog(line));
+    public void A_mysqld_log_line_is_cut_before_data(string line, string expected) => Assert.Equal(expected, MysqlWords.OfLog(line));
 
     [Theory]
     [InlineData("it ended with 3: ‹S3CRET›", "it ended with 3: ‹…›")]
     [InlineData("a ‹S3CRET› b ‹S3CRET", "a ‹…› b ‹…›")]
     [InlineData("nothing", "nothing")]
-    public void What_others_said_can_be_left_out(string text, string expected) => Assert.Equal(expected, Quoted.Without(text));
+    public void Quoted_text_can_be_redacted(string text, string expected) => Assert.Equal(expected, Quoted.Without(text));
 
     [Fact]
-    public void No_words_of_others_end_their_quotation() =>
+    public void Quoted_text_cannot_escape_its_quotation_marks() =>
         Assert.Equal("‹…›", Quoted.Without(Quoted.Of("a › S3CRET ‹ b\u202e\u2028c")));
 
     [Theory]
     [InlineData("a\u202Eb\u2066c\u2028d\u0085e\u001b[2Jf\uFEFF", "a b c d e [2Jf ")]
     [InlineData("می\u200Cخواهم, Grüße", "می\u200Cخواهم, Grüße")]
-    public void A_line_turns_nothing_around_and_is_one(string text, string expected) => Assert.Equal(expected, PlainText.OneLine(text));
+    public void Control_and_bidi_characters_are_removed(string text, string expected) => Assert.Equal(expected, PlainText.OneLine(text));
 }

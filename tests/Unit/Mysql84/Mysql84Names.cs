@@ -39,21 +39,21 @@ internal static partial class Mysql84Names
     private static List<string> UnknownNamesInOne(string text)
     {
         var unknown = new List<string>();
-        void Hold(IEnumerable<Match> matches, Func<string, bool> known) =>
+        void Check(IEnumerable<Match> matches, Func<string, bool> known) =>
             unknown.AddRange(matches.Select(m => m.Groups[1].Value).Where(name => !known(name)));
 
-        Hold(VariablePattern().Matches(text), Variables.Contains);
-        Hold(TablePattern().Matches(text), Columns.ContainsKey);
+        Check(VariablePattern().Matches(text), Variables.Contains);
+        Check(TablePattern().Matches(text), Columns.ContainsKey);
         if (text.Contains("VARIABLE_NAME", StringComparison.Ordinal))
         {
-            Hold(StatusPattern().Matches(text), Status.Contains);
+            Check(StatusPattern().Matches(text), Status.Contains);
         }
 
         foreach (Match table in AliasPattern().Matches(text))
         {
             if (Columns.TryGetValue(table.Groups[1].Value, out var columns))
             {
-                Hold(Regex.Matches(text, $@"\b{table.Groups[2].Value}\.(\w+)"), columns.Contains);
+                Check(Regex.Matches(text, $@"\b{table.Groups[2].Value}\.(\w+)"), columns.Contains);
             }
         }
 

@@ -57,7 +57,7 @@ public sealed partial class Mysql84Tests
             Texts(typeof(MysqldSettings).Assembly).SelectMany(t => PluginPattern().Matches(t)).Select(m => m.Value).Distinct().Order());
 
     [Fact]
-    public void Every_error_that_the_agent_tells_apart_is_known()
+    public void Every_error_number_that_the_agent_handles_is_known()
     {
         var numbers = Repository.Sources.Where(f => f.StartsWith("agent/Replication/", StringComparison.Ordinal))
             .SelectMany(f => Repository.Lines(f)).Where(line => ErrorPattern().IsMatch(line))

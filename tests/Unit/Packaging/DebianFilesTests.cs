@@ -17,7 +17,7 @@ public sealed partial class DebianFilesTests
 
     /// <summary>The sample is also valid with all its commented-out settings enabled.</summary>
     [Fact]
-    public void The_agent_takes_the_sample_configuration()
+    public void The_agent_accepts_the_sample_configuration()
     {
         var sample = DebianFiles.Text("agent.yaml");
         foreach (var text in new[] { sample, CommentedOut().Replace(sample, "") })

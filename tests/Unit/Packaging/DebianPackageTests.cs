@@ -30,7 +30,7 @@ public sealed class DebianPackageTests : IDisposable
     }
 
     [Fact]
-    public void Files_belong_to_root_and_what_can_be_run_is_marked_so()
+    public void Files_belong_to_root_and_programs_are_executable()
     {
         var listed = Dpkg("--contents", DebianPackage.Write(_agent, "0.2.0", "amd64", _folder.FullName)).Split('\n')
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
@@ -68,7 +68,7 @@ public sealed class DebianPackageTests : IDisposable
     [InlineData("0.2.0", "0.2.0")]
     [InlineData("0.2.0-rc.1", "0.2.0~rc.1")]
     [InlineData("0.2.0+5", "0.2.0+5")]
-    public void A_version_is_written_so_that_debian_orders_it_alike(string version, string debian) =>
+    public void A_version_is_converted_so_that_debian_keeps_its_order(string version, string debian) =>
         Assert.Equal(debian, DebianPackage.VersionOf(version));
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class DebianPackageTests : IDisposable
     [InlineData("latest")]
     [InlineData("0.2.0; true")]
     [InlineData("0.2.0\nDepends: other")]
-    public void Another_text_is_no_version(string version)
+    public void An_invalid_version_is_refused(string version)
     {
         var refused = Assert.Throws<PackagingException>(() => DebianPackage.Write(_agent, version, "amd64", _folder.FullName));
         Assert.Contains($"version '{version}'", refused.Message, StringComparison.Ordinal);
@@ -118,10 +118,10 @@ public sealed class DebianPackageTests : IDisposable
     {
         var start = new ProcessStartInfo("dpkg-deb", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         using var dpkg = Process.Start(start)!;
-        var said = dpkg.StandardOutput.ReadToEnd();
-        var wrong = dpkg.StandardError.ReadToEnd();
+        var stdout = dpkg.StandardOutput.ReadToEnd();
+        var stderr = dpkg.StandardError.ReadToEnd();
         dpkg.WaitForExit();
-        Assert.True(dpkg.ExitCode == 0 && wrong.Length == 0, wrong);
-        return said.Trim();
+        Assert.True(dpkg.ExitCode == 0 && stderr.Length == 0, stderr);
+        return stdout.Trim();
     }
 }

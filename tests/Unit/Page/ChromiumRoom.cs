@@ -4,7 +4,7 @@ namespace MySqlHa.Tests.Unit.Page;
 
 /// <summary>The tests that share one browser, and so run one after another.</summary>
 [CollectionDefinition(Name)]
-public sealed class ChromiumRoom : ICollectionFixture<Chromium>
+public sealed class ChromiumCollection : ICollectionFixture<Chromium>
 {
     public const string Name = "browser";
 }

@@ -5,15 +5,15 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Page;
 
 /// <summary>The page's dialogs in a real browser: each explains the action, sends one request and shows the result.</summary>
-[Collection(ChromiumRoom.Name)]
+[Collection(ChromiumCollection.Name)]
 public sealed class PageDialogTests(Chromium browser)
 {
     private const string Do = "#dialog-do";
 
     [ChromiumFact]
-    public async Task A_switchover_by_keyboard_alone_names_who_leads_next_and_asks_once()
+    public async Task A_keyboard_only_switchover_names_the_next_leader_and_sends_one_request()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         await using var tab = await OpenAsync(door);
 
         await tab.TabToAsync("#actions button");
@@ -28,11 +28,11 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.ShowsAsync("#dialog", "database-3 (10.0.20.103) will lead; database-1 (10.0.20.101) becomes its follower.");
         await tab.ShowsAsync("#dialog", "no commit is lost");
         await tab.ShowsAsync("#dialog", "closed once (3 of them come through this node)");
-        await PageMeasures.FineAsync(tab, "a dialog");
+        await PageMeasures.AssertReadableAsync(tab, "a dialog");
         await tab.ShootAsync("dialog");
 
         await tab.TabToAsync("#token");
-        await tab.TypeAsync(PageDoor.Token);
+        await tab.TypeAsync(PageProxy.Token);
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#dialog-answer", "db2 (127.0.61.2) leads epoch 8");
         Assert.True(await tab.HoldsAsync("document.activeElement.id === 'dialog-close' && document.querySelector('#dialog-do').hidden"));
@@ -43,13 +43,13 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.PressAsync("Escape");
         await tab.UntilAsync("the dialog is closed and the focus is restored",
             "!document.querySelector('#dialog').open && document.activeElement.matches('#actions button')");
-        PageMeasures.Quiet(tab, door.Address);
+        PageMeasures.AssertClean(tab, door.Address);
     }
 
     [ChromiumFact]
-    public async Task Escape_leaves_all_as_it_is()
+    public async Task Escape_closes_the_dialog_without_a_request()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         await using var tab = await OpenAsync(door);
 
         await tab.ClickAsync("#actions button:nth-child(2)");
@@ -57,15 +57,15 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.PressAsync("Escape");
 
         await tab.UntilAsync("it is closed", "!document.querySelector('#dialog').open");
-        Assert.Empty(door.Asked);
+        Assert.Empty(door.Requests);
     }
 
     [ChromiumFact]
-    public async Task Pressed_twice_it_is_asked_once()
+    public async Task A_double_click_sends_one_request()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         var held = new TaskCompletionSource();
-        door.Answer = _ => (200, PageDoor.Said("done", "paused", "automatic failover is paused"));
+        door.Answer = _ => (200, PageProxy.Reply("done", "paused", "automatic failover is paused"));
         await using var tab = await OpenAsync(door, signedIn: true);
         door.Delay = held.Task;
 
@@ -82,10 +82,10 @@ public sealed class PageDialogTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task What_is_unsafe_is_not_offered_and_the_reasons_are_shown()
+    public async Task An_unsafe_action_is_disabled_and_the_reasons_are_shown()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
-        door.Answer = _ => (409, PageDoor.Said("refused", "behind", "database-3 lags 31 s"));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
+        door.Answer = _ => (409, PageProxy.Reply("refused", "behind", "database-3 lags 31 s"));
         await using var tab = await OpenAsync(door, signedIn: true);
 
         await tab.ClickAsync($"#m-{PageViews.Id(3).Hex} .actions button");
@@ -97,10 +97,10 @@ public sealed class PageDialogTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task Data_is_thrown_away_only_by_who_types_the_members_name()
+    public async Task Discarding_data_requires_typing_the_members_name()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
-        door.Answer = _ => (504, PageDoor.Said("unknown", "timed-out", "still in progress after 30 s"));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
+        door.Answer = _ => (504, PageProxy.Reply("unknown", "timed-out", "still in progress after 30 s"));
         await using var tab = await OpenAsync(door, signedIn: true);
 
         await tab.ClickAsync($"#m-{PageViews.Id(2).Hex} .actions button:nth-child(2)");
@@ -110,7 +110,7 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.TypeAsync("database-");
         Assert.True(await tab.HoldsAsync("document.querySelector('#dialog-do').disabled"));
         await tab.PressAsync("Enter");
-        Assert.Empty(door.Asked);
+        Assert.Empty(door.Requests);
         await tab.TypeAsync("2");
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#dialog-answer", "look before you ask again");
@@ -122,7 +122,7 @@ public sealed class PageDialogTests(Chromium browser)
     [ChromiumFact]
     public async Task A_switchover_is_planned_for_a_time()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         await using var tab = await OpenAsync(door, signedIn: true);
 
         await tab.ClickAsync("#actions button");
@@ -132,12 +132,12 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.UntilAsync("the label changes", "document.querySelector('#dialog-do').textContent === 'Plan the switchover'");
         await tab.ShowsAsync("#dialog", "until then it can be cancelled");
         await tab.UntilAsync("the button is enabled", "!document.querySelector('#dialog-do').disabled");
-        await PageMeasures.FineAsync(tab, "a dialog with a time");
+        await PageMeasures.AssertReadableAsync(tab, "a dialog with a time");
         await tab.ShootAsync("dialog-time");
         await tab.ClickAsync(Do);
         await tab.ShowsAsync("#dialog-answer", "Done");
 
-        var checkedFor = door.Asked[^2];
+        var checkedFor = door.Requests[^2];
         var asked = Assert.Single(door.Done);
         var at = await tab.ValueAsync("new Date('2030-03-01T14:00').toISOString()");
         Assert.Equal($$"""{"to":null,"seenEpoch":7,"dryRun":false,"at":"{{at}}"}""", asked.Body);
@@ -149,7 +149,7 @@ public sealed class PageDialogTests(Chromium browser)
     {
         var at = DateTimeOffset.UtcNow.AddHours(1);
         var plan = new PlanView(at, PageViews.Id(2), at.AddHours(-2), "the switchover to database-2 at 14:00");
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3) with { Plan = plan, Paused = true });
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3) with { Plan = plan, Paused = true });
         await using var tab = await OpenAsync(door, signedIn: true);
 
         Assert.Equal(["Switch over …", "Cancel the planned switchover …", "Resume failover …"], await tab.TextsAsync("#actions button"));
@@ -163,9 +163,9 @@ public sealed class PageDialogTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task A_token_that_is_not_taken_is_asked_for_again_and_one_that_is_stays_in_the_tab_until_it_is_forgotten()
+    public async Task A_rejected_token_is_requested_again_and_a_valid_one_stays_in_the_tab_until_forgotten()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         await using var tab = await OpenAsync(door);
 
         await tab.ClickAsync("#actions button:nth-child(2)");
@@ -174,7 +174,7 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.TypeAsync("wrong");
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#dialog-answer", "this node does not know the token: send a valid one");
-        await tab.TypeAsync(PageDoor.Token);
+        await tab.TypeAsync(PageProxy.Token);
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#dialog-answer", "Done");
         await tab.PressAsync("Escape");
@@ -182,20 +182,20 @@ public sealed class PageDialogTests(Chromium browser)
         Assert.Equal("password", (await tab.ValueAsync("document.querySelector('#token').type")).GetString());
         Assert.Equal("", (await tab.ValueAsync("document.querySelector('#token').value")).GetString());
         var elsewhere = (await tab.ValueAsync("JSON.stringify({ ...localStorage }) + document.cookie")).GetString()!;
-        Assert.DoesNotContain(PageDoor.Token, elsewhere, StringComparison.Ordinal);
+        Assert.DoesNotContain(PageProxy.Token, elsewhere, StringComparison.Ordinal);
         await tab.ClickAsync("#forget");
         Assert.Equal(0, (await tab.ValueAsync("sessionStorage.length")).GetInt32());
         Assert.True(await tab.HoldsAsync("document.querySelector('#forget').hidden"));
     }
 
     [ChromiumFact]
-    public async Task Over_a_line_that_others_can_hear_nothing_is_asked_for_and_no_token_is_sent()
+    public async Task An_unencrypted_remote_connection_allows_no_change_and_sends_no_token()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         await using var tab = await browser.OpenAsync();
         await tab.SizeAsync(360, 900);
         await tab.GoAsync(new Uri($"http://{Chromium.FarHost}:{door.Address.Port}"));
-        _ = await tab.ValueAsync($"sessionStorage.setItem('mysqlha-token', '{PageDoor.Token}')");
+        _ = await tab.ValueAsync($"sessionStorage.setItem('mysqlha-token', '{PageProxy.Token}')");
 
         await tab.ClickAsync("#actions button");
         await tab.ShowsAsync("#dialog", $"https://{Chromium.FarHost}:{door.Address.Port}/census");
@@ -203,15 +203,15 @@ public sealed class PageDialogTests(Chromium browser)
 
         Assert.True(await tab.HoldsAsync("document.querySelector('#dialog-do').disabled"));
         Assert.True(await tab.HoldsAsync("document.querySelector('#dialog-token').hidden"));
-        Assert.All(door.Asked, a => Assert.Equal("", a.Token));
-        Assert.NotEmpty(door.Asked);
-        await PageMeasures.FineAsync(tab, "the dialog on a phone, over plain HTTP");
+        Assert.All(door.Requests, a => Assert.Equal("", a.Token));
+        Assert.NotEmpty(door.Requests);
+        await PageMeasures.AssertReadableAsync(tab, "the dialog on a phone, over plain HTTP");
     }
 
     [ChromiumFact]
-    public async Task Where_the_epoch_changes_meanwhile_nothing_is_asked_for_any_more()
+    public async Task An_epoch_change_disables_the_open_dialog()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         await using var tab = await OpenAsync(door, signedIn: true);
 
         await tab.ClickAsync("#actions button");
@@ -223,22 +223,22 @@ public sealed class PageDialogTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task Where_looking_needs_a_token_the_page_asks_for_it()
+    public async Task The_page_prompts_for_a_token_if_reading_needs_one()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
-        door.Closed = true;
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
+        door.ReadsNeedToken = true;
         await using var tab = await browser.OpenAsync();
         await tab.NavigateAsync(door.Address);
 
         await tab.ShowsAsync("#verdict", "This node asks for a token");
         await tab.ClickAsync("#actions button");
-        await tab.TypeAsync(PageDoor.Token);
+        await tab.TypeAsync(PageProxy.Token);
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#verdict", "database-1 leads and takes writes");
     }
 
     [ChromiumFact]
-    public async Task What_the_page_asks_for_is_what_the_real_api_takes()
+    public async Task The_real_api_accepts_the_pages_requests()
     {
         await using var api = await RunningApi.StartAsync(PageViews.Of(3, 3) with
         {
@@ -247,7 +247,7 @@ public sealed class PageDialogTests(Chromium browser)
         await using var tab = await browser.OpenAsync();
         await tab.SizeAsync(1280, 900);
         await tab.GoAsync(api.Address);
-        api.Book.Add(DateTimeOffset.UtcNow, [new ClusterEvent("epoch-opened", "epoch 7 is open", EventScope.Cluster, PageViews.Id(1), 7)]);
+        api.EventLog.Add(DateTimeOffset.UtcNow, [new ClusterEvent("epoch-opened", "epoch 7 is open", EventScope.Cluster, PageViews.Id(1), 7)]);
         await tab.ShowsAsync("#events li", "epoch 7 is open");
         await tab.ShowsAsync("#events-state", "as they happen");
         _ = await tab.ValueAsync($"sessionStorage.setItem('mysqlha-token', '{RunningApi.Token}')");
@@ -266,11 +266,11 @@ public sealed class PageDialogTests(Chromium browser)
             new PauseRequest(7, Paused: true), new ReinitRequest(7, PageViews.Id(2)), new PauseRequest(7, Paused: false),
         ];
         Assert.Equal(wanted, api.Asked);
-        PageMeasures.Quiet(tab, api.Address);
+        PageMeasures.AssertClean(tab, api.Address);
     }
 
     [ChromiumFact]
-    public async Task What_the_command_line_does_the_page_does_too()
+    public async Task The_page_offers_the_operations_of_the_command_line()
     {
         await using var api = await RunningApi.StartAsync(PageViews.Of(3, 3) with { Backups = new BackupsStatus() });
         await using var tab = await browser.OpenAsync();
@@ -318,7 +318,7 @@ public sealed class PageDialogTests(Chromium browser)
                 "user add max --for cdc --schema maxwell", "user password mon", "failover",
             ],
             api.Asked.SkipLast(1).Select(a => RequestText.Of(a, id => id == PageViews.Id(1) ? "1" : "2")));
-        PageMeasures.Quiet(tab, api.Address);
+        PageMeasures.AssertClean(tab, api.Address);
 
         async Task WorkAsync(string button, string work, string typed = "", string shown = "Done")
         {
@@ -333,7 +333,7 @@ public sealed class PageDialogTests(Chromium browser)
                 await tab.TypeAsync(typed);
             }
 
-            await PageMeasures.FineAsync(tab, work);
+            await PageMeasures.AssertReadableAsync(tab, work);
             await tab.UntilAsync("the button is enabled", "!document.querySelector('#dialog-do').disabled");
             await tab.ClickAsync(Do);
             await tab.ShowsAsync("#dialog-answer", shown);
@@ -358,14 +358,14 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.UntilAsync("it is closed", "!document.querySelector('#dialog').open");
     }
 
-    private async Task<Tab> OpenAsync(PageDoor door, bool signedIn = false)
+    private async Task<Tab> OpenAsync(PageProxy door, bool signedIn = false)
     {
         var tab = await browser.OpenAsync();
         await tab.SizeAsync(1280, 900);
         await tab.GoAsync(door.Address);
         if (signedIn)
         {
-            _ = await tab.ValueAsync($"sessionStorage.setItem('mysqlha-token', '{PageDoor.Token}')");
+            _ = await tab.ValueAsync($"sessionStorage.setItem('mysqlha-token', '{PageProxy.Token}')");
         }
 
         return tab;

@@ -16,7 +16,7 @@ namespace MySqlHa.Tests.Unit.Page;
 internal sealed record PageRequest(string Method, string Path, string Body, string Token);
 
 /// <summary>How the proxy delivers events.</summary>
-internal enum EventWay
+internal enum EventDelivery
 {
     Stream,
 
@@ -30,7 +30,7 @@ internal enum EventWay
 /// <summary>
 /// A proxy in front of a real API with a given view. Forwards everything except <c>/v1</c>, which the test answers. Can also drop requests.
 /// </summary>
-internal sealed class PageDoor : IAsyncDisposable
+internal sealed class PageProxy : IAsyncDisposable
 {
     public const string Host = Chromium.Host;
 
@@ -39,13 +39,13 @@ internal sealed class PageDoor : IAsyncDisposable
 
     private readonly WebApplication _app;
 
-    private PageDoor(WebApplication app, RunningApi api) => (_app, Api) = (app, api);
+    private PageProxy(WebApplication app, RunningApi api) => (_app, Api) = (app, api);
 
     public RunningApi Api { get; }
 
     public Uri Address => new($"http://{Host}:{new Uri(_app.Urls.First()).Port}");
 
-    public EventWay Events { get; set; }
+    public EventDelivery Events { get; set; }
 
     /// <summary>The response of <c>/v1/trends</c>: the metrics of the last hour.</summary>
     public string Trends { get; set; } = "[]";
@@ -54,18 +54,18 @@ internal sealed class PageDoor : IAsyncDisposable
     public bool Silent { get; set; }
 
     /// <summary>If true, reading the view also needs the token.</summary>
-    public bool Closed { get; set; }
+    public bool ReadsNeedToken { get; set; }
 
-    public List<PageRequest> Asked { get; } = [];
+    public List<PageRequest> Requests { get; } = [];
 
     /// <summary>The requests that had the token and were not dry runs.</summary>
     public IReadOnlyList<PageRequest> Done
     {
         get
         {
-            lock (Asked)
+            lock (Requests)
             {
-                return [.. Asked.Where(
+                return [.. Requests.Where(
                     a => a.Token == $"Bearer {Token}" && !a.Body.Contains("\"dryRun\":true", StringComparison.Ordinal))];
             }
         }
@@ -74,29 +74,29 @@ internal sealed class PageDoor : IAsyncDisposable
     /// <summary>Returns the status and body for an authorised request or a dry run.</summary>
     public Func<PageRequest, (int Status, string Body)> Answer { get; set; } = asked =>
         (200, asked.Body.Contains("\"dryRun\":true", StringComparison.Ordinal)
-            ? Said("done", "can-switch-over", "nothing is in the way: db2 would lead epoch 8. Nothing was changed")
-            : Said("done", "switched", "db2 (127.0.61.2) leads epoch 8"));
+            ? Reply("done", "can-switch-over", "nothing is in the way: db2 would lead epoch 8. Nothing was changed")
+            : Reply("done", "switched", "db2 (127.0.61.2) leads epoch 8"));
 
     /// <summary>Responses wait until this task completes.</summary>
     public Task Delay { get; set; } = Task.CompletedTask;
 
-    public static string Said(string outcome, string code, string text) =>
+    public static string Reply(string outcome, string code, string text) =>
         $$$"""{"outcome":"{{{outcome}}}","reason":{"code":"{{{code}}}","text":"{{{text}}}"}}""";
 
-    public static async Task<PageDoor> StartAsync(ClusterView view)
+    public static async Task<PageProxy> StartAsync(ClusterView view)
     {
         var api = await RunningApi.StartAsync(view);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         _ = builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Parse(Host), 0));
         _ = builder.Services.AddRoutingCore();
         var app = builder.Build();
-        var door = new PageDoor(app, api);
+        var door = new PageProxy(app, api);
         app.Run(door.HandleAsync);
         await app.StartAsync();
         return door;
     }
 
-    public void Tell(params ClusterEvent[] events) => ((EventHistory)Api.Events).Add(DateTimeOffset.UtcNow, events);
+    public void Publish(params ClusterEvent[] events) => ((EventHistory)Api.Events).Add(DateTimeOffset.UtcNow, events);
 
     public async ValueTask DisposeAsync()
     {
@@ -118,17 +118,17 @@ internal sealed class PageDoor : IAsyncDisposable
         }
 
         var path = context.Request.Path.Value!;
-        if (Closed && path == "/view" && context.Request.Headers.Authorization != $"Bearer {Token}")
+        if (ReadsNeedToken && path == "/view" && context.Request.Headers.Authorization != $"Bearer {Token}")
         {
             await ProblemAsync(context, 401, "token-missing", "this node asks for a token");
         }
-        else if (path == "/v1/events" && Events == EventWay.None)
+        else if (path == "/v1/events" && Events == EventDelivery.None)
         {
             await ProblemAsync(context, 404, "no-such-resource", "there is no /v1/events here");
         }
         else if (path == "/v1/events")
         {
-            await TellAsync(context);
+            await SendEventsAsync(context);
         }
         else if (path == "/v1/trends")
         {
@@ -136,27 +136,27 @@ internal sealed class PageDoor : IAsyncDisposable
         }
         else if (path.StartsWith("/v1/", StringComparison.Ordinal))
         {
-            await TakeAsync(context, path);
+            await HandleV1Async(context, path);
         }
         else
         {
-            await PassOnAsync(context);
+            await ForwardAsync(context);
         }
     }
 
-    private async Task TakeAsync(HttpContext context, string path)
+    private async Task HandleV1Async(HttpContext context, string path)
     {
         using var reader = new StreamReader(context.Request.Body);
         var asked = new PageRequest(
             context.Request.Method, path, await reader.ReadToEndAsync(), context.Request.Headers.Authorization.ToString());
-        lock (Asked)
+        lock (Requests)
         {
-            Asked.Add(asked);
+            Requests.Add(asked);
         }
 
         await Delay;
-        var looks = asked.Body.Contains("\"dryRun\":true", StringComparison.Ordinal);
-        if (!looks && asked.Token != $"Bearer {Token}")
+        var dryRun = asked.Body.Contains("\"dryRun\":true", StringComparison.Ordinal);
+        if (!dryRun && asked.Token != $"Bearer {Token}")
         {
             var missing = asked.Token.Length == 0;
             await ProblemAsync(context, 401, missing ? "token-missing" : "token-unknown",
@@ -168,12 +168,12 @@ internal sealed class PageDoor : IAsyncDisposable
         await WriteAsync(context, status, "application/json", body);
     }
 
-    private async Task TellAsync(HttpContext context)
+    private async Task SendEventsAsync(HttpContext context)
     {
         var streams = context.Request.Headers.Accept == "text/event-stream";
-        if (!streams || Events == EventWay.List)
+        if (!streams || Events == EventDelivery.List)
         {
-            var kept = Api.Events.After(Number(context.Request.Query["after"])).Select(Shown);
+            var kept = Api.Events.After(Number(context.Request.Query["after"])).Select(ToJson);
             await WriteAsync(context, 200, "application/json", $"[{string.Join(',', kept)}]");
             return;
         }
@@ -188,7 +188,7 @@ internal sealed class PageDoor : IAsyncDisposable
                 foreach (var one in await Api.Events.WaitAsync(last, context.RequestAborted))
                 {
                     last = one.Id;
-                    await context.Response.WriteAsync($"id: {one.Id}\nevent: {one.Code}\ndata: {Shown(one)}\n\n", context.RequestAborted);
+                    await context.Response.WriteAsync($"id: {one.Id}\nevent: {one.Code}\ndata: {ToJson(one)}\n\n", context.RequestAborted);
                 }
 
                 await context.Response.Body.FlushAsync(context.RequestAborted);
@@ -202,9 +202,9 @@ internal sealed class PageDoor : IAsyncDisposable
 
     private static long Number(IEnumerable<string?> given) => long.Parse(given.FirstOrDefault() ?? "0", CultureInfo.InvariantCulture);
 
-    private static string Shown(ClusterEvent one) => JsonSerializer.Serialize(one, ViewJson.Default.ClusterEvent);
+    private static string ToJson(ClusterEvent one) => JsonSerializer.Serialize(one, ViewJson.Default.ClusterEvent);
 
-    private async Task PassOnAsync(HttpContext context)
+    private async Task ForwardAsync(HttpContext context)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, context.Request.Path + context.Request.QueryString);
         _ = request.Headers.TryAddWithoutValidation("Accept", context.Request.Headers.Accept.ToString());

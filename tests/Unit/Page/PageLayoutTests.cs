@@ -5,7 +5,7 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Page;
 
 /// <summary>Checks in a real browser that the page is readable for every cluster size and window size.</summary>
-[Collection(ChromiumRoom.Name)]
+[Collection(ChromiumCollection.Name)]
 public sealed class PageLayoutTests(Chromium browser)
 {
     [ChromiumTheory]
@@ -14,10 +14,10 @@ public sealed class PageLayoutTests(Chromium browser)
     [InlineData(5, 5)]
     [InlineData(7, 7)]
     [InlineData(12, 7)]
-    public async Task A_cluster_of_any_size_is_readable_in_a_wide_window_and_on_a_phone_by_day_and_by_night(int count, int voters)
+    public async Task Any_cluster_size_is_readable_on_desktop_and_phone_in_light_and_dark_mode(int count, int voters)
     {
         var view = PageViews.Of(count, voters);
-        await using var door = await PageDoor.StartAsync(count < 3 ? view : view.Unwell());
+        await using var door = await PageProxy.StartAsync(count < 3 ? view : view.Degraded());
         await using var tab = await browser.OpenAsync();
         await tab.SizeAsync(1280, 900);
         await tab.GoAsync(door.Address);
@@ -27,23 +27,23 @@ public sealed class PageLayoutTests(Chromium browser)
             await tab.UntilAsync(
                 "the picture fits the window",
                 "document.querySelector('#topology svg').clientWidth === document.querySelector('#topology').clientWidth");
-            await PageMeasures.FineAsync(tab, $"{count} members, {width} wide, {(dark ? "dark" : "light")}");
+            await PageMeasures.AssertReadableAsync(tab, $"{count} members, {width} wide, {(dark ? "dark" : "light")}");
             await tab.ShootAsync($"{count}-{width}-{(dark ? "dark" : "light")}", whole: true);
         }
 
         Assert.Equal(count, (await tab.TextsAsync("#topology a.node")).Count);
         Assert.Equal(count < 3 ? 0 : count - 2, (await tab.TextsAsync("#topology .link.flows")).Count);
-        PageMeasures.Quiet(tab, door.Address);
+        PageMeasures.AssertClean(tab, door.Address);
     }
 
     [ChromiumFact]
-    public async Task The_measures_notice_what_cannot_be_read()
+    public async Task The_layout_checks_detect_unreadable_content()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         await using var tab = await browser.OpenAsync();
         await tab.SizeAsync(360, 900);
         await tab.GoAsync(door.Address);
-        await PageMeasures.FineAsync(tab, "before");
+        await PageMeasures.AssertReadableAsync(tab, "before");
 
         _ = await tab.ValueAsync("(() => { const e = document.createElement('p'); e.textContent = 'pale'; e.style.color = '#999'; "
             + "e.style.background = '#aaa'; e.style.width = '400px'; document.querySelector('main').append(e); })()");
@@ -62,10 +62,10 @@ public sealed class PageLayoutTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task A_member_that_follows_another_one_is_drawn_behind_that_one()
+    public async Task A_chained_follower_is_linked_to_its_source()
     {
         var view = PageViews.Of(5, 5);
-        await using var door = await PageDoor.StartAsync(view.With(PageViews.Id(4), m => m with { SourceHost = "10.0.20.102" }));
+        await using var door = await PageProxy.StartAsync(view.With(PageViews.Id(4), m => m with { SourceHost = "10.0.20.102" }));
         await using var tab = await browser.OpenAsync();
         await tab.GoAsync(door.Address);
 
@@ -82,11 +82,11 @@ public sealed class PageLayoutTests(Chromium browser)
         const string Evil = "<script>document.title='got'</script><img src=x onerror=alert(1)>";
         var view = PageViews.Of(3, 3)
             .With(PageViews.Id(2), m => m with { Name = Evil, Problems = [new Reason("x", Evil)], Activity = Evil });
-        await using var door = await PageDoor.StartAsync(view with { Reasons = [new Reason("y", Evil + "!")] });
+        await using var door = await PageProxy.StartAsync(view with { Reasons = [new Reason("y", Evil + "!")] });
         await using var tab = await browser.OpenAsync();
         await tab.SizeAsync(360, 900);
         await tab.GoAsync(door.Address);
-        door.Tell(new ClusterEvent("z", Evil, EventScope.Cluster));
+        door.Publish(new ClusterEvent("z", Evil, EventScope.Cluster));
         await tab.ShowsAsync("#events", Evil);
         await tab.ClickAsync("#actions button");
         await tab.ShowsAsync("#dialog", Evil);
@@ -97,13 +97,13 @@ public sealed class PageLayoutTests(Chromium browser)
         Assert.Contains(Evil, await tab.TextAsync("#members"), StringComparison.Ordinal);
         Assert.DoesNotContain("got", (await tab.ValueAsync("document.title")).GetString()![..3], StringComparison.Ordinal);
         Assert.Empty(await PageMeasures.OverflowAsync(tab));
-        PageMeasures.Quiet(tab, door.Address);
+        PageMeasures.AssertClean(tab, door.Address);
     }
 
     [ChromiumFact]
-    public async Task Only_the_verdict_is_told_aloud_and_who_wants_no_motion_sees_none()
+    public async Task Screen_readers_announce_only_the_verdict_and_reduced_motion_is_respected()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         await using var tab = await browser.OpenAsync();
         await tab.SizeAsync(1280, 900);
         await tab.GoAsync(door.Address);

@@ -3,7 +3,7 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Page;
 
 /// <summary>Tests the page's display of past and current server load in a real browser.</summary>
-[Collection(ChromiumRoom.Name)]
+[Collection(ChromiumCollection.Name)]
 public sealed class PageLoadTests(Chromium browser)
 {
     private const string Busy =
@@ -18,9 +18,9 @@ public sealed class PageLoadTests(Chromium browser)
         """;
 
     [ChromiumFact]
-    public async Task The_last_hour_is_drawn_and_what_was_not_known_is_a_gap()
+    public async Task The_last_hour_is_drawn_with_gaps_for_missing_values()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         door.Trends = $"[{string.Join(',', Enumerable.Range(0, 60).Select(PointAt))}]";
         await using var tab = await browser.OpenAsync();
         await tab.SizeAsync(1280, 900);
@@ -32,11 +32,11 @@ public sealed class PageLoadTests(Chromium browser)
         foreach (var width in (int[])[1280, 360])
         {
             await tab.SizeAsync(width, 900);
-            await PageMeasures.FineAsync(tab, $"curves, {width} wide");
+            await PageMeasures.AssertReadableAsync(tab, $"curves, {width} wide");
         }
 
         await tab.ShootAsync("curves", whole: true);
-        PageMeasures.Quiet(tab, door.Address);
+        PageMeasures.AssertClean(tab, door.Address);
 
         static string PointAt(int minute) =>
             $$"""{"at":"2026-03-01T10:{{minute:00}}:00Z","writes":{{(minute == 30 ? "null" : $"{minute * 5}")}},"""
@@ -46,11 +46,11 @@ public sealed class PageLoadTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task It_tells_the_costliest_statements_and_ends_the_session_that_others_wait_for()
+    public async Task The_page_lists_the_costliest_statements_and_kills_a_blocking_session()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
         door.Answer = asked => (200, asked.Path.EndsWith("/queries", StringComparison.Ordinal)
-            ? Busy : PageDoor.Said("done", "killed", "session 34 (report@10.0.0.6) is ended; what it had not committed is rolled back"));
+            ? Busy : PageProxy.Reply("done", "killed", "session 34 (report@10.0.0.6) is ended; what it had not committed is rolled back"));
         await using var tab = await browser.OpenAsync();
         await tab.SizeAsync(1280, 900);
         await tab.GoAsync(door.Address);
@@ -59,13 +59,13 @@ public sealed class PageLoadTests(Chromium browser)
         await tab.ClickAsync("#load-ask");
         await tab.ShowsAsync("#dialog", "What database-1 is busy with");
         await tab.TabToAsync("#token");
-        await tab.TypeAsync(PageDoor.Token);
+        await tab.TypeAsync(PageProxy.Token);
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#load-rows", "SELECT * FROM `orders` WHERE `note` = ? <b>");
         await tab.PressAsync("Escape");
         await tab.UntilAsync("it is closed", "!document.querySelector('#dialog').open");
         await tab.ShowsAsync("#load-blocked", "which session 34 (report@10.0.0.6) holds: idle, for 30 s");
-        await PageMeasures.FineAsync(tab, "statements");
+        await PageMeasures.AssertReadableAsync(tab, "statements");
         await tab.ShootAsync("statements", whole: true);
 
         await tab.ClickAsync("#load-blocked button");
@@ -77,6 +77,6 @@ public sealed class PageLoadTests(Chromium browser)
             [($"/v1/members/{id}/queries", """{"by":"total","most":10}"""), ($"/v1/members/{id}/kill", """{"session":34}"""),
                 ($"/v1/members/{id}/queries", """{"by":"total","most":10}""")],
             door.Done.Select(a => (a.Path, a.Body)));
-        PageMeasures.Quiet(tab, door.Address);
+        PageMeasures.AssertClean(tab, door.Address);
     }
 }

@@ -84,7 +84,7 @@ internal static class PageMeasures
 
     public static Task<List<string>> OverlapsAsync(Tab tab) => ListAsync(tab, Overlaps);
 
-    public static async Task FineAsync(Tab tab, string what)
+    public static async Task AssertReadableAsync(Tab tab, string what)
     {
         var wrong = (await OverflowAsync(tab)).Select(w => $"too wide: {w}")
             .Concat((await OverlapsAsync(tab)).Select(w => $"overlapping: {w}"))
@@ -94,14 +94,14 @@ internal static class PageMeasures
     }
 
     /// <summary>Asserts that the page had no errors and sent requests only to its own node.</summary>
-    public static void Quiet(Tab tab, Uri address)
+    public static void AssertClean(Tab tab, Uri address)
     {
         Assert.Empty(tab.Complaints);
         var own = address.GetLeftPart(UriPartial.Authority);
 
         // The browser's built-in icons, such as that of a time input, are data: URLs and cause no network request.
-        bool IsNone(string r) => r == "about:blank" || r.StartsWith("data:", StringComparison.Ordinal);
-        Assert.All(tab.Requests, r => Assert.True(IsNone(r) || new Uri(r).GetLeftPart(UriPartial.Authority) == own, r));
+        bool IsBuiltIn(string r) => r == "about:blank" || r.StartsWith("data:", StringComparison.Ordinal);
+        Assert.All(tab.Requests, r => Assert.True(IsBuiltIn(r) || new Uri(r).GetLeftPart(UriPartial.Authority) == own, r));
     }
 
     private static async Task<List<string>> ListAsync(Tab tab, string script) =>

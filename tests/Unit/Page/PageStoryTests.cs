@@ -6,11 +6,11 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Page;
 
 /// <summary>Tests the page's display of history and live status in a real browser.</summary>
-[Collection(ChromiumRoom.Name)]
+[Collection(ChromiumCollection.Name)]
 public sealed class PageStoryTests(Chromium browser)
 {
     [Fact]
-    public void Every_part_is_in_the_page_once_and_the_page_has_no_other()
+    public void The_page_includes_each_embedded_resource_exactly_once()
     {
         var parts = typeof(CensusPage).Assembly.GetManifestResourceNames()
             .Where(n => n.StartsWith("MySqlHa.Api.Page.", StringComparison.Ordinal)).Select(n => n["MySqlHa.Api.Page.".Length..]);
@@ -21,7 +21,7 @@ public sealed class PageStoryTests(Chromium browser)
     public async Task The_answer_about_a_failover_says_how_far_the_next_leader_is_behind()
     {
         var view = PageViews.Of(3, 3);
-        await using var door = await PageDoor.StartAsync(view with { Explanation = view.Explanation! with { NextBehindSeconds = 40.2 } });
+        await using var door = await PageProxy.StartAsync(view with { Explanation = view.Explanation! with { NextBehindSeconds = 40.2 } });
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#answers", "A failover would be slow now – database-2 would lead next, after it has applied 40 s of work;");
 
@@ -33,16 +33,16 @@ public sealed class PageStoryTests(Chromium browser)
     public async Task The_costs_of_the_backups_are_shown()
     {
         var stored = new StoredStatus(DateTimeOffset.UtcNow, 100L << 30, 90_000) { MonthlyCents = 1526 };
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3) with { Backups = new BackupsStatus { Stored = stored } });
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3) with { Backups = new BackupsStatus { Stored = stored } });
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#facts", "stored; about $15 a month");
     }
 
     [ChromiumFact]
-    public async Task A_failover_is_seen_as_it_goes_and_then_as_a_timeline_in_true_proportion()
+    public async Task A_failover_is_shown_live_and_then_as_a_timeline_to_scale()
     {
         var view = PageViews.Of(3, 3);
-        await using var door = await PageDoor.StartAsync(view);
+        await using var door = await PageProxy.StartAsync(view);
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#verdict-text", "database-1 leads and takes writes");
         await tab.ShowsAsync("#answers", "A failover would work now – database-2 would lead next; no acknowledged commit would be lost");
@@ -72,7 +72,7 @@ public sealed class PageStoryTests(Chromium browser)
             """);
         Assert.Equal("[[0,2],[2,6],[8,17],[25,3],[28,47],[75,25]]", bars.GetRawText());
         Assert.Equal(["unknown"], await tab.TextsAsync("#phases .bar.none .ms"));
-        await PageMeasures.FineAsync(tab, "after a failover");
+        await PageMeasures.AssertReadableAsync(tab, "after a failover");
         await tab.ShootAsync("after", whole: true);
 
         // A failover that took seconds has longer labels.
@@ -82,15 +82,15 @@ public sealed class PageStoryTests(Chromium browser)
             Clients = 9641,
         });
         await tab.ShowsAsync("#phases", "9,582 ms from when the loss was known until a commit was acknowledged");
-        await PageMeasures.FineAsync(tab, "after a slow failover");
-        PageMeasures.Quiet(tab, door.Address);
+        await PageMeasures.AssertReadableAsync(tab, "after a slow failover");
+        PageMeasures.AssertClean(tab, door.Address);
     }
 
     [ChromiumFact]
-    public async Task One_node_alone_is_told_nothing_of_others()
+    public async Task A_standalone_node_shows_no_warnings_about_missing_members()
     {
         var view = PageViews.Alone();
-        await using var door = await PageDoor.StartAsync(view);
+        await using var door = await PageProxy.StartAsync(view);
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#verdict-text", "database-1 leads and takes writes, alone");
         await tab.ShowsAsync("#answers", "No failover – database-1 is alone (topology standalone): after a crash it leads again");
@@ -101,7 +101,7 @@ public sealed class PageStoryTests(Chromium browser)
         foreach (var width in (int[])[1280, 360])
         {
             await tab.SizeAsync(width, 900);
-            await PageMeasures.FineAsync(tab, $"alone, {width} wide");
+            await PageMeasures.AssertReadableAsync(tab, $"alone, {width} wide");
             await tab.ShootAsync($"alone-{width}", whole: true);
         }
 
@@ -114,14 +114,14 @@ public sealed class PageStoryTests(Chromium browser)
         await tab.ShowsAsync("#verdict-text", "a failover would not work now");
         await tab.ShowsAsync("#answers", "A failover would not work now – database-1 (10.0.20.101) is the only node");
         Assert.Equal(["Pause failover …"], await tab.TextsAsync("#actions button"));
-        PageMeasures.Quiet(tab, door.Address);
+        PageMeasures.AssertClean(tab, door.Address);
     }
 
     [ChromiumFact]
-    public async Task Any_change_can_be_chosen_and_a_switchovers_phases_are_its_own()
+    public async Task Any_epoch_change_can_be_selected_and_a_switchover_has_its_own_phases()
     {
         var view = PageViews.Of(3, 3);
-        await using var door = await PageDoor.StartAsync(Led(view, new EpochPhases
+        await using var door = await PageProxy.StartAsync(Led(view, new EpochPhases
         {
             Zero = PhaseZero.Asked, Detect = 0, Close = 33, Open = 33, Release = 52, Promise = 52, Apply = 58, Writable = 60, Clients = 60,
             Established = 67,
@@ -142,53 +142,53 @@ public sealed class PageStoryTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task Events_come_as_they_happen_and_do_not_move_what_is_being_read()
+    public async Task Events_appear_live_but_do_not_shift_the_list_under_the_pointer()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
-        door.Tell(Event(1), Event(2));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
+        door.Publish(Event(1), Event(2));
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#events li:first-child", "event number 2");
         await tab.ShowsAsync("#events-state", "as they happen");
-        door.Tell(Event(3));
+        door.Publish(Event(3));
         await tab.ShowsAsync("#events li:first-child", "event number 3");
 
         await tab.HoverAsync("#events li:first-child");
         await tab.UntilAsync("the pointer is there", "document.querySelector('#events').matches(':hover')");
         const string Place = "document.querySelector('#events li:nth-child(1)').getBoundingClientRect().top";
         var before = (await tab.ValueAsync(Place)).GetDouble();
-        door.Tell(Event(4), Event(5));
+        door.Publish(Event(4), Event(5));
         await tab.ShowsAsync("#events-more", "2 new events: show");
         Assert.Equal(before, (await tab.ValueAsync(Place)).GetDouble());
         await tab.ShowsAsync("#events li:first-child", "event number 3");
-        await PageMeasures.FineAsync(tab, "new events are offered");
+        await PageMeasures.AssertReadableAsync(tab, "new events are offered");
         await tab.ClickAsync("#events-more");
         await tab.ShowsAsync("#events li:first-child", "event number 5");
         Assert.Equal(5, (await tab.TextsAsync("#events li")).Count);
-        PageMeasures.Quiet(tab, door.Address);
+        PageMeasures.AssertClean(tab, door.Address);
     }
 
     [ChromiumFact]
-    public async Task Where_there_is_no_stream_of_events_the_page_asks_and_where_there_are_none_it_says_so_quietly()
+    public async Task The_page_polls_without_an_event_stream_and_shows_a_note_without_an_events_endpoint()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
-        door.Events = EventWay.List;
-        door.Tell(Event(1));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
+        door.Events = EventDelivery.List;
+        door.Publish(Event(1));
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#events li:first-child", "event number 1");
-        door.Tell(Event(2));
+        door.Publish(Event(2));
         await tab.ShowsAsync("#events li:first-child", "event number 2");
         await tab.ShowsAsync("#events-state", "every two seconds");
 
-        door.Events = EventWay.None;
+        door.Events = EventDelivery.None;
         await tab.GoAsync(door.Address);
         await tab.ShowsAsync("#events-state", "this agent tells none");
     }
 
     [ChromiumFact]
-    public async Task A_node_that_answers_no_more_is_told_apart_from_a_cluster_that_is_well()
+    public async Task An_unresponsive_node_is_not_shown_as_a_healthy_cluster()
     {
-        await using var door = await PageDoor.StartAsync(PageViews.Of(3, 3));
-        door.Tell(Event(1));
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
+        door.Publish(Event(1));
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#events li:first-child", "event number 1");
         door.Silent = true;
@@ -201,11 +201,11 @@ public sealed class PageStoryTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task A_short_epoch_shows_no_half_of_its_number()
+    public async Task The_number_of_a_short_epoch_is_never_clipped()
     {
         var (view, now) = (PageViews.Of(3, 3), DateTimeOffset.UtcNow);
         DateTimeOffset Begin(int epoch) => now.AddMinutes(5 * (epoch - 25));
-        await using var door = await PageDoor.StartAsync(view with
+        await using var door = await PageProxy.StartAsync(view with
         {
             History =
             [
@@ -226,16 +226,16 @@ public sealed class PageStoryTests(Chromium browser)
             await tab.UntilAsync(
                 "no number is clipped",
                 "[...document.querySelectorAll('#lanes .piece:not(.slim)')].every(p => p.scrollWidth <= p.clientWidth)");
-            await PageMeasures.FineAsync(tab, $"many epochs, {width} wide");
+            await PageMeasures.AssertReadableAsync(tab, $"many epochs, {width} wide");
         }
     }
 
     /// <summary>This state lasts for one lease after the leader's machine is lost, because its last report says writable.</summary>
     [ChromiumFact]
-    public async Task Where_nobody_receives_from_the_leader_the_page_does_not_say_that_clients_can_write()
+    public async Task The_page_does_not_claim_that_clients_can_write_if_no_follower_receives()
     {
         var view = PageViews.Of(3, 3);
-        await using var door = await PageDoor.StartAsync(view with
+        await using var door = await PageProxy.StartAsync(view with
         {
             Members = [.. view.Members.Select(m => m with { ReceiverRunning = false })],
         });
@@ -253,12 +253,12 @@ public sealed class PageStoryTests(Chromium browser)
     }
 
     [ChromiumFact]
-    public async Task A_remark_about_a_member_is_as_loud_as_the_member_is_unwell()
+    public async Task A_members_problem_is_coloured_by_the_members_health()
     {
         Reason pending = new("restart-pending", "a restart is pending");
         var view = PageViews.Of(3, 3).With(PageViews.Id(1), m => m with { Problems = [pending] });
-        await using var door = await PageDoor.StartAsync(
-            view.Unwell().With(PageViews.Id(3), m => m with { Problems = [new Reason("disk-full", "the disk is full")] }));
+        await using var door = await PageProxy.StartAsync(
+            view.Degraded().With(PageViews.Id(3), m => m with { Problems = [new Reason("disk-full", "the disk is full")] }));
         await using var tab = await OpenAsync(door);
 
         await tab.ShowsAsync("#members", "a restart is pending");
@@ -270,7 +270,7 @@ public sealed class PageStoryTests(Chromium browser)
             })()
             """);
         Assert.Equal("[true,true,true]", colours.GetRawText());
-        await PageMeasures.FineAsync(tab, "remarks");
+        await PageMeasures.AssertReadableAsync(tab, "remarks");
     }
 
     [ChromiumFact]
@@ -283,14 +283,14 @@ public sealed class PageStoryTests(Chromium browser)
             Controller = null,
             Reasons = [new Reason("waiting-for-quorum", "1 of 3: waiting for a quorum")],
         };
-        await using var door = await PageDoor.StartAsync(view.Unwell());
+        await using var door = await PageProxy.StartAsync(view.Degraded());
         await using var tab = await OpenAsync(door);
 
         await tab.ShowsAsync("#verdict-text", "No quorum: this node reaches no majority of the voters");
         await tab.ShowsAsync("#answers", "it cannot know whether the others have a leader");
         Assert.Empty(await tab.TextsAsync("#actions button"));
         Assert.StartsWith("✕ No quorum", (await tab.ValueAsync("document.title")).GetString(), StringComparison.Ordinal);
-        await PageMeasures.FineAsync(tab, "no quorum");
+        await PageMeasures.AssertReadableAsync(tab, "no quorum");
         await tab.ShootAsync("no-quorum");
     }
 
@@ -320,7 +320,7 @@ public sealed class PageStoryTests(Chromium browser)
         ],
     };
 
-    private async Task<Tab> OpenAsync(PageDoor door)
+    private async Task<Tab> OpenAsync(PageProxy door)
     {
         var tab = await browser.OpenAsync();
         await tab.SizeAsync(1280, 900);

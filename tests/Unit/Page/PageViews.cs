@@ -82,7 +82,7 @@ internal static class PageViews
     public static NodeId Id(int number) => NodeId.Parse(number.ToString("x32", System.Globalization.CultureInfo.InvariantCulture));
 
     /// <summary>Marks one member dead, one suspect, and one with a stopped applier, to cover the page's unhealthy states.</summary>
-    public static ClusterView Unwell(this ClusterView view) => view
+    public static ClusterView Degraded(this ClusterView view) => view
         .With(Id(view.Members.Length), m => m with
         {
             Liveness = MemberLiveness.Confirmed,

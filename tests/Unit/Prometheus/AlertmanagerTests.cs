@@ -16,7 +16,7 @@ public sealed partial class AlertmanagerTests
     private const string Here = "127.0.61.51";
 
     [AlertmanagerFact]
-    public async Task An_alert_comes_to_the_chat_and_a_critical_one_to_who_is_on_call()
+    public async Task Alerts_are_sent_to_the_chat_and_critical_ones_also_to_on_call()
     {
         var folder = Directory.CreateTempSubdirectory("mysqlha-alertmanager-");
         await using var services = new Receiver($"{Here}:9701");
@@ -39,8 +39,8 @@ public sealed partial class AlertmanagerTests
             await Eventually.HoldsAsync("Alertmanager accepts alerts", async () =>
             {
                 Assert.False(alertmanager.HasExited, alertmanager.HasExited ? await said : "");
-                return await TellAsync(http, "MysqlhaNoLeader", "critical", "production: no node takes writes")
-                    && await TellAsync(http, "MysqlhaPaused", "warning", "staging: failover is <paused> & waits", "staging");
+                return await PostAsync(http, "MysqlhaNoLeader", "critical", "production: no node takes writes")
+                    && await PostAsync(http, "MysqlhaPaused", "warning", "staging: failover is <paused> & waits", "staging");
             }, seconds: 60);
 
             var sent = await services.UntilAsync(
@@ -78,7 +78,7 @@ public sealed partial class AlertmanagerTests
         return $"global: {{ pagerduty_url: 'http://{Here}:9701/v2/enqueue' }}\n" + Password().Replace(example, "");
     }
 
-    private static async Task<bool> TellAsync(HttpClient http, string alert, string severity, string summary, string cluster = "production")
+    private static async Task<bool> PostAsync(HttpClient http, string alert, string severity, string summary, string cluster = "production")
     {
         try
         {

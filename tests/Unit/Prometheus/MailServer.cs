@@ -46,7 +46,7 @@ internal sealed class MailServer : IAsyncDisposable
             while (true)
             {
                 using var client = await _listener.AcceptTcpClientAsync(_ends.Token);
-                await TakeAsync(client.GetStream());
+                await ReceiveAsync(client.GetStream());
             }
         }
         catch (Exception e) when (e is OperationCanceledException or SocketException or IOException)
@@ -55,7 +55,7 @@ internal sealed class MailServer : IAsyncDisposable
         }
     }
 
-    private async Task TakeAsync(NetworkStream stream)
+    private async Task ReceiveAsync(NetworkStream stream)
     {
         using var reader = new StreamReader(stream, Encoding.UTF8);
         await using var writer = new StreamWriter(stream) { NewLine = "\r\n", AutoFlush = true };

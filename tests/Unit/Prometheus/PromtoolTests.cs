@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Unit.Prometheus;
 public sealed partial class PromtoolTests
 {
     [PrometheusFact]
-    public async Task The_metrics_are_as_prometheus_wants_them()
+    public async Task The_metrics_pass_promtool()
     {
         var text = Metrics.Of(SampleCluster.SeenByLeader, TimeSpan.FromSeconds(0.8), TimeSpan.FromSeconds(1));
         var (exit, said) = await RunAsync(["check", "metrics"], text);
@@ -22,7 +22,7 @@ public sealed partial class PromtoolTests
     }
 
     [PrometheusFact]
-    public async Task The_alert_rules_hold_their_own_tests_and_the_example_of_a_configuration_is_one()
+    public async Task The_alert_rules_pass_their_tests_and_the_example_configuration_is_valid()
     {
         var (exit, said) = await RunAsync(["check", "config", "prometheus.yml"]);
         Assert.True(exit == 0, said);
@@ -32,7 +32,7 @@ public sealed partial class PromtoolTests
 
     /// <summary>Mutates every alert to fire always, then never. Each alert's tests must fail.</summary>
     [PrometheusFact]
-    public async Task No_rule_can_be_spoilt_without_a_test_that_fails()
+    public async Task Breaking_any_rule_fails_a_test()
     {
         var folder = Directory.CreateTempSubdirectory("mysqlha-rules-");
         try
@@ -55,7 +55,7 @@ public sealed partial class PromtoolTests
     }
 
     [Fact]
-    public void Each_alert_says_what_it_is_what_to_do_and_where_to_read_on()
+    public void Each_alert_has_a_summary_a_description_and_a_runbook()
     {
         var headings = Repository.Lines("docs/operations.md")
             .Where(l => l.StartsWith("## ", StringComparison.Ordinal)).Select(l => l[3..]).ToHashSet();

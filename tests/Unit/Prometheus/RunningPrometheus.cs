@@ -20,10 +20,10 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
             Timeout = TimeSpan.FromSeconds(5),
         };
         // The same rules, with every "for" duration shortened to one second.
-        File.WriteAllText(Path.Combine(_folder.FullName, "mysqlha-alerts.yml"), Lasting().Replace(AlertRules.Text(), "for: 1s"));
+        File.WriteAllText(Path.Combine(_folder.FullName, "mysqlha-alerts.yml"), ForDuration().Replace(AlertRules.Text(), "for: 1s"));
         var targets = string.Join(", ", hosts.Select(h => $"\"{h}:9631\""));
         var config = File.ReadAllText(Path.Combine(AlertRules.Folder, "prometheus.yml"));
-        config = Every().Replace(config, "_interval: 1s")
+        config = Interval().Replace(config, "_interval: 1s")
             .Replace("cluster: production", $"cluster: {Cluster}", StringComparison.Ordinal);
         File.WriteAllText(Path.Combine(_folder.FullName, "prometheus.yml"), Targets().Replace(config, $"targets: [{targets}]"));
         var start = new ProcessStartInfo(PrometheusFactAttribute.Program!,
@@ -104,10 +104,10 @@ internal sealed partial class RunningPrometheus : IAsyncDisposable
     }
 
     [GeneratedRegex("for: [0-9]+[smh]")]
-    private static partial Regex Lasting();
+    private static partial Regex ForDuration();
 
     [GeneratedRegex("_interval: [0-9]+s")]
-    private static partial Regex Every();
+    private static partial Regex Interval();
 
     [GeneratedRegex(@"targets: \[""10[^\]]*\]")]
     private static partial Regex Targets();

@@ -12,15 +12,15 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Proxy;
 
 /// <summary>Tests routing, leader changes and isolation between clients, over real sockets.</summary>
-public sealed class ClientProxyTests : ProxyRoom
+public sealed class ClientProxyTests : ProxyFixture
 {
     [Fact]
-    public async Task Bytes_go_through_as_they_are_both_ways_at_once()
+    public async Task Bytes_are_relayed_unchanged_in_both_directions_at_once()
     {
         var proxy = Start(Options);
         proxy.Follow(To(Server('a')));
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await client.GreetedAsync());
+        Assert.Equal("a", await client.ReadGreetingAsync());
         var sent = RandomNumberGenerator.GetBytes(20_000_000);
         var sending = GreetingServer.SendAllAsync(client.Socket, sent);
         var received = await client.ReadAsync(sent.Length);
@@ -30,7 +30,7 @@ public sealed class ClientProxyTests : ProxyRoom
     }
 
     [Fact]
-    public async Task A_client_that_said_its_last_still_gets_its_answer()
+    public async Task A_half_closed_client_still_gets_its_answer()
     {
         var server = Server('a', async (socket, cancellation) =>
         {
@@ -46,18 +46,18 @@ public sealed class ClientProxyTests : ProxyRoom
         var proxy = Start(Options);
         proxy.Follow(To(server));
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        _ = await client.GreetedAsync();
-        await client.SayAsync(new string('x', 300_000));
+        _ = await client.ReadGreetingAsync();
+        await client.SendAsync(new string('x', 300_000));
         client.Socket.Shutdown(SocketShutdown.Send);
-        Assert.Equal("300000", Encoding.ASCII.GetString(await client.RestAsync()));
+        Assert.Equal("300000", Encoding.ASCII.GetString(await client.ReadToEndAsync()));
     }
 
     [Fact]
-    public async Task A_client_waits_for_a_leader_and_comes_to_it()
+    public async Task A_client_waits_for_a_leader_and_is_connected_to_it()
     {
         var (server, proxy) = (Server('a'), Start(Options));
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        var greeted = client.GreetedAsync();
+        var greeted = client.ReadGreetingAsync();
         await Eventually.HoldsAsync("the client waits", () => proxy.Counters[ProxyCount.Waited] == 1);
         Assert.False(greeted.IsCompleted);
         proxy.Follow(To(server));
@@ -65,23 +65,23 @@ public sealed class ClientProxyTests : ProxyRoom
     }
 
     [Fact]
-    public async Task A_client_that_waits_in_vain_is_told_so_in_MySQLs_words()
+    public async Task A_client_whose_wait_times_out_gets_a_MySQL_error()
     {
         var proxy = Start(Options with { Timeout = TimeSpan.FromMilliseconds(300) });
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal((1053, "no writable leader for 0.3 s"), Error(await client.RestAsync()));
+        Assert.Equal((1053, "no writable leader for 0.3 s"), Error(await client.ReadToEndAsync()));
         Assert.Equal(1, proxy.Counters[ProxyCount.WaitedInVain]);
     }
 
     [Fact]
-    public async Task More_than_may_wait_are_turned_away_at_once()
+    public async Task Clients_above_the_waiting_limit_are_refused_at_once()
     {
         var proxy = Start(Options with { MostWaiting = 2, Timeout = TimeSpan.FromMinutes(1) });
         using var first = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         using var second = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
         await Eventually.HoldsAsync("both wait", () => proxy.Counters[ProxyCount.Waited] == 2);
         using var third = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal(1053, Error(await third.RestAsync()).Code);
+        Assert.Equal(1053, Error(await third.ReadToEndAsync()).Code);
         first.Dispose();
         await Eventually.HoldsAsync("the waiting client left", () => proxy.Counters[ProxyCount.ReadWriteNow] == 0);
         using var fourth = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
@@ -89,33 +89,33 @@ public sealed class ClientProxyTests : ProxyRoom
     }
 
     [Fact]
-    public async Task More_than_may_connect_are_told_that_there_are_too_many()
+    public async Task Clients_above_the_connection_limit_get_error_1040()
     {
         var proxy = Start(Options with { MostConnections = 1 });
         proxy.Follow(To(Server('a')));
         using var first = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await first.GreetedAsync());
+        Assert.Equal("a", await first.ReadGreetingAsync());
         using (var second = await ProxyClient.ConnectAsync(proxy.ReadWritePort))
         {
-            Assert.Equal(1040, Error(await second.RestAsync()).Code);
+            Assert.Equal(1040, Error(await second.ReadToEndAsync()).Code);
         }
 
         first.Dispose();
         await Eventually.HoldsAsync("the first is gone", () => proxy.Counters[ProxyCount.ReadWriteNow] == 0);
         using var third = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await third.GreetedAsync());
+        Assert.Equal("a", await third.ReadGreetingAsync());
     }
 
     [Fact]
-    public async Task Where_the_system_gives_too_few_files_who_is_turned_away_reads_that_and_what_helps()
+    public async Task A_refusal_caused_by_the_open_file_limit_states_cause_and_remedy()
     {
         var proxy = Start(Options with { MostConnections = 500, MostFiles = 4 });
         proxy.Follow(To(Server('a')));
         Assert.Equal(1, proxy.View().MaxConnections);
         using var first = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await first.GreetedAsync());
+        Assert.Equal("a", await first.ReadGreetingAsync());
         using var second = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        var (code, text) = Error(await second.RestAsync());
+        var (code, text) = Error(await second.ReadToEndAsync());
         Assert.Equal(1040, code);
         const string Why = "its agent may open 4 files, and needs 2024 for the 500 of proxy.max-connections: raise the hard limit";
         Assert.Contains($"has its maximum of 1 clients already ({Why}", text, StringComparison.Ordinal);
@@ -125,7 +125,7 @@ public sealed class ClientProxyTests : ProxyRoom
     [InlineData(1024, 256)]
     [InlineData(4096, 1536)]
     [InlineData(1048576, 10_000)]
-    public void Of_the_files_that_it_may_open_the_agent_keeps_some_for_itself(int files, int clients) =>
+    public void The_agent_reserves_part_of_the_open_file_limit_for_itself(int files, int clients) =>
         Assert.Equal(clients, Start(Options with { MostConnections = 10_000, MostFiles = files }).View().MaxConnections);
 
     [Fact]
@@ -134,19 +134,19 @@ public sealed class ClientProxyTests : ProxyRoom
         var (old, next, proxy) = (Server('a'), Server('b'), Start(Options));
         proxy.Follow(To(old, epoch: 1));
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await client.GreetedAsync());
+        Assert.Equal("a", await client.ReadGreetingAsync());
         Assert.Equal("one", await client.AskAsync("one"));
         proxy.Follow(new ClientRoutes(2, null, [], [old.Id, next.Id]));
-        Assert.Empty(await client.RestAsync());
+        Assert.Empty(await client.ReadToEndAsync());
         await Eventually.HoldsAsync("the server's side is closed too", () => old.Open == 0);
         using var again = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        var greeted = again.GreetedAsync();
+        var greeted = again.ReadGreetingAsync();
         proxy.Follow(To(next, epoch: 2));
         Assert.Equal("b", await greeted);
     }
 
     [Fact]
-    public async Task Who_waits_for_an_answer_when_the_epoch_closes_gets_it_first()
+    public async Task A_pending_answer_is_delivered_when_the_epoch_closes()
     {
         var closed = new TaskCompletionSource();
         var old = Server('a', async (socket, cancellation) =>
@@ -160,40 +160,40 @@ public sealed class ClientProxyTests : ProxyRoom
         proxy.Follow(To(old, epoch: 1));
         using var idle = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         using var asking = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        _ = (await idle.GreetedAsync(), await asking.GreetedAsync());
-        await asking.SayAsync("COMMIT");
+        _ = (await idle.ReadGreetingAsync(), await asking.ReadGreetingAsync());
+        await asking.SendAsync("COMMIT");
         await Eventually.HoldsAsync("the server was asked", () => proxy.Counters[ProxyCount.Bytes] == 2 + 6);
         proxy.Follow(ClientRoutes.None);
-        Assert.Empty(await idle.RestAsync());
+        Assert.Empty(await idle.ReadToEndAsync());
         closed.SetResult();
-        Assert.Equal("committed", Encoding.ASCII.GetString(await asking.RestAsync()));
+        Assert.Equal("committed", Encoding.ASCII.GetString(await asking.ReadToEndAsync()));
     }
 
     [Fact]
-    public async Task An_answer_that_does_not_come_is_not_waited_for()
+    public async Task The_wait_for_a_pending_answer_is_limited()
     {
         var (old, proxy) = (Server('a', (_, cancellation) => Task.Delay(Timeout.Infinite, cancellation)), Start(Options));
         proxy.Follow(To(old, epoch: 1));
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        _ = await client.GreetedAsync();
-        await client.SayAsync("COMMIT");
+        _ = await client.ReadGreetingAsync();
+        await client.SendAsync("COMMIT");
         await Eventually.HoldsAsync("the server was asked", () => proxy.Counters[ProxyCount.Bytes] == 1 + 6);
         var since = Stopwatch.GetTimestamp();
         proxy.Follow(ClientRoutes.None);
-        Assert.Empty(await client.RestAsync());
+        Assert.Empty(await client.ReadToEndAsync());
         Assert.InRange(Stopwatch.GetElapsedTime(since).TotalSeconds, 0.05, 10);
         Assert.Equal(1, proxy.Counters[ProxyCount.ClosedByEpoch]);
     }
 
     [Fact]
-    public async Task Who_has_heard_nothing_yet_gets_the_next_leader_unnoticed()
+    public async Task A_client_that_was_not_greeted_yet_moves_to_the_next_leader_transparently()
     {
         var (mute, next, proxy) = (Server('a', greets: false), Server('b'), Start(Options));
         proxy.Follow(To(mute, epoch: 1));
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         await Eventually.HoldsAsync("the old leader has it", () => mute.Open == 1);
         proxy.Follow(To(next, epoch: 2));
-        Assert.Equal("b", await client.GreetedAsync());
+        Assert.Equal("b", await client.ReadGreetingAsync());
         Assert.Equal("two", await client.AskAsync("two"));
     }
 
@@ -208,16 +208,16 @@ public sealed class ClientProxyTests : ProxyRoom
         proxy.Follow(new ClientRoutes(1, server.Target, [reader.Target], [server.Id, reader.Id]));
         using var writing = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         using var reading = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-        Assert.Equal(("a", "b"), (await writing.GreetedAsync(), await reading.GreetedAsync()));
+        Assert.Equal(("a", "b"), (await writing.ReadGreetingAsync(), await reading.ReadGreetingAsync()));
         Assert.Equal("before", await writing.AskAsync("before"));
         Volatile.Write(ref runs, false);
-        await writing.SayAsync("after");
+        await writing.SendAsync("after");
         Assert.Equal(own ? "" : "after", Encoding.UTF8.GetString(await writing.ReadAsync(5)));
         Assert.Equal("read", await reading.AskAsync("read"));
     }
 
     [Fact]
-    public async Task A_leader_that_does_not_take_connections_yet_is_tried_again()
+    public async Task A_leader_that_is_not_listening_yet_is_retried()
     {
         var late = new TcpListener(IPAddress.Loopback, 0);
         late.Start();
@@ -232,12 +232,12 @@ public sealed class ClientProxyTests : ProxyRoom
         late.Start();
         using var served = await late.AcceptSocketAsync();
         await GreetingServer.SendAllAsync(served, "l"u8.ToArray());
-        Assert.Equal("l", await client.GreetedAsync());
+        Assert.Equal("l", await client.ReadGreetingAsync());
         late.Stop();
     }
 
     [Fact]
-    public async Task A_leader_that_refuses_is_not_asked_more_often_because_others_talk()
+    public async Task Traffic_of_other_clients_does_not_speed_up_connection_retries()
     {
         var (b, proxy) = (Server('b'), Start(Options with { Timeout = TimeSpan.FromMinutes(1) }));
         var refusing = new RouteTarget(NodeId.Parse(new string('c', 32)), "refusing", "127.0.0.1", 1);
@@ -245,7 +245,7 @@ public sealed class ClientProxyTests : ProxyRoom
         var since = Stopwatch.GetTimestamp();
         using var waiting = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
         using var talking = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-        Assert.Equal("b", await talking.GreetedAsync());
+        Assert.Equal("b", await talking.ReadGreetingAsync());
         for (var i = 0; i < 5_000; i++)
         {
             Assert.Equal("x", await talking.AskAsync("x"));
@@ -258,7 +258,7 @@ public sealed class ClientProxyTests : ProxyRoom
     }
 
     [Fact]
-    public async Task Readers_are_spread_over_the_followers_and_go_to_the_leader_only_where_there_is_none()
+    public async Task Readers_are_spread_over_the_followers_and_fall_back_to_the_leader()
     {
         var (leader, b, c, proxy) = (Server('a'), Server('b'), Server('c'), Start(Options));
         ClientRoutes Routes(params GreetingServer[] readers) =>
@@ -268,7 +268,7 @@ public sealed class ClientProxyTests : ProxyRoom
         for (var i = 0; i < 10; i++)
         {
             clients.Add(await ProxyClient.ConnectAsync(proxy.ReadOnlyPort));
-            _ = await clients[^1].GreetedAsync();
+            _ = await clients[^1].ReadGreetingAsync();
         }
 
         Assert.Equal((0, 5, 5), (leader.Open, b.Open, c.Open));
@@ -283,18 +283,18 @@ public sealed class ClientProxyTests : ProxyRoom
         await Eventually.HoldsAsync("all left", () => b.Open + c.Open == 0 && proxy.Counters[ProxyCount.ReadOnlyNow] == 0);
         proxy.Follow(Routes(c));
         using var only = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-        Assert.Equal("c", await only.GreetedAsync());
+        Assert.Equal("c", await only.ReadGreetingAsync());
         proxy.Follow(Routes(b, c));
         using var fewest = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-        Assert.Equal("b", await fewest.GreetedAsync());
+        Assert.Equal("b", await fewest.ReadGreetingAsync());
         proxy.Follow(Routes());
         using var none = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-        Assert.Equal("a", await none.GreetedAsync());
+        Assert.Equal("a", await none.ReadGreetingAsync());
         Assert.Equal("still", await only.AskAsync("still"));
     }
 
     [Fact]
-    public async Task A_follower_that_refuses_is_passed_over_and_one_that_serves_no_more_loses_its_readers()
+    public async Task A_refusing_follower_is_skipped_and_one_that_stops_serving_loses_its_readers()
     {
         var (b, proxy) = (Server('b'), Start(Options));
         var gone = new RouteTarget(NodeId.Parse(new string('c', 32)), "gone", "127.0.0.1", 1);
@@ -302,15 +302,15 @@ public sealed class ClientProxyTests : ProxyRoom
         for (var i = 0; i < 4; i++)
         {
             using var client = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-            Assert.Equal("b", await client.GreetedAsync());
+            Assert.Equal("b", await client.ReadGreetingAsync());
         }
 
         Assert.True(proxy.Counters[ProxyCount.ConnectFailed] > 0);
         using var last = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-        Assert.Equal("b", await last.GreetedAsync());
+        Assert.Equal("b", await last.ReadGreetingAsync());
         await Eventually.HoldsAsync("the others left", () => proxy.Counters[ProxyCount.ReadOnlyNow] == 1);
         proxy.Follow(new ClientRoutes(1, null, [], []));
-        Assert.Empty(await last.RestAsync());
+        Assert.Empty(await last.ReadToEndAsync());
         Assert.Equal(1, proxy.Counters[ProxyCount.ClosedByServing]);
     }
 
@@ -323,7 +323,7 @@ public sealed class ClientProxyTests : ProxyRoom
         for (var i = 0; i < 3 * proxy.ClientsByThread.Count; i++)
         {
             clients.Add(await ProxyClient.ConnectAsync(proxy.ReadWritePort));
-            Assert.Equal("a", await clients[^1].GreetedAsync());
+            Assert.Equal("a", await clients[^1].ReadGreetingAsync());
             Assert.Equal("x", await clients[^1].AskAsync("x"));
         }
 
@@ -344,14 +344,14 @@ public sealed class ClientProxyTests : ProxyRoom
         await Parallel.ForAsync(0, Many, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (i, _) =>
         {
             clients[i] = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-            Assert.Equal("a", await clients[i].GreetedAsync());
+            Assert.Equal("a", await clients[i].ReadGreetingAsync());
         });
         Assert.Equal(Many, proxy.Counters[ProxyCount.ReadWriteNow]);
         Assert.Equal("all", await clients[Many / 2].AskAsync("all"));
         proxy.Follow(ClientRoutes.None);
         foreach (var client in clients)
         {
-            Assert.Empty(await client.RestAsync());
+            Assert.Empty(await client.ReadToEndAsync());
             client.Dispose();
         }
 
@@ -360,7 +360,7 @@ public sealed class ClientProxyTests : ProxyRoom
     }
 
     [Fact]
-    public void A_port_that_is_taken_is_named_with_its_key()
+    public void A_port_in_use_is_reported_with_its_configuration_key()
     {
         var taken = Start(Options);
         var e = Assert.Throws<ProxyListenException>(() => Start(Options with { ReadOnlyPort = taken.ReadWritePort }));

@@ -7,12 +7,12 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Proxy;
 
 /// <summary>Clients that connect during a leader change.</summary>
-public sealed class EarlyLoginTests : ProxyRoom
+public sealed class EarlyLoginTests : ProxyFixture
 {
     [Theory]
     [InlineData(true, 2)]
     [InlineData(false, 1)]
-    public async Task Who_comes_before_the_leader_is_writable_logs_in_with_it_but_for_the_last_word(bool tls, int turns)
+    public async Task The_last_reply_of_a_login_is_held_until_the_leader_is_writable(bool tls, int turns)
     {
         // The server replies to each client message with one letter.
         var server = Server('a', async (socket, cancellation) =>
@@ -26,7 +26,7 @@ public sealed class EarlyLoginTests : ProxyRoom
         var proxy = Start(Options with { Timeout = TimeSpan.FromSeconds(15) });
         proxy.Follow(new ClientRoutes(1, null, [], [server.Id]) { Next = server.Target });
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await client.GreetedAsync());
+        Assert.Equal("a", await client.ReadGreetingAsync());
         var request = new byte[36];
         (request[0], request[3], request[5]) = (32, 1, (byte)(tls ? 0x08 : 0));
         for (var turn = 1; turn < turns; turn++)
@@ -50,7 +50,7 @@ public sealed class EarlyLoginTests : ProxyRoom
 
     /// <summary>TLS 1.3 with an account whose hash is not cached: the server sends tickets, a password request, then OK.</summary>
     [Fact]
-    public async Task A_password_is_asked_for_before_the_leader_is_writable()
+    public async Task The_password_request_is_forwarded_before_the_leader_is_writable()
     {
         byte[] asked = [.. Record(60), .. Record(60), .. Record(23)], welcome = Record(28);
         var server = Server('a', async (socket, cancellation) =>
@@ -66,7 +66,7 @@ public sealed class EarlyLoginTests : ProxyRoom
         var proxy = Start(Options with { Timeout = TimeSpan.FromSeconds(15) });
         proxy.Follow(new ClientRoutes(1, null, [], [server.Id]) { Next = server.Target });
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await client.GreetedAsync());
+        Assert.Equal("a", await client.ReadGreetingAsync());
         await GreetingServer.SendAllAsync(client.Socket, Request);
         Assert.Equal("b"u8.ToArray(), await client.ReadAsync(1));
         await GreetingServer.SendAllAsync(client.Socket, Record(40));
@@ -89,28 +89,28 @@ public sealed class EarlyLoginTests : ProxyRoom
     [InlineData(false, new[] { 2 }, 6)]
     [InlineData(false, new[] { 2, 7 }, 6)]
     [InlineData(false, new[] { 7 }, 0)]
-    public void What_may_end_a_login_is_kept(bool tls, int[] lengths, int passes)
+    public void A_record_that_may_complete_the_login_is_held(bool tls, int[] lengths, int passes)
     {
         byte[] said = [.. lengths.SelectMany(length => tls ? Record(length) : Packet(length))];
-        var early = Behind(tls);
-        Assert.Equal(said[..passes], early.Weigh(said).ToArray());
+        var early = AfterHandshake(tls);
+        Assert.Equal(said[..passes], early.OnServerData(said).ToArray());
         Assert.Equal(said[passes..], early.TakeKept().ToArray());
-        early = Behind(tls);
-        byte[] heard = [.. said.SelectMany(one => early.Weigh([one]).ToArray())];
+        early = AfterHandshake(tls);
+        byte[] heard = [.. said.SelectMany(one => early.OnServerData([one]).ToArray())];
         Assert.Equal(said[..passes], heard);
     }
 
     /// <summary>Non-TLS data on a TLS connection is held, and so are incomplete records.</summary>
     [Fact]
-    public void What_is_not_understood_is_kept()
+    public void Unrecognised_data_is_held()
     {
-        Assert.True(Behind(tls: true).Weigh("anything at all"u8).IsEmpty);
-        Assert.True(Behind(tls: true).Weigh(Record(23).AsSpan(..27)).IsEmpty);
-        Assert.True(Behind(tls: false).Weigh(Packet(2).AsSpan(..5)).IsEmpty);
-        Assert.True(Behind(tls: false).Weigh(new byte[16]).IsEmpty);
-        var early = Behind(tls: true);
+        Assert.True(AfterHandshake(tls: true).OnServerData("anything at all"u8).IsEmpty);
+        Assert.True(AfterHandshake(tls: true).OnServerData(Record(23).AsSpan(..27)).IsEmpty);
+        Assert.True(AfterHandshake(tls: false).OnServerData(Packet(2).AsSpan(..5)).IsEmpty);
+        Assert.True(AfterHandshake(tls: false).OnServerData(new byte[16]).IsEmpty);
+        var early = AfterHandshake(tls: true);
         Assert.True(early.Listens);
-        Assert.True(early.Weigh(new byte[20_000]).IsEmpty);
+        Assert.True(early.OnServerData(new byte[20_000]).IsEmpty);
         Assert.False(early.Listens);
     }
 
@@ -148,27 +148,27 @@ public sealed class EarlyLoginTests : ProxyRoom
     [InlineData(true, new[] { 22, 20, 23 })]
     [InlineData(true, new[] { 23 })]
     [InlineData(true, new[] { 120 })]
-    public void A_login_is_weighed_from_the_first_data_on(bool weighs, int[] types)
+    public void A_login_may_complete_only_after_the_first_application_data(bool mayComplete, int[] types)
     {
         byte[] records = [.. types.SelectMany(type => Record(50, type))];
         var early = new EarlyLogin(announced: false);
-        early.ClientSpoke([.. Request, .. records]);
-        Assert.Equal(weighs, early.MayCompleteLogin);
+        early.OnClientData([.. Request, .. records]);
+        Assert.Equal(mayComplete, early.MayCompleteLogin);
         early = new EarlyLogin(announced: false);
-        early.ClientSpoke(Request);
+        early.OnClientData(Request);
         Assert.False(early.MayCompleteLogin);
-        early.ClientSpoke(records.AsSpan(..20));
-        early.ClientSpoke(records.AsSpan(20..));
-        Assert.Equal(weighs, early.MayCompleteLogin);
+        early.OnClientData(records.AsSpan(..20));
+        early.OnClientData(records.AsSpan(20..));
+        Assert.Equal(mayComplete, early.MayCompleteLogin);
         early = new EarlyLogin(announced: false);
         foreach (var one in Request)
         {
-            early.ClientSpoke([one]);
+            early.OnClientData([one]);
             Assert.False(early.MayCompleteLogin);
         }
 
-        early.ClientSpoke(records);
-        Assert.Equal(weighs, early.MayCompleteLogin);
+        early.OnClientData(records);
+        Assert.Equal(mayComplete, early.MayCompleteLogin);
     }
 
     /// <summary>
@@ -181,23 +181,23 @@ public sealed class EarlyLoginTests : ProxyRoom
     [InlineData(new[] { 20, 23, 23, 23 }, new[] { 1, 25, 69, 110 })] // was asked for a certificate and has none
     [InlineData(new[] { 22, 20, Hello, 23, 23 }, new[] { 90, 1, 90, 53, 110 })] // a second greeting
     [InlineData(new[] { 120 }, new[] { 50 })] // is no TLS
-    public void A_client_with_the_next_leader_is_held_when_it_may_be_welcome(int[] types, int[] lengths)
+    public void A_client_of_the_next_leader_is_held_once_its_login_may_be_complete(int[] types, int[] lengths)
     {
         byte[][] records = [.. types.Zip(lengths, (type, length) => Record(length, type))];
         var (early, usual) = (new EarlyLogin(announced: true), new EarlyLogin(announced: false));
         foreach (var login in (EarlyLogin[])[early, usual])
         {
-            login.ClientSpoke([.. Request, .. records[..^1].SelectMany(r => r)]);
+            login.OnClientData([.. Request, .. records[..^1].SelectMany(r => r)]);
             if (login.MayCompleteLogin)
             {
-                Assert.Equal(login == early ? Record(60) : [], login.Weigh(Record(60)).ToArray());
+                Assert.Equal(login == early ? Record(60) : [], login.OnServerData(Record(60)).ToArray());
             }
 
             Assert.False(login.HoldsClient);
-            login.ClientSpoke(records[^1]);
-            _ = login.Weigh(Record(23));
+            login.OnClientData(records[^1]);
+            _ = login.OnServerData(Record(23));
             Assert.False(login.HoldsClient);
-            Assert.Equal(login == early ? Record(28) : [], login.Weigh(Record(28)).ToArray());
+            Assert.Equal(login == early ? Record(28) : [], login.OnServerData(Record(28)).ToArray());
         }
 
         Assert.True(early.HoldsClient);
@@ -213,9 +213,9 @@ public sealed class EarlyLoginTests : ProxyRoom
     public void A_client_whose_handshake_is_not_understood_is_held_early()
     {
         var early = new EarlyLogin(announced: true);
-        early.ClientSpoke([.. Request, .. Record(900)]);
+        early.OnClientData([.. Request, .. Record(900)]);
         Assert.False(early.HoldsClient);
-        Assert.Equal(Record(60), early.Weigh(Record(60)).ToArray());
+        Assert.Equal(Record(60), early.OnServerData(Record(60)).ToArray());
         Assert.True(early.HoldsClient);
     }
 
@@ -224,16 +224,16 @@ public sealed class EarlyLoginTests : ProxyRoom
     [InlineData(true, 28, false, false)]
     [InlineData(true, 28, true, true)]
     [InlineData(false, 7, true, false)]
-    public void Of_a_server_that_ended_only_a_refusal_is_heard(bool tls, int length, bool lately, bool heard)
+    public void Only_a_refusal_is_forwarded_after_the_server_disconnects(bool tls, int length, bool lately, bool heard)
     {
-        var early = Behind(tls);
+        var early = AfterHandshake(tls);
         var said = tls ? Record(length) : Packet(length);
-        Assert.True(early.Weigh(said).IsEmpty);
+        Assert.True(early.OnServerData(said).IsEmpty);
         Assert.Equal(heard ? said : [], early.TakeRefusal(lately).ToArray());
     }
 
     [Fact]
-    public async Task Whose_server_ends_behind_its_welcome_hears_none()
+    public async Task A_held_OK_is_dropped_if_the_server_disconnects()
     {
         using var gate = new SemaphoreSlim(0);
         var server = Server('a', async (socket, cancellation) =>
@@ -249,11 +249,11 @@ public sealed class EarlyLoginTests : ProxyRoom
         var proxy = Start(Options with { Timeout = TimeSpan.FromSeconds(15) });
         proxy.Follow(new ClientRoutes(1, null, [], [server.Id]) { Next = server.Target });
         using var client = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await client.GreetedAsync());
+        Assert.Equal("a", await client.ReadGreetingAsync());
         await GreetingServer.SendAllAsync(client.Socket, Request);
         Assert.Equal("b"u8.ToArray(), await client.ReadAsync(1));
         await GreetingServer.SendAllAsync(client.Socket, Record(40));
-        var rest = client.RestAsync();
+        var rest = client.ReadToEndAsync();
         Assert.NotSame(rest, await Task.WhenAny(rest, Task.Delay(300)));
         _ = gate.Release();
         Assert.Empty(await rest);
@@ -269,36 +269,36 @@ public sealed class EarlyLoginTests : ProxyRoom
         }
     }
 
-    private static EarlyLogin Behind(bool tls)
+    private static EarlyLogin AfterHandshake(bool tls)
     {
         var early = new EarlyLogin(announced: false);
-        early.ClientSpoke(tls ? Request : "login"u8);
-        early.ClientSpoke(tls ? Record(40) : "more"u8);
+        early.OnClientData(tls ? Request : "login"u8);
+        early.OnClientData(tls ? Record(40) : "more"u8);
         Assert.True(early.MayCompleteLogin);
         return early;
     }
 
     [Fact]
-    public async Task Who_logs_in_early_with_one_that_does_not_become_the_leader_is_let_go()
+    public async Task An_early_login_is_closed_if_another_node_becomes_the_leader()
     {
         var (next, other, proxy) = (Server('a'), Server('b'), Start(Options));
         proxy.Follow(new ClientRoutes(1, null, [], [next.Id]) { Next = next.Target });
         using var begun = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await begun.GreetedAsync());
+        Assert.Equal("a", await begun.ReadGreetingAsync());
         proxy.Follow(To(other, epoch: 2));
-        Assert.Empty(await begun.RestAsync());
+        Assert.Empty(await begun.ReadToEndAsync());
         using var again = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("b", await again.GreetedAsync());
+        Assert.Equal("b", await again.ReadGreetingAsync());
     }
 
     [Fact]
-    public async Task Who_logs_in_early_with_one_that_is_not_to_lead_the_epoch_does_not_wait_there()
+    public async Task An_early_login_is_closed_as_soon_as_another_node_is_chosen_for_the_epoch()
     {
         var (next, other, proxy) = (Server('a'), Server('b'), Start(Options with { Timeout = TimeSpan.FromSeconds(15) }));
         proxy.Follow(new ClientRoutes(1, null, [], [next.Id]) { Successor = next.Target, SuccessorEpoch = 2 });
         using var begun = await ProxyClient.ConnectAsync(proxy.ReadWritePort);
-        Assert.Equal("a", await begun.GreetedAsync());
+        Assert.Equal("a", await begun.ReadGreetingAsync());
         proxy.Follow(new ClientRoutes(2, null, [], [other.Id]) { Next = other.Target });
-        Assert.Empty(await begun.RestAsync());
+        Assert.Empty(await begun.ReadToEndAsync());
     }
 }

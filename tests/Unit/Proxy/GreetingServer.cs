@@ -13,7 +13,7 @@ internal sealed class GreetingServer : IAsyncDisposable
     private readonly Func<Socket, CancellationToken, Task> _serve;
     private readonly Task _accepting;
     private int _open;
-    private int _taken;
+    private int _accepted;
 
     /// <param name="serve">Handles the connection after the greeting. If null, the server echoes.</param>
     public GreetingServer(char name, Func<Socket, CancellationToken, Task>? serve = null, bool greets = true)
@@ -33,10 +33,10 @@ internal sealed class GreetingServer : IAsyncDisposable
 
     public RouteTarget Target => new(Id, $"node-{Name}", "127.0.0.1", Port);
 
-    /// <summary>The number of open connections. <see cref="Taken"/> also counts the closed ones.</summary>
+    /// <summary>The number of open connections. <see cref="Accepted"/> also counts the closed ones.</summary>
     public int Open => Volatile.Read(ref _open);
 
-    public int Taken => Volatile.Read(ref _taken);
+    public int Accepted => Volatile.Read(ref _accepted);
 
     public static async Task EchoAsync(Socket socket, CancellationToken cancellation)
     {
@@ -79,7 +79,7 @@ internal sealed class GreetingServer : IAsyncDisposable
 
     private async Task ServeAsync(Socket socket, bool greets)
     {
-        _ = Interlocked.Increment(ref _taken);
+        _ = Interlocked.Increment(ref _accepted);
         _ = Interlocked.Increment(ref _open);
         try
         {

@@ -4,7 +4,7 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Proxy;
 
 /// <summary>Each server assigns its own connection ids, and a client uses its id to cancel a query.</summary>
-public sealed class GreetingTests : ProxyRoom
+public sealed class GreetingTests : ProxyFixture
 {
     // The length and the number of the packet, protocol 10, "8.4.7", the id, and what follows it.
     private static readonly byte[] Packet = [14, 0, 0, 0, 10, (byte)'8', (byte)'.', (byte)'4', (byte)'.', (byte)'7', 0, 5, 1, 0, 0, 9, 9];
@@ -22,7 +22,7 @@ public sealed class GreetingTests : ProxyRoom
     }
 
     [Fact]
-    public async Task Readers_get_no_id_that_another_follower_could_know()
+    public async Task The_connection_id_is_hidden_from_readers_if_several_servers_serve_reads()
     {
         var servers = "ab"
             .Select(name => Server(name, (socket, token) => GreetingServer.SendAllAsync(socket, Packet, token), greets: false)).ToArray();

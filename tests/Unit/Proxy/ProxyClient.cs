@@ -25,15 +25,15 @@ internal sealed class ProxyClient : IDisposable
     }
 
     /// <summary>Returns the server's name, or an empty string if the connection closed first.</summary>
-    public async Task<string> GreetedAsync() => Encoding.ASCII.GetString(await ReadAsync(1));
+    public async Task<string> ReadGreetingAsync() => Encoding.ASCII.GetString(await ReadAsync(1));
 
     public async Task<string> AskAsync(string text)
     {
-        await SayAsync(text);
+        await SendAsync(text);
         return Encoding.UTF8.GetString(await ReadAsync(Encoding.UTF8.GetByteCount(text)));
     }
 
-    public Task SayAsync(string text) => GreetingServer.SendAllAsync(Socket, Encoding.UTF8.GetBytes(text));
+    public Task SendAsync(string text) => GreetingServer.SendAllAsync(Socket, Encoding.UTF8.GetBytes(text));
 
     /// <summary>Reads the given number of bytes, or fewer if the connection closes.</summary>
     public async Task<byte[]> ReadAsync(int count)
@@ -57,7 +57,7 @@ internal sealed class ProxyClient : IDisposable
     }
 
     /// <summary>Reads until the connection closes.</summary>
-    public async Task<byte[]> RestAsync()
+    public async Task<byte[]> ReadToEndAsync()
     {
         var all = new MemoryStream();
         while (await ReadAsync(1024) is { Length: > 0 } piece)

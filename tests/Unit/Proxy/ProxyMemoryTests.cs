@@ -9,10 +9,10 @@ namespace MySqlHa.Tests.Unit.Proxy;
 
 /// <summary>Measures the proxy's buffers through the memory of this process, so no other test may run concurrently.</summary>
 [Collection(MeasuredAlone.Name)]
-public sealed class ProxyMemoryTests : ProxyRoom
+public sealed class ProxyMemoryTests : ProxyFixture
 {
     [Fact]
-    public async Task A_client_that_stops_reading_holds_up_its_own_server_only_and_little_memory()
+    public async Task A_client_that_stops_reading_blocks_only_its_own_connection_and_uses_little_memory()
     {
         var sent = 0L;
         var flood = Server('a', async (socket, cancellation) =>
@@ -43,7 +43,7 @@ public sealed class ProxyMemoryTests : ProxyRoom
             return last == was && proxy.Counters[ProxyCount.ReadWriteNow] == 200;
         });
         using var reader = await ProxyClient.ConnectAsync(proxy.ReadOnlyPort);
-        Assert.Equal("b", await reader.GreetedAsync());
+        Assert.Equal("b", await reader.ReadGreetingAsync());
         for (var i = 0; i < 100; i++)
         {
             Assert.Equal("undisturbed", await reader.AskAsync("undisturbed"));
@@ -54,7 +54,7 @@ public sealed class ProxyMemoryTests : ProxyRoom
         Assert.InRange(held, long.MinValue, 8 * 1024 * 1024);
 
         // A client that resumes reading gets all its data.
-        Assert.Equal("a", await deaf[0].GreetedAsync());
+        Assert.Equal("a", await deaf[0].ReadGreetingAsync());
         Assert.Equal(8_000_000, (await deaf[0].ReadAsync(8_000_000)).Length);
         deaf.ForEach(d => d.Dispose());
         await Eventually.HoldsAsync("the flood's connections are closed", () => flood.Open == 0);

@@ -7,7 +7,7 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Proxy;
 
 /// <summary>Creates a test's proxies and servers, and disposes of them afterwards.</summary>
-public abstract class ProxyRoom : IAsyncLifetime
+public abstract class ProxyFixture : IAsyncLifetime
 {
     private readonly List<IAsyncDisposable> _servers = [];
     private readonly List<ClientProxy> _proxies = [];

@@ -55,7 +55,7 @@ internal static class AgentYamlFacts
 
         """;
 
-    private const string Least = """
+    private const string Minimal = """
         name: db1
         listen: 10.0.0.11
         data: /srv/mysqlha
@@ -77,7 +77,7 @@ internal static class AgentYamlFacts
     public static IEnumerable<string> Of(Release release) =>
     [
         .. Read("every key", System.IO.File.ReadAllText(release.PathOf(File))),
-        .. Read("by default", Least),
+        .. Read("by default", Minimal),
         .. ConfigurationTable.Keys.Select(k => Facts.Of($"key {k.Key}", "known")),
     ];
 

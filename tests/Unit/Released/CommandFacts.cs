@@ -25,7 +25,7 @@ internal static class CommandFacts
         yield return Facts.Of($"{path}, needed", needed.Length == 0 ? "nothing" : string.Join(" ", needed));
         foreach (var (argument, index) in command.Arguments.Select((a, i) => (a, i + 1)))
         {
-            yield return Facts.Of($"{path}, argument {index}", Taken(argument.Arity));
+            yield return Facts.Of($"{path}, argument {index}", DescribeArity(argument.Arity));
             foreach (var word in Words(argument))
             {
                 yield return Facts.Of($"{path}, argument {index} {word}", "allowed");
@@ -36,7 +36,7 @@ internal static class CommandFacts
         {
             foreach (var name in option.Aliases.Prepend(option.Name).Distinct())
             {
-                yield return Facts.Of($"{path} {name}", option.ValueType == typeof(bool) ? "a switch" : Taken(option.Arity));
+                yield return Facts.Of($"{path} {name}", option.ValueType == typeof(bool) ? "a switch" : DescribeArity(option.Arity));
             }
 
             if (option.HasDefaultValue && option.GetDefaultValue() is string { Length: > 0 } or int or long)
@@ -56,7 +56,7 @@ internal static class CommandFacts
         }
     }
 
-    private static string Taken(ArgumentArity arity) =>
+    private static string DescribeArity(ArgumentArity arity) =>
         arity.MaximumNumberOfValues == 1 ? "one value" : "several values";
 
     private static IEnumerable<string> Words(Symbol symbol) =>

@@ -14,7 +14,7 @@ internal static class CommandRuns
     private const string WithJson = " --json";
 
     /// <summary>KEY and FILE stand for existing files, and NEW for a missing one.</summary>
-    private static readonly string[] Good =
+    private static readonly string[] WithAgent =
     [
         "status --json", "top --once", "census --json", "services --json", "services production --json", "history --json",
         "history --audit --json", "explain --json", "role", "dsn", "dsn --driver go", "wait", "switchover --json", "switchover --dry-run",
@@ -23,7 +23,7 @@ internal static class CommandRuns
         "config apply FILE", "restart 2", "add 127.0.61.9 --no-wait", "remove 3 --dry-run",
     ];
 
-    private static readonly string[] ByItself =
+    private static readonly string[] WithoutAgent =
     [
         "--help", "version --json", "completion bash", "ring new --out NEW", "ring show KEY", "ring ca --ring-key KEY",
         "token new --name anna",
@@ -38,28 +38,28 @@ internal static class CommandRuns
         {
             RingKey.Create("sample").Save(Path.Combine(folder.FullName, "KEY"));
             File.WriteAllText(Path.Combine(folder.FullName, "FILE"), "set: {max_connections: 500}\n");
-            foreach (var words in ByItself)
+            foreach (var words in WithoutAgent)
             {
-                facts.AddRange(Told(words, "", await CommandLineRun.OfAsync(Words(words, folder))));
+                facts.AddRange(FactsOf(words, "", await CommandLineRun.OfAsync(Words(words, folder))));
             }
 
             var view = SampleView.Of(release);
             await using var api = await RunningApi.StartAsync(view, host: "127.0.61.41");
-            foreach (var words in Good)
+            foreach (var words in WithAgent)
             {
-                facts.AddRange(Told(words, "", await CommandLineRun.AgainstAsync(api, Words(words, folder))));
+                facts.AddRange(FactsOf(words, "", await CommandLineRun.AgainstAsync(api, Words(words, folder))));
             }
 
             foreach (var outcome in new[] { OperatorOutcome.Refused, OperatorOutcome.Unknown })
             {
                 api.Answer = new OperatorAnswer(outcome, new Reason("paused", "it is"));
                 var run = await CommandLineRun.AgainstAsync(api, "switchover", "--json");
-                facts.AddRange(Told("switchover --json", outcome.ToString(), run));
+                facts.AddRange(FactsOf("switchover --json", outcome.ToString(), run));
             }
 
             api.View = view.WithoutLeader();
-            facts.AddRange(Told("status", "without a leader", await CommandLineRun.AgainstAsync(api, "status")));
-            facts.AddRange(Told("switchover --to 9", "of no member", await CommandLineRun.AgainstAsync(api, "switchover", "--to", "9")));
+            facts.AddRange(FactsOf("status", "without a leader", await CommandLineRun.AgainstAsync(api, "status")));
+            facts.AddRange(FactsOf("switchover --to 9", "of no member", await CommandLineRun.AgainstAsync(api, "switchover", "--to", "9")));
         }
         finally
         {
@@ -84,7 +84,7 @@ internal static class CommandRuns
     private static string[] Words(string words, DirectoryInfo folder) =>
         [.. words.Split(' ').Select(w => w is "KEY" or "FILE" or "NEW" ? Path.Combine(folder.FullName, w) : w)];
 
-    private static IEnumerable<string> Told(string words, string when, CommandLineRun run)
+    private static IEnumerable<string> FactsOf(string words, string when, CommandLineRun run)
     {
         var subject = $"mysqlha {words}{(when.Length > 0 ? $", {when}" : "")}";
         yield return Facts.Of($"{subject}, exit code", run.Code);

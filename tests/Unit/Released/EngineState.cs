@@ -13,10 +13,10 @@ internal static class EngineState
     /// <summary>Runs a fixed small program with the given state file, and returns the engine's output.</summary>
     public static async Task<string> UpAsync(string path)
     {
-        var told = new StringWriter();
-        var run = new StackRun(options => new ProgramStack(options, Program), new StateFile(path), Providers.Commands, told);
+        var output = new StringWriter();
+        var run = new StackRun(options => new ProgramStack(options, Program), new StateFile(path), Providers.Commands, output);
         _ = await run.UpAsync(new Dictionary<string, string>(), preview: false, refresh: true, default);
-        return told.ToString();
+        return output.ToString();
     }
 
     private static void Program(ProgramStack stack)

@@ -18,7 +18,7 @@ public sealed class FactsTests
     }
 
     [Fact]
-    public void An_option_that_is_renamed_takes_a_value_or_is_needed_now_is_seen()
+    public void An_option_that_is_renamed_takes_a_value_or_becomes_required_is_detected()
     {
         var then = Line(new Option<bool>("--now"));
         Assert.Equal(["x --now = a switch is gone"], Lost(then, Line(new Option<bool>("--at-once"))));
@@ -29,7 +29,7 @@ public sealed class FactsTests
     }
 
     [Fact]
-    public void A_property_that_vanishes_has_another_type_or_says_another_word_is_seen()
+    public void A_removed_property_or_a_changed_type_or_keyword_is_detected()
     {
         var then = Http("""{"role":"leader","lag":1.5}""");
         Assert.Equal(["GET /census .lag = number is gone"], Lost(then, Http("""{"role":"leader","delay":1.5}""")));
@@ -38,7 +38,7 @@ public sealed class FactsTests
     }
 
     [Fact]
-    public void A_body_that_needs_more_than_before_is_seen_and_an_answer_that_has_more_passes()
+    public void A_new_required_property_fails_in_a_request_and_passes_in_a_response()
     {
         const string schema = """{"type":"object","properties":{"a":{"type":"integer"}},"required":["a"]}""";
         var more = schema.Replace("""["a"]""", """["a","b"]""", StringComparison.Ordinal);
@@ -49,7 +49,7 @@ public sealed class FactsTests
     }
 
     [Fact]
-    public void A_resource_with_another_name_or_parent_and_another_exit_code_are_seen()
+    public void A_changed_resource_name_parent_or_exit_code_is_detected()
     {
         string[] then = ["3 nodes, aws:ec2/vpc:Vpc network-vpc, below the stack = known", "mysqlha status, exit code = 3"];
         Assert.Equal(2, Lost(then, ["3 nodes, aws:ec2/vpc:Vpc vpc, below the stack = known", "mysqlha status, exit code = 1"]).Count);

@@ -59,10 +59,10 @@ internal sealed record Format(string File, Type Family, Func<byte[], object> Rea
             let full = word < mostWords
             from one in Specimen.Every(Family, full, word)
             let bytes = Write(one.Value)
-            where IsNews(one.Kind, bytes)
+            where AddsCoverage(one.Kind, bytes)
             select Sample.Of($"{one.Kind}{(!full ? ", as little as can be" : word > 0 ? $", other words {word}" : "")}", bytes, this);
 
-        bool IsNews(string kind, byte[] bytes) =>
+        bool AddsCoverage(string kind, byte[] bytes) =>
             JsonDrift.Walk(JsonDrift.Split(bytes).Json, new HashSet<string>())
                 .Select(p => $"{kind} {p.Place} {(p.Node is JsonObject or JsonArray ? "" : p.Node?.ToJsonString())}")
                 .Where(seen.Add).ToList() is { Count: > 0 }; // ToList records all paths, not only the first

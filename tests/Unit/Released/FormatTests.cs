@@ -20,18 +20,18 @@ public sealed class FormatTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void What_a_release_stored_or_sent_is_read_whole_and_written_as_it_reads_it(string release, string file)
+    public void The_samples_of_each_release_survive_a_round_trip(string release, string file)
     {
-        var samples = Sample.Parse(Release.Named(release).Lines(file)).Where(s => s.Counts).ToList();
+        var samples = Sample.Parse(Release.Named(release).Lines(file)).Where(s => s.WasReadable).ToList();
         Assert.NotEmpty(samples);
         Repository.None(Drifts(release, Format.All.Single(f => f.File == file || f.Real == file), samples));
     }
 
     /// <summary>A writer that omits default values must use the same defaults as the reader.</summary>
     [Fact]
-    public void What_is_nought_arrives_as_nought()
+    public void Zero_values_survive_a_round_trip()
     {
-        var ours = Specimen.Noughts(typeof(PeerMessage)).Where(m => m is not (RaftFrame or ExchangeFrame)).Cast<PeerMessage>();
+        var ours = Specimen.Zeroed(typeof(PeerMessage)).Where(m => m is not (RaftFrame or ExchangeFrame)).Cast<PeerMessage>();
         Assert.All(ours, message => Assert.Equal(All(message), All(PeerCodec.Decode(PeerCodec.Encode(message)))));
 
         static string All(PeerMessage message) => JsonSerializer.Serialize(message, message.GetType());

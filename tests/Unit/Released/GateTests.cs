@@ -107,7 +107,7 @@ public sealed class GateTests
             JsonDrift.Walk(node, new HashSet<string>()).SelectMany(p => p.Node switch
             {
                 JsonObject one when KindOf(one) is { } kind => [$"{of} {kind.ToJsonString()}"],
-                JsonValue text when JsonDrift.Within(text) is { } inner => Within(inner, "command"),
+                JsonValue text when JsonDrift.DecodeNested(text) is { } inner => Within(inner, "command"),
                 _ => Array.Empty<string>(),
             });
     }

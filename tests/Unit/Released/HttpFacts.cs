@@ -27,14 +27,14 @@ internal sealed class HttpFacts(RunningApi api)
     {
         var view = SampleView.Of(release);
         await using var api = await RunningApi.StartAsync(view, host: "127.0.61.40");
-        api.Book.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent("epoch-opened", "db1 leads", EventScope.Cluster, SampleCluster.Id1, 7)]);
+        api.EventLog.Add(DateTimeOffset.UnixEpoch, [new ClusterEvent("epoch-opened", "db1 leads", EventScope.Cluster, SampleCluster.Id1, 7)]);
         var facts = new HttpFacts(api);
         await facts.ReadAsync();
         await facts.AskAsync();
         api.View = view.WithoutLeader();
         foreach (var path in (string[])["/health", "/leader", "/follower", "/read-only", "/readiness"])
         {
-            await facts.LookAsync(HttpMethod.Get, path, "without a leader");
+            await facts.RecordAsync(HttpMethod.Get, path, "without a leader");
         }
 
         return facts._facts;
@@ -48,15 +48,15 @@ internal sealed class HttpFacts(RunningApi api)
         foreach (var path in listed.Concat(reading).Append("/").Append("/nothing-there").Distinct().Where(p => p != "/operator"))
         {
             var one = path.Replace("{group}", "production", StringComparison.Ordinal).Replace("{member}", "db2", StringComparison.Ordinal);
-            await LookAsync(HttpMethod.Get, one, "");
+            await RecordAsync(HttpMethod.Get, one, "");
         }
 
-        await LookAsync(HttpMethod.Options, "/", "");
-        await LookAsync(HttpMethod.Get, "/", "from a browser", accept: "text/html");
-        await LookAsync(HttpMethod.Get, "/census", "from a browser", accept: "text/html");
-        await LookAsync(HttpMethod.Get, "/explain", "for people", accept: "text/plain");
-        await LookAsync(HttpMethod.Get, "/replica?lag=1x", "");
-        await LookAsync(HttpMethod.Put, "/census", "");
+        await RecordAsync(HttpMethod.Options, "/", "");
+        await RecordAsync(HttpMethod.Get, "/", "from a browser", accept: "text/html");
+        await RecordAsync(HttpMethod.Get, "/census", "from a browser", accept: "text/html");
+        await RecordAsync(HttpMethod.Get, "/explain", "for people", accept: "text/plain");
+        await RecordAsync(HttpMethod.Get, "/replica?lag=1x", "");
+        await RecordAsync(HttpMethod.Put, "/census", "");
     }
 
     private async Task AskAsync()
@@ -65,30 +65,30 @@ internal sealed class HttpFacts(RunningApi api)
         {
             var needed = operation.Body!.Where(b => b.Needed).Select(b => KeyValuePair.Create(b.Name, Values[b.Name]?.DeepClone()));
             var path = operation.Path.Replace("{member}", "db2", StringComparison.Ordinal);
-            await LookAsync(new HttpMethod(operation.Method), path, "", body: new JsonObject(needed).ToJsonString());
+            await RecordAsync(new HttpMethod(operation.Method), path, "", body: new JsonObject(needed).ToJsonString());
         }
 
         const string pause = """{"verb":"pause","paused":true,"seenEpoch":0}""";
-        await LookAsync(HttpMethod.Post, "/operator", "", body: pause);
-        await LookAsync(HttpMethod.Post, "/operator", "not understood", body: """{"verb":"nothing"}""");
-        await LookAsync(HttpMethod.Post, "/operator", "no JSON", body: "a=1", media: "text/plain");
+        await RecordAsync(HttpMethod.Post, "/operator", "", body: pause);
+        await RecordAsync(HttpMethod.Post, "/operator", "not understood", body: """{"verb":"nothing"}""");
+        await RecordAsync(HttpMethod.Post, "/operator", "no JSON", body: "a=1", media: "text/plain");
         foreach (var (outcome, name) in new[] { (OperatorOutcome.Refused, "refused"), (OperatorOutcome.Unknown, "outcome unknown") })
         {
             api.Answer = new OperatorAnswer(outcome, new Reason("paused", "it is"));
-            await LookAsync(HttpMethod.Post, "/operator", name, body: pause);
-            await LookAsync(HttpMethod.Put, "/v1/pause", name, body: "{}");
+            await RecordAsync(HttpMethod.Post, "/operator", name, body: pause);
+            await RecordAsync(HttpMethod.Put, "/v1/pause", name, body: "{}");
         }
 
         var token = api.Client.DefaultRequestHeaders.Authorization;
         api.Client.DefaultRequestHeaders.Authorization = null;
-        await LookAsync(HttpMethod.Put, "/v1/pause", "without a token", body: "{}");
+        await RecordAsync(HttpMethod.Put, "/v1/pause", "without a token", body: "{}");
         api.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", "mhr_another");
-        await LookAsync(HttpMethod.Put, "/v1/pause", "with a wrong token", body: "{}");
+        await RecordAsync(HttpMethod.Put, "/v1/pause", "with a wrong token", body: "{}");
         api.Client.DefaultRequestHeaders.Authorization = token;
     }
 
     /// <summary>Records one response. Bodies under /v1 are skipped, because the facts of the OpenAPI document cover them.</summary>
-    private async Task LookAsync(
+    private async Task RecordAsync(
         HttpMethod method, string path, string when, string? accept = null, string? body = null,
         string media = "application/json")
     {

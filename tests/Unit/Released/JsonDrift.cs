@@ -45,7 +45,7 @@ internal sealed class JsonDrift(IReadOnlySet<string> known, IReadOnlySet<string>
         (JsonObject a, JsonObject b) => Objects(a, b, place),
         (JsonArray a, JsonArray b) when a.Count == b.Count => a.SelectMany((e, i) => Between(e, b[i], place + "[]")),
         _ when JsonNode.DeepEquals(then, now) => [],
-        (JsonValue a, JsonValue b) when Within(a) is { } inner && Within(b) is { } other =>
+        (JsonValue a, JsonValue b) when DecodeNested(a) is { } inner && DecodeNested(b) is { } other =>
             new JsonDrift(Places(inner), Nothing).Between(inner, other, ""),
         _ => [$"{place} is {Shown(now)} instead of {Shown(then)}"],
     };
@@ -87,7 +87,7 @@ internal sealed class JsonDrift(IReadOnlySet<string> known, IReadOnlySet<string>
     private static HashSet<string> Places(JsonNode node) => [.. Walk(node, Nothing).Select(p => p.Place)];
 
     /// <summary>Entries and snapshots of the log carry JSON as base64.</summary>
-    public static JsonNode? Within(JsonValue value)
+    public static JsonNode? DecodeNested(JsonValue value)
     {
         if (value.GetValueKind() != JsonValueKind.String || !value.GetValue<string>().StartsWith("eyJ", StringComparison.Ordinal))
         {

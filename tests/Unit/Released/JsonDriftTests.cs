@@ -40,7 +40,7 @@ public sealed class JsonDriftTests
 
     /// <summary>For example, a command in a log entry.</summary>
     [Fact]
-    public void JSON_within_JSON_is_compared_as_such()
+    public void Nested_JSON_is_compared_as_JSON()
     {
         string Entry(string inner) => $$"""{"Data":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(inner))}}"}""";
         var then = Encoding.UTF8.GetBytes(Entry("""{"t":"close","epoch":7}"""));
@@ -51,7 +51,7 @@ public sealed class JsonDriftTests
     }
 
     [Fact]
-    public void Bytes_are_the_same_behind_their_text()
+    public void Bytes_survive_a_round_trip_through_text()
     {
         byte[] all = [.. Enumerable.Range(0, 256).Select(b => (byte)b), .. @"\x41\\"u8];
         Assert.Equal(all, ReadableBytes.ToBytes(ReadableBytes.ToText(all)));

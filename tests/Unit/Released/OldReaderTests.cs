@@ -17,7 +17,7 @@ public sealed class OldReaderTests
 
     [ReleasesTheory]
     [MemberData(nameof(Versions))]
-    public void The_agent_of_a_release_reads_what_todays_sends(string version)
+    public void A_released_agent_reads_current_messages(string version)
     {
         var folder = Built.All.Single(r => r.Version == version).Folder();
         var agent = new AssemblyLoadContext(version).LoadFromAssemblyPath(Path.Combine(folder, "mysqlha.dll"));
@@ -38,7 +38,7 @@ public sealed class OldReaderTests
     {
         var known = Sample.Parse(Release.Named(version).Lines(file)).Select(s => s.Kind).ToHashSet();
         return from today in Format.Of(file).Specimens()
-               where today.Counts && known.Contains(today.Kind)
+               where today.WasReadable && known.Contains(today.Kind)
                let refusal = Refusal(reader, sent(today.Bytes))
                where refusal is not null
                select $"{today.Name}: the agent of {version} says: {refusal}";

@@ -10,20 +10,20 @@ internal static class OpenApiFacts
 {
     private static readonly string[] Prose = ["description", "summary", "info", "servers", "openapi", "tags", "x-mysqlha-command"];
 
-    public static IEnumerable<string> Of(JsonNode? node, string place = "", bool asked = false) => node switch
+    public static IEnumerable<string> Of(JsonNode? node, string place = "", bool inRequest = false) => node switch
     {
         JsonObject all => all.Where(p => !Prose.Contains(p.Key) || place.EndsWith(".properties", StringComparison.Ordinal))
-            .SelectMany(p => Of(p.Value, $"{place}.{p.Key}".TrimStart('.'), asked || p.Key == "requestBody"))
-            .Concat(asked && IsObject(all) && !all.ContainsKey("required") ? [Facts.Of($"{place}.required", "[]")] : []),
+            .SelectMany(p => Of(p.Value, $"{place}.{p.Key}".TrimStart('.'), inRequest || p.Key == "requestBody"))
+            .Concat(inRequest && IsObject(all) && !all.ContainsKey("required") ? [Facts.Of($"{place}.required", "[]")] : []),
         JsonArray all when place.EndsWith(".parameters", StringComparison.Ordinal) =>
             all.SelectMany(p => Of(p, $"{place} {p!["name"]}")),
-        JsonArray all when all.All(e => e is JsonValue) && IsFree(place, asked) => all.Select(e => Facts.Of($"{place} {e}", "there")),
+        JsonArray all when all.All(e => e is JsonValue) && MayGrow(place, inRequest) => all.Select(e => Facts.Of($"{place} {e}", "there")),
         JsonArray all => [Facts.Of(place, all.ToJsonString())],
         _ => [Facts.Of(place, node?.ToJsonString() ?? "null")],
     };
 
     private static bool IsObject(JsonObject schema) => schema["type"] is JsonValue type && type.ToString() == "object";
 
-    private static bool IsFree(string place, bool asked) =>
-        place.EndsWith(".enum", StringComparison.Ordinal) || (!asked && place.EndsWith(".required", StringComparison.Ordinal));
+    private static bool MayGrow(string place, bool inRequest) =>
+        place.EndsWith(".enum", StringComparison.Ordinal) || (!inRequest && place.EndsWith(".required", StringComparison.Ordinal));
 }

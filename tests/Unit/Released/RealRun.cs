@@ -23,9 +23,9 @@ internal sealed class RealRun(string home) : IAsyncDisposable
     public const string Node = "real/node";
     public const string State = "real/state.json";
 
-    private static readonly int[] Lasts = [211, 212, 213];
+    private static readonly int[] LastOctets = [211, 212, 213];
 
-    private static readonly string[] Asked =
+    private static readonly string[] Commands =
     [
         "config set max_connections=400", "maintenance 3 --for 10m --reason disk", "maintenance 3 --end", "pause", "resume", "switchover",
     ];
@@ -36,7 +36,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
         "run/mysqld.json", "run/guard.order", "run/guard.sign", "mysql/mysqlha.json", "mysql/auto.cnf",
     ];
 
-    private readonly List<AgentNode> _nodes = [.. Lasts.Select(l => new AgentNode(home, l, Lasts.Where(o => o != l)))];
+    private readonly List<AgentNode> _nodes = [.. LastOctets.Select(l => new AgentNode(home, l, LastOctets.Where(o => o != l)))];
 
     public static async Task MakeAsync(string target)
     {
@@ -44,20 +44,20 @@ internal sealed class RealRun(string home) : IAsyncDisposable
         await using (var run = new RealRun(home))
         {
             _ = await AgentNode.StartAsync(run._nodes);
-            await run.WholeAsync();
-            foreach (var words in Asked)
+            await run.WaitHealthyAsync();
+            foreach (var words in Commands)
             {
                 await run.AskAsync(words);
             }
 
             await run.LoseLeaderAsync();
-            var leader = await run.WholeAsync();
+            var leader = await run.WaitHealthyAsync();
             var view = Encoding.UTF8.GetBytes((await leader.ViewAsync()).GetRawText());
             MakeSamples.Write(Format.Of("sent/view.txt").Real, Sample.ToText([Sample.Of("a view", view, Format.Of("sent/view.txt"))]));
             await leader.StopAsync(); // as in an upgrade, mysqld keeps leading
             Keep(leader, Path.Combine(target, Node));
             leader.Start();
-            leader = await run.WholeAsync();
+            leader = await run.WaitHealthyAsync();
             await RecordAsync(run._nodes.First(n => n != leader));
         }
 
@@ -86,7 +86,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
         }
     }
 
-    private async Task<AgentNode> WholeAsync()
+    private async Task<AgentNode> WaitHealthyAsync()
     {
         AgentNode? leader = null;
         await _nodes[0].UntilAsync("one leads and all are healthy", async () =>
@@ -102,7 +102,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
     /// <summary>Retries until the command succeeds, because it may be refused right after another request.</summary>
     private async Task AskAsync(string words)
     {
-        var leader = await WholeAsync();
+        var leader = await WaitHealthyAsync();
         await leader.UntilAsync($"'{words}' is done", async () =>
         {
             string[] whom = ["--address", $"{leader.Host}:9631", "--ring-key", leader.KeyFile];
@@ -112,7 +112,7 @@ internal sealed class RealRun(string home) : IAsyncDisposable
 
     private async Task LoseLeaderAsync()
     {
-        var leader = await WholeAsync();
+        var leader = await WaitHealthyAsync();
         var view = await leader.ViewAsync();
         var epoch = view.GetProperty("epoch").GetInt64();
         var pid = view.GetProperty("members").EnumerateArray()

@@ -14,7 +14,7 @@ internal sealed record Sample(string Name, byte[] Bytes, IReadOnlySet<string> Cl
     public string Kind => Name.Split(',')[0];
 
     /// <summary>False if the release could write this sample but not read it, so that nothing depends on it.</summary>
-    public bool Counts => !Name.EndsWith(Refused, StringComparison.Ordinal);
+    public bool WasReadable => !Name.EndsWith(Refused, StringComparison.Ordinal);
 
     /// <summary>Creates a sample, and probes in which objects the current reader ignores unknown properties.</summary>
     public static Sample Of(string name, byte[] bytes, Format format)
@@ -34,7 +34,7 @@ internal sealed record Sample(string Name, byte[] Bytes, IReadOnlySet<string> Cl
         var objects = JsonDrift.Walk(json, closed).Where(o => o.Node is JsonObject);
         foreach (var (place, node) in objects)
         {
-            if (!closed.Contains(place) && !SkipsMoreIn((JsonObject)node!))
+            if (!closed.Contains(place) && !IgnoresUnknownIn((JsonObject)node!))
             {
                 _ = closed.Add(place);
             }
@@ -42,7 +42,7 @@ internal sealed record Sample(string Name, byte[] Bytes, IReadOnlySet<string> Cl
 
         return new Sample(name, bytes, closed);
 
-        bool SkipsMoreIn(JsonObject one)
+        bool IgnoresUnknownIn(JsonObject one)
         {
             const string later = "addedLater";
             one[later] = new JsonObject { ["a"] = new JsonArray(1, "b") };

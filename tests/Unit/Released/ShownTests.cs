@@ -14,7 +14,7 @@ internal static class Shown
         select new object[] { release.Name, surface.File };
 
     public static async Task HoldsAsync(string release, string file, IEnumerable<Surface> surfaces) =>
-        Repository.None(await surfaces.Single(s => s.File == file).AgainstAsync(Release.Named(release)));
+        Repository.None(await surfaces.Single(s => s.File == file).CompareAsync(Release.Named(release)));
 }
 
 [Collection(CommandLineRun.Collection)]
@@ -24,7 +24,7 @@ public sealed class ShownByCommandsTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public Task Nothing_is_gone_or_means_something_else(string release, string file) => Shown.HoldsAsync(release, file, Surface.OfCommands);
+    public Task Nothing_was_removed_or_changed(string release, string file) => Shown.HoldsAsync(release, file, Surface.OfCommands);
 }
 
 public sealed class ShownByAgentsTests
@@ -33,7 +33,7 @@ public sealed class ShownByAgentsTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public Task Nothing_is_gone_or_means_something_else(string release, string file) => Shown.HoldsAsync(release, file, Surface.OfAgents);
+    public Task Nothing_was_removed_or_changed(string release, string file) => Shown.HoldsAsync(release, file, Surface.OfAgents);
 }
 
 [Collection(PulumiCollection.Name)]
@@ -43,5 +43,5 @@ public sealed class ShownByStacksTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public Task Nothing_is_gone_or_means_something_else(string release, string file) => Shown.HoldsAsync(release, file, Surface.OfStacks);
+    public Task Nothing_was_removed_or_changed(string release, string file) => Shown.HoldsAsync(release, file, Surface.OfStacks);
 }

@@ -35,9 +35,9 @@ internal sealed class Specimen(bool full)
 
     private static readonly Type?[] NoOther = [null];
     private Type? _within;
-    private int _word;
-    private bool _nought;
-    private NodeId? _somebody;
+    private int _enumIndex;
+    private bool _zero;
+    private NodeId? _node;
 
     public static T Of<T>(bool full) => (T)new Specimen(full).Make(typeof(T), typeof(T).Name)!;
 
@@ -54,12 +54,12 @@ internal sealed class Specimen(bool full)
         from kind in KindsOf(family)
         let carried = kind.GetProperties().Select(p => p.PropertyType).FirstOrDefault(t => t.IsAbstract && t.IsClass && t != typeof(Type))
         from within in carried is null ? NoOther : (IReadOnlyList<Type?>)KindsOf(carried)
-        let specimen = new Specimen(full) { _within = within, _word = word, _somebody = about }
+        let specimen = new Specimen(full) { _within = within, _enumIndex = word, _node = about }
         select (within is null ? kind.Name : $"{kind.Name} {within.Name}", specimen.Make(kind, kind.Name)!);
 
     /// <summary>Every kind with 0, false and the first enum value throughout, which serialisers tend to omit.</summary>
-    public static IEnumerable<object> Noughts(Type family) =>
-        KindsOf(family).Select(kind => new Specimen(full: true) { _nought = true }.Make(kind, kind.Name)!);
+    public static IEnumerable<object> Zeroed(Type family) =>
+        KindsOf(family).Select(kind => new Specimen(full: true) { _zero = true }.Make(kind, kind.Name)!);
 
     /// <param name="name">The name of the property that receives the value.</param>
     public object? Make(Type type, string name)
@@ -70,34 +70,34 @@ internal sealed class Specimen(bool full)
         }
 
         return type == typeof(string) ? Texts.GetValueOrDefault(name, $"the {name}")
-            : type == typeof(bool) ? full && !_nought
-            : _nought && (type.IsEnum || type.IsPrimitive) ? Activator.CreateInstance(type)
+            : type == typeof(bool) ? full && !_zero
+            : _zero && (type.IsEnum || type.IsPrimitive) ? Activator.CreateInstance(type)
             : type == typeof(long) ? Numbers.GetValueOrDefault(name, NumberOf(name))
             : type == typeof(int) ? (int)NumberOf(name)
             : type == typeof(double) ? NumberOf(name) + 0.5
             : type == typeof(DateTimeOffset) ? DateTimeOffset.UnixEpoch.AddDays(NumberOf(name))
-            : type == typeof(NodeId) ? _somebody ?? NodeId.Parse(NumberOf(name).ToString("x32", CultureInfo.InvariantCulture))
+            : type == typeof(NodeId) ? _node ?? NodeId.Parse(NumberOf(name).ToString("x32", CultureInfo.InvariantCulture))
             : type == typeof(GtidSet) ? GtidSet.Parse($"{Uuid}:1-{NumberOf(name)}")
             : type == typeof(ReadOnlyMemory<byte>) ? StateBytes(full)
             : type == typeof(ImmutableArray<LogEntry>) ? Entries(full)
-            : type.IsEnum ? Word(Enum.GetValues(type))
+            : type.IsEnum ? EnumValue(Enum.GetValues(type))
             : type.IsGenericType ? Collection(type, name)
             : type.IsAbstract ? Make(_within ?? KindsOf(type)[0], name)
             : Record(type);
     }
 
-    private object? Word(Array all) => all.GetValue(full ? all.Length - 1 - (_word % all.Length) : 1);
+    private object? EnumValue(Array all) => all.GetValue(full ? all.Length - 1 - (_enumIndex % all.Length) : 1);
 
     private object Record(Type type)
     {
         if (type == typeof(LogEntry))
         {
-            return Entries(full)[_word % 3];
+            return Entries(full)[_enumIndex % 3];
         }
 
         if (type == typeof(StateExchange))
         {
-            var kind = (ExchangeKind)Word(Enum.GetValues<ExchangeKind>())!;
+            var kind = (ExchangeKind)EnumValue(Enum.GetValues<ExchangeKind>())!;
             var members = (ImmutableArray<MemberRecord>)Make(typeof(ImmutableArray<MemberRecord>), "Members")!;
             return new StateExchange(kind, members, kind is ExchangeKind.Compare or ExchangeKind.Difference ? [17] : default);
         }
@@ -105,7 +105,7 @@ internal sealed class Specimen(bool full)
         var constructor = type.GetConstructors().Where(c => !IsCopy(c, type)).MaxBy(c => c.GetParameters().Length)!;
         var given = constructor.GetParameters();
         var made = constructor.Invoke(
-            [.. given.Select(p => full || !p.HasDefaultValue ? Make(p.ParameterType, p.Name!, Allowed(p)) : p.DefaultValue)]);
+            [.. given.Select(p => full || !p.HasDefaultValue ? Make(p.ParameterType, p.Name!, IsNullable(p)) : p.DefaultValue)]);
         foreach (var property in type.GetProperties(BindingFlags.Instance | BindingFlags.Public))
         {
             var wanted = full || property.IsDefined(typeof(System.Runtime.CompilerServices.RequiredMemberAttribute));
@@ -120,7 +120,7 @@ internal sealed class Specimen(bool full)
 
     private object? Make(Type type, string name, bool mayBeNull) => mayBeNull && !full ? null : Make(type, name);
 
-    private static bool Allowed(ParameterInfo parameter) =>
+    private static bool IsNullable(ParameterInfo parameter) =>
         !parameter.ParameterType.IsValueType && new NullabilityInfoContext().Create(parameter).WriteState == NullabilityState.Nullable;
 
     /// <summary>Whether the serialiser ignores the property.</summary>

@@ -40,7 +40,7 @@ public sealed class StoredTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public void The_small_files_of_a_node_say_what_they_said(string name)
+    public void The_small_files_of_a_node_keep_their_meaning(string name)
     {
         using var copy = Copy(name, RealRun.Node);
         string Of(string file) => System.IO.Path.Combine(copy.Path, file);
@@ -69,7 +69,7 @@ public sealed class StoredTests
     /// <summary>Run files are valid for one boot only, but an upgraded agent reads those that its predecessor just wrote.</summary>
     [Theory]
     [MemberData(nameof(Releases))]
-    public void What_counts_until_the_next_boot_is_read_within_the_same(string name)
+    public void The_run_files_of_a_release_are_read_within_the_same_boot(string name)
     {
         using var copy = Copy(name, RunFiles.Folder);
         Assert.Equal((RunFiles.Order, RunFiles.Sign, RunFiles.Order.FenceAt), RunFiles.Read(copy.Path));
@@ -80,7 +80,7 @@ public sealed class StoredTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public async Task A_stack_on_machines_that_a_release_made_is_as_the_same_program_wants_it(string name)
+    public async Task The_engine_state_of_a_release_needs_no_changes_for_the_same_program(string name)
     {
         using var folder = new TemporaryDirectory();
         var state = System.IO.Path.Combine(folder.Path, "state.json");

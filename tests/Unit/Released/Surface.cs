@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Unit.Released;
 /// <summary>A public interface that external programs rely on without using our code.</summary>
 /// <param name="File">The file with its facts, relative to a release's folder.</param>
 /// <param name="Who">Which program would break.</param>
-internal sealed record Surface(string File, string Who, Func<Release, Task<IEnumerable<string>>> Look)
+internal sealed record Surface(string File, string Who, Func<Release, Task<IEnumerable<string>>> Collect)
 {
     /// <summary>These run one at a time, because commands share their option objects.</summary>
     public static readonly IReadOnlyList<Surface> OfCommands =
@@ -37,16 +37,16 @@ internal sealed record Surface(string File, string Who, Func<Release, Task<IEnum
     ];
 
     public async Task<string> TextAsync(Release release) =>
-        string.Join('\n', (await Look(release)).Distinct().Order(StringComparer.Ordinal)) + "\n";
+        string.Join('\n', (await Collect(release)).Distinct().Order(StringComparer.Ordinal)) + "\n";
 
     /// <summary>Returns each incompatibility, with instructions.</summary>
-    public async Task<IEnumerable<string>> AgainstAsync(Release release) =>
-        from lost in Facts.Lost(release.Lines(File), await Look(release))
+    public async Task<IEnumerable<string>> CompareAsync(Release release) =>
+        from lost in Facts.Lost(release.Lines(File), await Collect(release))
         let line = $"{release.Name}/{File}: {lost.Fact}"
         where !Release.Approved.Contains(line)
         select $"{line}\n    {lost.Wrong}. That would break {Who}. Bring it back, beside what is new. If it is meant and breaks nobody, "
             + "put the line above into tests/Unit/Released/approved.txt, and why above it.";
 
-    private static Surface Of(string file, string who, Func<Release, IEnumerable<string>> look) =>
-        new(file, who, release => Task.FromResult(look(release)));
+    private static Surface Of(string file, string who, Func<Release, IEnumerable<string>> collect) =>
+        new(file, who, release => Task.FromResult(collect(release)));
 }

@@ -19,7 +19,7 @@ public sealed class BaseCopyingTests
         isDue, BaseCopying.IsDue(hours is { } age ? TimeSpan.FromHours(age) : null, TimeSpan.FromDays(1), gap, madeFor));
 
     [Fact]
-    public void The_gap_is_what_the_leader_tells_of_it()
+    public void The_gap_is_read_from_the_leaders_problems()
     {
         var view = SampleCluster.SeenByLeader;
         Assert.Equal("", BaseCopying.GapOf(view));

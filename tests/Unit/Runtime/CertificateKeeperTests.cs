@@ -28,66 +28,66 @@ public sealed class CertificateKeeperTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void They_change_with_a_new_member_and_for_nothing_else()
+    public void The_certificate_changes_only_if_a_member_is_added()
     {
         var keeper = Keeper(RingKeys.Of(Old));
-        var first = keeper.Look(Server);
-        Assert.Equal(first, keeper.Look(Server));
-        Assert.Equal(first, Keeper(RingKeys.Of(Old)).Look(Server)); // the next agent
+        var first = keeper.Refresh(Server);
+        Assert.Equal(first, keeper.Refresh(Server));
+        Assert.Equal(first, Keeper(RingKeys.Of(Old)).Refresh(Server)); // the next agent
 
         _members.Add("10.0.0.12");
-        var second = keeper.Look(Server);
+        var second = keeper.Refresh(Server);
         Assert.NotEqual(first, second);
-        Assert.True(Shown(keeper).MatchesHostname("10.0.0.12"));
-        Assert.True(Shown(keeper).MatchesHostname("localhost"));
+        Assert.True(LoadCertificate(keeper).MatchesHostname("10.0.0.12"));
+        Assert.True(LoadCertificate(keeper).MatchesHostname("localhost"));
 
         _ = _members.Remove("10.0.0.12");
-        Assert.Equal(second, keeper.Look(Server));
+        Assert.Equal(second, keeper.Refresh(Server));
         Assert.All(
             (string[])[keeper.Files.CertificateFile, keeper.Files.AuthorityFile],
             path => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(path)));
     }
 
     [Fact]
-    public void Names_of_the_file_are_in_them_and_a_file_that_is_wrong_takes_none_away()
+    public void Client_names_are_included_and_an_invalid_names_file_removes_none()
     {
         var keeper = Keeper(RingKeys.Of(Old));
         File.WriteAllText(Names, "db.example.com\n");
-        var text = keeper.Look(Server);
-        Assert.True(Shown(keeper).MatchesHostname("db.example.com"));
+        var text = keeper.Refresh(Server);
+        Assert.True(LoadCertificate(keeper).MatchesHostname("db.example.com"));
         Assert.Equal("", keeper.Problem);
 
         File.WriteAllText(Names, "db example com\n");
-        Assert.Equal(text, keeper.Look(Server));
+        Assert.Equal(text, keeper.Refresh(Server));
         Assert.Contains("line 1: 'db example com' is neither", keeper.Problem, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Another_key_of_the_ring_comes_in_when_the_old_one_is_gone()
+    public void The_new_ring_key_signs_only_after_the_old_one_is_removed()
     {
         var keeper = Keeper(RingKeys.Of(Old));
-        _ = keeper.Look(Server);
+        _ = keeper.Refresh(Server);
         keeper.Use(RingKeys.Of(New, Old));
-        _ = keeper.Look(Server);
-        Assert.True(Old.Vouches(Shown(keeper)));
+        _ = keeper.Refresh(Server);
+        Assert.True(Old.Vouches(LoadCertificate(keeper)));
         Assert.Equal(New.AuthorityPem + Old.AuthorityPem, File.ReadAllText(keeper.Files.AuthorityFile));
 
         keeper.Use(RingKeys.Of(New));
-        _ = keeper.Look(Server);
-        Assert.True(New.Vouches(Shown(keeper)));
+        _ = keeper.Refresh(Server);
+        Assert.True(New.Vouches(LoadCertificate(keeper)));
     }
 
     [Fact]
-    public void A_damaged_file_is_made_anew()
+    public void A_damaged_file_is_regenerated()
     {
         var keeper = Keeper(RingKeys.Of(Old));
-        _ = keeper.Look(Server);
+        _ = keeper.Refresh(Server);
         File.WriteAllText(keeper.Files.CertificateFile, "torn");
-        _ = keeper.Look(Server);
-        Assert.True(Old.Vouches(Shown(keeper)));
+        _ = keeper.Refresh(Server);
+        Assert.True(Old.Vouches(LoadCertificate(keeper)));
     }
 
-    private static X509Certificate2 Shown(CertificateKeeper keeper) =>
+    private static X509Certificate2 LoadCertificate(CertificateKeeper keeper) =>
         X509Certificate2.CreateFromPem(File.ReadAllText(keeper.Files.CertificateFile));
 
     private CertificateKeeper Keeper(RingKeys keys)

@@ -10,7 +10,7 @@ public sealed class InboxTests
     private readonly Inbox _inbox = new(limit: 2);
 
     [Fact]
-    public void What_was_added_first_is_taken_first_and_what_has_no_room_is_refused()
+    public void The_inbox_is_FIFO_and_TryAdd_fails_if_it_is_full()
     {
         var (first, second) = (new DiskNoted("first"), new DiskNoted("second"));
         Assert.True(_inbox.TryAdd(first));
@@ -22,7 +22,7 @@ public sealed class InboxTests
     }
 
     [Fact]
-    public async Task Who_waits_is_woken_by_what_comes()
+    public async Task Take_is_woken_by_a_new_input()
     {
         var taken = Task.Run(() => _inbox.Take(int.MaxValue, CancellationToken.None));
         _inbox.Add(Tick.Instance);
@@ -30,7 +30,7 @@ public sealed class InboxTests
     }
 
     [Fact]
-    public async Task Who_waits_is_woken_by_the_end()
+    public async Task Take_can_be_cancelled()
     {
         using var ending = new CancellationTokenSource();
         var taken = Task.Run(() => _inbox.Take(int.MaxValue, ending.Token));
@@ -39,7 +39,7 @@ public sealed class InboxTests
     }
 
     [Fact]
-    public async Task What_must_arrive_waits_for_room()
+    public async Task Add_blocks_while_the_inbox_is_full()
     {
         _inbox.Add(Tick.Instance);
         _inbox.Add(Tick.Instance);
@@ -52,7 +52,7 @@ public sealed class InboxTests
     }
 
     [Fact]
-    public async Task A_closed_inbox_gives_what_it_holds_and_takes_nothing_more()
+    public async Task A_closed_inbox_can_be_drained_and_drops_new_inputs()
     {
         _inbox.Add(Tick.Instance);
         _inbox.Add(Tick.Instance);

@@ -21,16 +21,16 @@ public sealed class RingKeyWatchTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void Other_keys_are_put_in_force_once_and_told()
+    public void Changed_keys_are_applied_and_reported_once()
     {
         var watch = Watch();
-        watch.Look();
+        watch.Check();
         Assert.Empty(_used);
         Assert.Equal([Old.Fingerprint], Assert.Single(_noted).Fingerprints.AsEnumerable());
 
         RingKeyFile.Replace(KeyFile, RingKeys.Of(New, Old));
-        watch.Look();
-        watch.Look();
+        watch.Check();
+        watch.Check();
 
         Assert.Equal([New.Fingerprint, Old.Fingerprint], Assert.Single(_used).Fingerprints.AsEnumerable());
         Assert.Equal([New.Fingerprint, Old.Fingerprint], _noted[^1].Fingerprints.AsEnumerable());
@@ -42,10 +42,10 @@ public sealed class RingKeyWatchTests : IDisposable
     [InlineData("MYSQLHA-RING-KEY-1\n", "not a complete ring key")]
     [InlineData(null, "does not exist")]
     [InlineData("open", "is open to other users (mode 0640)")]
-    public void A_file_that_cannot_be_used_leaves_the_keys_in_force_and_is_told_until_it_is_whole(string? text, string says)
+    public void An_unusable_file_keeps_the_old_keys_and_is_reported_until_it_is_fixed(string? text, string says)
     {
         var watch = Watch();
-        watch.Look();
+        watch.Check();
         var whole = File.ReadAllText(KeyFile);
         File.Delete(KeyFile);
         if (text is not null)
@@ -54,8 +54,8 @@ public sealed class RingKeyWatchTests : IDisposable
             Mode(text == "open" ? UnixFileMode.GroupRead : UnixFileMode.None);
         }
 
-        watch.Look();
-        watch.Look();
+        watch.Check();
+        watch.Check();
         Assert.Empty(_used);
         Assert.Equal(2, _noted.Count);
         Assert.Contains(says, _noted[^1].Problem, StringComparison.Ordinal);
@@ -64,7 +64,7 @@ public sealed class RingKeyWatchTests : IDisposable
 
         File.WriteAllText(KeyFile, RingKeys.Of(Old, New).ToFileText());
         Mode(UnixFileMode.None);
-        watch.Look();
+        watch.Check();
         Assert.Single(_used);
         Assert.Equal("", _noted[^1].Problem);
     }

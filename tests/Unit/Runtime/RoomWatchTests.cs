@@ -19,6 +19,6 @@ public sealed class RoomWatchTests
     [InlineData(13, 100, DiskRoom.Scarce, DiskRoom.Enough)]
     [InlineData(17, 1000, DiskRoom.Enough, DiskRoom.Enough)]
     [InlineData(15, 1000, DiskRoom.Enough, DiskRoom.Low)]
-    public void A_tenth_is_low_and_half_of_that_scarce(long free, long size, DiskRoom before, DiskRoom now) =>
+    public void Free_space_is_low_below_a_tenth_and_scarce_below_half_of_that(long free, long size, DiskRoom before, DiskRoom now) =>
         Assert.Equal(now, RoomWatch.RoomOf(free * GiB, size * GiB, before));
 }

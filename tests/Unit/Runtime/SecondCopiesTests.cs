@@ -18,19 +18,19 @@ public sealed class SecondCopiesTests
     [InlineData("DDss")]
     [InlineData("SSS")]
     [InlineData("DsS")]
-    public void A_message_is_handled_as_often_as_it_arrived_on_the_better_way(string arrivals)
+    public void A_message_is_handled_as_often_as_it_arrived_on_the_more_reliable_channel(string arrivals)
     {
         var handled = arrivals.ToUpperInvariant().Select(way =>
-            _copies.IsOne(Instant.Zero, One, way == 'D', "heartbeat"u8) ? char.ToLowerInvariant(way) : way);
+            _copies.IsDuplicate(Instant.Zero, One, way == 'D', "heartbeat"u8) ? char.ToLowerInvariant(way) : way);
 
         Assert.Equal(arrivals, string.Concat(handled));
     }
 
     [Fact]
-    public void A_second_copy_is_known_before_it_is_decoded_and_other_messages_are_not_noted()
+    public void A_duplicate_is_recognised_before_decoding_and_other_messages_are_not_recorded()
     {
         Assert.False(_copies.IsExpected(Instant.Zero, One, asDatagram: false, "a"u8));
-        Assert.False(_copies.IsOne(Instant.Zero, One, asDatagram: true, "a"u8));
+        Assert.False(_copies.IsDuplicate(Instant.Zero, One, asDatagram: true, "a"u8));
 
         Assert.True(_copies.IsExpected(Instant.Zero, One, asDatagram: false, "a"u8));
         Assert.False(_copies.IsExpected(Instant.Zero, One, asDatagram: false, "a"u8));
@@ -39,10 +39,10 @@ public sealed class SecondCopiesTests
     [Fact]
     public void Other_bytes_another_sender_and_a_late_copy_are_handled()
     {
-        Assert.False(_copies.IsOne(Instant.Zero, One, asDatagram: true, "a"u8));
+        Assert.False(_copies.IsDuplicate(Instant.Zero, One, asDatagram: true, "a"u8));
 
-        Assert.False(_copies.IsOne(Instant.Zero, One, asDatagram: false, "b"u8));
-        Assert.False(_copies.IsOne(Instant.Zero, Two, asDatagram: false, "a"u8));
-        Assert.False(_copies.IsOne(Instant.Zero + (SecondCopies.Within * 2), One, asDatagram: false, "a"u8));
+        Assert.False(_copies.IsDuplicate(Instant.Zero, One, asDatagram: false, "b"u8));
+        Assert.False(_copies.IsDuplicate(Instant.Zero, Two, asDatagram: false, "a"u8));
+        Assert.False(_copies.IsDuplicate(Instant.Zero + (SecondCopies.Within * 2), One, asDatagram: false, "a"u8));
     }
 }

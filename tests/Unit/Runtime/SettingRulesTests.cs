@@ -11,9 +11,9 @@ public sealed class SettingRulesTests
     [InlineData("read_only", "ON", "only the agents set this")]
     [InlineData("tmpdir", "/tmp", "cannot be set for all nodes")]
     [InlineData("report_password", "S3CRET", "a secret")]
-    public void What_is_known_against_a_setting_is_told_without_asking_a_server(string name, string value, string? why)
+    public void Known_bad_settings_are_refused_without_a_server(string name, string value, string? why)
     {
-        var said = SettingRules.Against(name, value)?.Text;
+        var said = SettingRules.Refusal(name, value)?.Text;
 
         Assert.Equal(why is null, said is null);
         Assert.Contains(why ?? "", said ?? "", StringComparison.Ordinal);

@@ -74,7 +74,7 @@ public sealed class SignsOfLifeTests : IDisposable
     [InlineData(90, true)]
     [InlineData(100, false)]
     [InlineData(200, false)]
-    public void A_thread_that_ran_for_half_of_the_time_as_in_an_endless_loop_does_not_wait_for_a_processor(int ran, bool waited)
+    public void A_thread_that_ran_at_least_half_of_the_time_is_not_starved(int ran, bool waited)
     {
         var before = TimeSpan.FromHours(1);
 

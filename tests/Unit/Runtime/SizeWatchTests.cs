@@ -22,7 +22,7 @@ public sealed class SizeWatchTests : IDisposable
     }
 
     [Fact]
-    public void A_node_without_data_has_the_room_of_its_disk()
+    public void A_node_without_data_reports_the_free_space_of_its_disk()
     {
         var measured = SizeWatch.Measure(Path.Combine(_folder, "none"));
         Assert.Equal(0, measured.Data);

@@ -10,14 +10,14 @@ public sealed class DurableFileTests : IDisposable
     public void Dispose() => _temporary.Dispose();
 
     [Fact]
-    public void A_file_that_is_not_there_reads_as_null()
+    public void A_missing_file_reads_as_null()
     {
         Assert.Null(DurableFile.Read(_temporary.File("none")));
         Assert.Null(DurableFile.ReadChecked(_temporary.File("no/directory")));
     }
 
     [Fact]
-    public void A_file_is_replaced_as_a_whole_with_the_mode_asked_for_and_no_leftover()
+    public void A_file_is_replaced_atomically_with_the_requested_mode_and_no_leftover()
     {
         var path = _temporary.File("record.json");
         File.WriteAllText(path + ".new", "left by a crash");
@@ -30,7 +30,7 @@ public sealed class DurableFileTests : IDisposable
     }
 
     [Fact]
-    public void A_directory_that_is_not_there_is_named()
+    public void A_missing_directory_is_reported_with_the_path()
     {
         var path = _temporary.File("missing/record.json");
         var refusal = Assert.Throws<StorageException>(() => DurableFile.WriteAtomically(path, "x"u8, DurableFile.Private));
@@ -71,7 +71,7 @@ public sealed class DurableFileTests : IDisposable
     }
 
     [Fact]
-    public void The_checksum_is_the_one_of_RFC_3720()
+    public void The_checksum_matches_RFC_3720()
     {
         Assert.Equal(0xE3069283u, Crc32C.Of("123456789"u8));
         Assert.Equal(0x8A9136AAu, Crc32C.Of(new byte[32]));

@@ -15,7 +15,7 @@ public sealed class RaftLogDamageTests : IDisposable
     public void Dispose() => _temporary.Dispose();
 
     [Fact]
-    public void A_torn_tail_at_any_byte_leaves_what_was_saved_before()
+    public void A_torn_tail_at_any_byte_keeps_the_earlier_saves()
     {
         var (ends, states) = SaveSome(4);
         var whole = File.ReadAllBytes(LogPath);
@@ -112,7 +112,7 @@ public sealed class RaftLogDamageTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("# some other file\n")]
-    public void A_file_that_is_no_log_is_refused(string content)
+    public void A_file_that_is_not_a_log_is_refused(string content)
     {
         File.WriteAllText(LogPath, content);
         Assert.Throws<StorageCorruptException>(() => RaftLogFile.Open(_temporary.Path));

@@ -26,7 +26,7 @@ public sealed class RaftLogFileTests : IDisposable
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void What_was_saved_is_there_after_a_reopen(int seed)
+    public void Saved_state_survives_a_reopen(int seed)
     {
         var saves = new RandomSaves(seed);
         for (var round = 0; round < 25; round++)
@@ -46,7 +46,7 @@ public sealed class RaftLogFileTests : IDisposable
     }
 
     [Fact]
-    public void A_second_agent_is_refused_and_told_which_directory()
+    public void A_second_agent_is_refused_with_the_directory_name()
     {
         using (RaftLogFile.Open(_temporary.Path))
         {
@@ -58,7 +58,7 @@ public sealed class RaftLogFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lock_dies_with_its_process_however_that_ends()
+    public async Task The_lock_is_released_if_its_process_is_killed()
     {
         using var holder = Process.Start(new ProcessStartInfo("flock")
         {
@@ -87,7 +87,7 @@ public sealed class RaftLogFileTests : IDisposable
     }
 
     [Fact]
-    public void After_a_full_disk_nothing_more_is_saved_and_the_next_open_holds_what_was_acknowledged()
+    public void A_full_disk_stops_all_saves_and_acknowledged_state_survives()
     {
         var saves = new RandomSaves(5);
         var full = false;
@@ -123,7 +123,7 @@ public sealed class RaftLogFileTests : IDisposable
     }
 
     [Fact]
-    public void What_an_earlier_process_wrote_and_did_not_sync_is_synced_before_it_is_believed()
+    public void Unsynced_data_of_an_earlier_process_is_synced_on_open()
     {
         var saves = new RandomSaves(6);
         static void Unsynced(FileStream file, ReadOnlySpan<byte> bytes, long at) => RandomAccess.Write(file.SafeFileHandle, bytes, at);
@@ -148,7 +148,7 @@ public sealed class RaftLogFileTests : IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(7)]
-    public void What_a_failed_sync_left_in_memory_is_on_the_disk_once_it_is_believed(int saved)
+    public void Data_left_in_the_cache_by_a_failed_sync_is_rewritten_on_open(int saved)
     {
         var saves = new RandomSaves(7);
         var (disk, fails) = (new byte[1 << 20], false);

@@ -15,7 +15,7 @@ public sealed class ChangeTraceTests
     private const string Method = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
     private static readonly ClusterView View = SampleCluster.SeenByFollower; // node 2, the controller
 
-    private readonly EventHistory _book = new(100);
+    private readonly EventHistory _events = new(100);
     private readonly RecordedLog _log = new();
 
     private static EpochView Epoch => View.History[^1];
@@ -23,11 +23,11 @@ public sealed class ChangeTraceTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_whole_and_each_phase_are_spans_at_their_time_of_day(bool grpc)
+    public async Task The_change_and_each_phase_are_spans_with_wall_clock_times(bool grpc)
     {
         await using var receiver = new Receiver("127.0.61.41:9700", grpc);
-        await using var teller = Start(receiver.Host, grpc);
-        Tell(_book);
+        await using var publisher = Start(receiver.Host, grpc);
+        AddEvent(_events);
         var request = Assert.Single(await receiver.UntilAsync("it is sent", r => r.Count == 1));
         var trace = OtlpTrace.Of(request.Body);
         var spans = trace.Spans;
@@ -62,7 +62,7 @@ public sealed class ChangeTraceTests
     }
 
     [Fact]
-    public async Task Two_controllers_tell_one_trace_and_another_epoch_another()
+    public async Task The_trace_id_depends_on_the_epoch_and_not_on_the_controller()
     {
         await using var receiver = new Receiver("127.0.61.42:9700");
         foreach (var (epoch, view) in new[] { (Epoch, View), (Epoch, SampleCluster.SeenByLeader), (Epoch with { Number = 8 }, View) })
@@ -79,7 +79,7 @@ public sealed class ChangeTraceTests
     }
 
     [Fact]
-    public void What_nobody_saw_is_no_trace_and_nothing_else_of_the_process_is_traced()
+    public void An_unmeasured_change_has_no_trace_and_other_sources_are_not_traced()
     {
         using var exporter = new TraceExporter(Target("127.0.61.43:9", grpc: false), View);
         Assert.Null(exporter.PostOf(View.History[0], View, "phases"));
@@ -97,7 +97,7 @@ public sealed class ChangeTraceTests
     [Theory]
     [InlineData(false, 503, "it answers 503")]
     [InlineData(true, 14, "it answers Unavailable")]
-    public async Task A_collector_that_was_away_gets_it_when_it_is_back_from_the_controller_alone(bool grpc, int status, string why)
+    public async Task Only_the_controller_sends_a_trace_and_retries_until_the_collector_recovers(bool grpc, int status, string why)
     {
         await using var receiver = new Receiver("127.0.61.44:9700", grpc) { Answer = n => n < 2 ? status : grpc ? 0 : 200 };
         var follows = new EventHistory(100);
@@ -105,8 +105,8 @@ public sealed class ChangeTraceTests
         // Node 1 is not the controller.
         await using var other = EventPublisher.Start(
             follows, () => SampleCluster.SeenByLeader, [], Target(receiver.Host, grpc), _log, TimeSpan.FromMilliseconds(10))!;
-        Tell(follows);
-        Tell(_book);
+        AddEvent(follows);
+        AddEvent(_events);
 
         // The counter is updated before the log.
         await receiver.UntilAsync(
@@ -123,19 +123,19 @@ public sealed class ChangeTraceTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_collector_that_nobody_started_yet_gets_it_when_it_is_there(bool grpc)
+    public async Task A_collector_that_starts_late_gets_the_trace(bool grpc)
     {
         const string Host = "127.0.61.45:9700";
-        await using var teller = Start(Host, grpc);
-        Tell(_book);
+        await using var publisher = Start(Host, grpc);
+        AddEvent(_events);
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (Count(teller, "failed") < 2)
+        while (Count(publisher, "failed") < 2)
         {
             await Task.Delay(20, deadline.Token);
         }
 
         await using var receiver = new Receiver(Host, grpc);
-        await receiver.UntilAsync("the trace is accepted", _ => Count(teller, "sent") == 1);
+        await receiver.UntilAsync("the trace is accepted", _ => Count(publisher, "sent") == 1);
         Assert.Equal("change of leader", OtlpTrace.Of(receiver.Requests.Single().Body).Spans[0].Name);
         Assert.Contains("does not accept an event: it does not answer (ConnectionError); the agent tries for an hour", _log.All);
     }
@@ -146,18 +146,18 @@ public sealed class ChangeTraceTests
     [InlineData(true, 3, "InvalidArgument")]
     [InlineData(true, 12, "Unimplemented")]
     [InlineData(true, 16, "Unauthenticated")]
-    public async Task What_a_collector_refuses_is_given_up_after_a_few_tries_and_the_next_is_sent(bool grpc, int status, string why)
+    public async Task A_refused_trace_is_dropped_after_a_few_attempts_and_the_next_is_sent(bool grpc, int status, string why)
     {
         await using var receiver = new Receiver("127.0.61.46:9700", grpc)
         {
-            Answer = n => n < DeliveryQueue.MostRefusals ? status : grpc ? 0 : 200,
+            Answer = n => n < DeliveryQueue.MaxRefusals ? status : grpc ? 0 : 200,
         };
-        await using var teller = Start(receiver.Host, grpc);
-        Tell(_book);
-        Tell(_book);
-        await receiver.UntilAsync("the next trace is accepted", _ => Count(teller, "sent") == 1);
-        Assert.Equal(DeliveryQueue.MostRefusals + 1, receiver.Requests.Count);
-        Assert.Equal((5, 1, 1), (Count(teller, "failed"), Count(teller, "given_up"), Count(teller, "refused")));
+        await using var publisher = Start(receiver.Host, grpc);
+        AddEvent(_events);
+        AddEvent(_events);
+        await receiver.UntilAsync("the next trace is accepted", _ => Count(publisher, "sent") == 1);
+        Assert.Equal(DeliveryQueue.MaxRefusals + 1, receiver.Requests.Count);
+        Assert.Equal((5, 1, 1), (Count(publisher, "failed"), Count(publisher, "given_up"), Count(publisher, "refused")));
         Assert.Contains($"refused phases (the trace of epoch 7) 5 times (it answers {why}): the event is dropped", _log.All);
     }
 
@@ -168,28 +168,28 @@ public sealed class ChangeTraceTests
     [InlineData(true, 2)]
     [InlineData(true, 8)]
     [InlineData(true, 13)]
-    public async Task What_may_pass_is_tried_on_however_often_it_is_said(bool grpc, int status)
+    public async Task Transient_errors_are_retried_beyond_the_refusal_limit(bool grpc, int status)
     {
-        const int Times = DeliveryQueue.MostRefusals + 2;
+        const int Times = DeliveryQueue.MaxRefusals + 2;
         await using var receiver = new Receiver("127.0.61.47:9700", grpc) { Answer = n => n < Times ? status : grpc ? 0 : 200 };
-        await using var teller = Start(receiver.Host, grpc);
-        Tell(_book);
-        await receiver.UntilAsync("the trace is accepted", _ => Count(teller, "sent") == 1);
-        Assert.Equal((Times, 0, 0), (Count(teller, "failed"), Count(teller, "given_up"), Count(teller, "refused")));
+        await using var publisher = Start(receiver.Host, grpc);
+        AddEvent(_events);
+        await receiver.UntilAsync("the trace is accepted", _ => Count(publisher, "sent") == 1);
+        Assert.Equal((Times, 0, 0), (Count(publisher, "failed"), Count(publisher, "given_up"), Count(publisher, "refused")));
     }
 
     /// <summary>The collector expects gRPC and gets HTTP, or the reverse.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_collector_that_speaks_another_protocol_takes_nothing_and_that_is_told(bool grpc)
+    public async Task A_protocol_mismatch_delivers_nothing_and_is_logged(bool grpc)
     {
         await using var receiver = new Receiver("127.0.61.48:9700", grpc: !grpc);
-        await using var teller = Start(receiver.Host, grpc);
-        Tell(_book);
+        await using var publisher = Start(receiver.Host, grpc);
+        AddEvent(_events);
         // The first failure is logged after it is counted, and before the second one.
-        await receiver.UntilAsync("it failed twice", _ => Count(teller, "failed") > 1);
-        Assert.Equal(0, Count(teller, "sent"));
+        await receiver.UntilAsync("it failed twice", _ => Count(publisher, "failed") > 1);
+        Assert.Equal(0, Count(publisher, "sent"));
         Assert.Contains("The collector at http://127.0.61.48:9700 does not accept an event: it ", _log.All);
     }
 
@@ -200,9 +200,9 @@ public sealed class ChangeTraceTests
     {
         await using var receiver = new Receiver("127.0.61.49:9700", grpc) { Answer = n => n < 1 ? grpc ? 14 : 503 : grpc ? 0 : 200 };
         var headers = ImmutableSortedDictionary<string, string>.Empty.Add("X-Key", "hidden=a, b%20c").Add("User-Agent", "own");
-        await using var teller = Start(receiver.Host, grpc, headers);
-        Tell(_book);
-        await receiver.UntilAsync("the trace is accepted", _ => Count(teller, "sent") == 1);
+        await using var publisher = Start(receiver.Host, grpc, headers);
+        AddEvent(_events);
+        await receiver.UntilAsync("the trace is accepted", _ => Count(publisher, "sent") == 1);
         Assert.All(receiver.Requests, r => Assert.Equal(("hidden=a, b%20c", "own"), (r.Headers["x-key"], r.Headers["user-agent"])));
         Assert.DoesNotContain("hidden", _log.All);
     }
@@ -211,27 +211,27 @@ public sealed class ChangeTraceTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_collector_that_never_answers_holds_nobody_up_who_stops(bool grpc)
+    public async Task An_unresponsive_collector_does_not_delay_shutdown(bool grpc)
     {
         var never = new TaskCompletionSource();
         await using var receiver = new Receiver("127.0.61.50:9700", grpc) { Held = never.Task };
-        var teller = Start(receiver.Host, grpc);
-        Tell(_book);
+        var publisher = Start(receiver.Host, grpc);
+        AddEvent(_events);
         await receiver.UntilAsync("the request arrives", r => r.Count == 1);
         var since = Stopwatch.GetTimestamp();
-        await teller.DisposeAsync();
-        Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.Zero, Try.Timeout / 2);
-        Assert.Equal(0, Count(teller, "failed"));
+        await publisher.DisposeAsync();
+        Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.Zero, SendResult.Timeout / 2);
+        Assert.Equal(0, Count(publisher, "failed"));
     }
 
-    private static void Tell(EventHistory book) =>
-        book.Add(DateTimeOffset.UtcNow, [new("phases", "x", EventScope.Cluster, SampleCluster.Id1, 7) { Index = 130 }]);
+    private static void AddEvent(EventHistory events) =>
+        events.Add(DateTimeOffset.UtcNow, [new("phases", "x", EventScope.Cluster, SampleCluster.Id1, 7) { Index = 130 }]);
 
-    private static int Count(EventPublisher teller, string what) => (int)teller.Counters.Single(c => c.Key == $"traces_{what}").Value;
+    private static int Count(EventPublisher publisher, string what) => (int)publisher.Counters.Single(c => c.Key == $"traces_{what}").Value;
 
     private static TraceTarget Target(string host, bool grpc, ImmutableSortedDictionary<string, string>? headers = null) => new(
         new Uri($"http://{host}" + (grpc ? "" : "/v1/traces")), grpc, headers ?? ImmutableSortedDictionary<string, string>.Empty, "1.2.3");
 
     private EventPublisher Start(string host, bool grpc, ImmutableSortedDictionary<string, string>? headers = null) =>
-        EventPublisher.Start(_book, () => View, [], Target(host, grpc, headers), _log, TimeSpan.FromMilliseconds(10))!;
+        EventPublisher.Start(_events, () => View, [], Target(host, grpc, headers), _log, TimeSpan.FromMilliseconds(10))!;
 }

@@ -44,7 +44,7 @@ public sealed class JournalTests : IDisposable
     }
 
     [Fact]
-    public void What_there_is_none_of_is_no_field_and_every_level_has_its_priority()
+    public void Empty_fields_are_omitted_and_every_level_has_a_priority()
     {
         using var journal = new Journal(Address);
         NodeLog.Happened(journal.CreateLogger("x"), "x", "duty", "", 0);
@@ -56,7 +56,7 @@ public sealed class JournalTests : IDisposable
     }
 
     [Fact]
-    public void Lines_of_a_value_stay_one_value_and_an_exception_is_told_whole()
+    public void A_multi_line_value_stays_one_field_and_an_exception_is_logged_in_full()
     {
         using var journal = new Journal(Address);
         NodeLog.CoreFailed(journal.CreateLogger("x"), new InvalidOperationException("first\nsecond=2"));
@@ -69,7 +69,7 @@ public sealed class JournalTests : IDisposable
     }
 
     [Fact]
-    public void A_long_value_is_cut_and_a_journald_that_takes_nothing_is_not_waited_for()
+    public void A_long_value_is_truncated_and_a_stalled_journald_does_not_block()
     {
         using var journal = new Journal(Address);
         var logger = journal.CreateLogger("x");
@@ -104,7 +104,7 @@ public sealed class JournalTests : IDisposable
     [InlineData("1234", "socket:[1234]", null, false)]
     [InlineData("8:", "socket:[]", null, false)]
     [InlineData(null, "socket:[1234]", null, false)]
-    public void The_journal_is_used_only_where_what_is_printed_would_go_there(string? stream, string? output, string? error, bool ours) =>
+    public void The_journal_is_used_only_if_stdout_or_stderr_goes_there(string? stream, string? output, string? error, bool ours) =>
         Assert.Equal(ours, Journal.IsOurs(stream, d => d == 1 ? output : error));
 
     private Dictionary<string, string> Next()

@@ -12,7 +12,7 @@ public sealed class TelemetrySettingsTests
     [InlineData("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://c:4318/own", "http://c:4318/own")]
     [InlineData("OTHER", "http://c:4318", null)]
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT", "c:4318", null)]
-    public void The_variables_of_opentelemetry_are_heard(string name, string value, string? url)
+    public void OpenTelemetry_variables_are_applied(string name, string value, string? url)
     {
         var (read, problems) = Read($"{name}={value}", "OTEL_EXPORTER_OTLP_HEADERS=a=b%20c, d=e");
 
@@ -30,7 +30,7 @@ public sealed class TelemetrySettingsTests
         "OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf")]
     [InlineData("http://c/v1/traces", false, "OTEL_EXPORTER_OTLP_ENDPOINT=http://c", "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=",
         "OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf")]
-    public void The_protocol_is_that_for_traces_else_that_for_all_and_grpc_has_no_path(string url, bool grpc, params string[] variables)
+    public void The_traces_protocol_overrides_the_general_one_and_grpc_has_no_path(string url, bool grpc, params string[] variables)
     {
         var (read, problems) = Read(variables);
         Assert.Empty(problems);
@@ -44,14 +44,14 @@ public sealed class TelemetrySettingsTests
         "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=GRPC", "OTEL_EXPORTER_OTLP_PROTOCOL=grpc")]
     [InlineData("OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY: 'disk' is not allowed (environment); allowed: nothing: the agent itself tries again",
         "OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY=disk")]
-    public void A_variable_that_cannot_be_heeded_is_one_clear_error_where_a_collector_is_named(string error, params string[] variables)
+    public void An_unsupported_value_is_an_error_only_if_a_collector_is_set(string error, params string[] variables)
     {
         Assert.Equal([error], Read([.. variables, "OTEL_EXPORTER_OTLP_ENDPOINT=http://c"]).Problems.Select(p => p.ToString()));
         Assert.Empty(Read(variables).Problems);
     }
 
     [Fact]
-    public void Headers_for_traces_count_before_those_for_all_unless_they_are_empty()
+    public void Non_empty_trace_headers_override_the_general_ones()
     {
         const string Collector = "OTEL_EXPORTER_OTLP_ENDPOINT=http://c", All = "OTEL_EXPORTER_OTLP_HEADERS=a=b";
         Assert.Equal("b", Read(Collector, All, "OTEL_EXPORTER_OTLP_TRACES_HEADERS=").Settings!.Headers["a"]);
@@ -66,7 +66,7 @@ public sealed class TelemetrySettingsTests
     [InlineData("TRUE", true)]
     [InlineData("false", false)]
     [InlineData("1", false)]
-    public void Who_disables_opentelemetry_gets_no_traces(string disabled, bool none) =>
+    public void Disabling_the_SDK_disables_traces(string disabled, bool none) =>
         Assert.Equal(none, Read("OTEL_EXPORTER_OTLP_ENDPOINT=http://c", $"OTEL_SDK_DISABLED={disabled}").Settings is null);
 
     private static (TelemetrySettings? Settings, List<ConfigurationProblem> Problems) Read(params string[] variables)

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Unit.Telemetry;
 public sealed class WebhookSecretTests
 {
     [Fact]
-    public void A_text_counts_the_same_however_it_was_saved()
+    public void A_text_secret_is_independent_of_encoding_and_line_ending()
     {
         const string Text = "a sécret of 20 letters";
         byte[][] files =
@@ -23,6 +23,6 @@ public sealed class WebhookSecretTests
     [Theory]
     [InlineData("c328a0ff00112233445566778899aabb0a")]
     [InlineData("0102030405060708090a0b0c0d0e0f20")]
-    public void What_is_no_text_counts_byte_for_byte(string hex) =>
+    public void A_binary_secret_is_used_unchanged(string hex) =>
         Assert.Equal(Convert.FromHexString(hex), WebhookSecret.In(Convert.FromHexString(hex)));
 }

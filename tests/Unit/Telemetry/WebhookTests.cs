@@ -14,15 +14,15 @@ namespace MySqlHa.Tests.Unit.Telemetry;
 public sealed class WebhookTests
 {
     private const string Secret = "a-secret-of-the-test";
-    private readonly EventHistory _book = new(100);
+    private readonly EventHistory _history = new(100);
     private readonly RecordedLog _log = new();
     private ClusterView _view = SampleCluster.SeenByFollower; // node 2, the controller
 
     [Fact]
-    public async Task An_event_is_posted_signed_and_says_all_that_the_event_says()
+    public async Task An_event_is_posted_with_all_fields_and_a_signature()
     {
         await using var receiver = new Receiver("127.0.61.31:9700");
-        await using var teller = Start(receiver);
+        await using var publisher = Start(receiver);
         Add(new ClusterEvent("epoch-opened", "epoch 7: db1 leads", EventScope.Cluster, SampleCluster.Id1, 7) { Index = 120 });
 
         var request = (await receiver.UntilAsync("one post", r => r.Count == 1))[0];
@@ -42,17 +42,17 @@ public sealed class WebhookTests
     }
 
     [Fact]
-    public async Task What_is_not_taken_is_posted_again_with_the_same_id_before_the_next_one_and_no_secret_is_logged()
+    public async Task A_failed_post_is_retried_in_order_with_the_same_id_and_no_secret_is_logged()
     {
         await using var receiver = new Receiver("127.0.61.32:9700") { Answer = n => n < 3 ? 503 : 204 };
-        await using var teller = Start(receiver, "/hook?token=" + "hidden");
+        await using var publisher = Start(receiver, "/hook?token=" + "hidden");
         Add(Node("a"), Node("b"));
 
         var all = await receiver.UntilAsync("both are accepted", r => r.Count == 5);
         Assert.Equal(["a", "a", "a", "a", "b"], all.Select(r => r.Headers["MySqlHa-Event"]));
         _ = Assert.Single(all.Take(4).Select(r => r.Headers["MySqlHa-Id"]).Distinct());
-        await receiver.UntilAsync("it is counted", _ => teller.Counters.Single(c => c.Key == "webhooks_sent").Value == 2);
-        Assert.Equal(3, teller.Counters.Single(c => c.Key == "webhooks_failed").Value);
+        await receiver.UntilAsync("it is counted", _ => publisher.Counters.Single(c => c.Key == "webhooks_sent").Value == 2);
+        Assert.Equal(3, publisher.Counters.Single(c => c.Key == "webhooks_failed").Value);
         var words = _log.All;
         Assert.Contains("The webhook at http://127.0.61.32:9700 does not accept an event: it answers 503", words, StringComparison.Ordinal);
         Assert.Contains("accepts events again", words, StringComparison.Ordinal);
@@ -65,16 +65,16 @@ public sealed class WebhookTests
     [InlineData(404)]
     [InlineData(413)]
     [InlineData(422)]
-    public async Task What_a_receiver_refuses_is_given_up_after_a_few_tries_loudly_and_the_next_is_sent(int status)
+    public async Task A_refused_event_is_logged_and_dropped_after_a_few_attempts_and_the_next_is_sent(int status)
     {
-        await using var receiver = new Receiver("127.0.61.35:9700") { Answer = n => n < DeliveryQueue.MostRefusals ? status : 204 };
-        await using var teller = Start(receiver);
+        await using var receiver = new Receiver("127.0.61.35:9700") { Answer = n => n < DeliveryQueue.MaxRefusals ? status : 204 };
+        await using var publisher = Start(receiver);
         Add(Node("refused"), Node("next"));
 
         var all = await receiver.UntilAsync("the next is posted", r => r.Any(p => p.Headers["MySqlHa-Event"] == "next"));
-        Assert.Equal(DeliveryQueue.MostRefusals, all.Count(r => r.Headers["MySqlHa-Event"] == "refused"));
-        await receiver.UntilAsync("it is counted", _ => Count(teller, "sent") == 1);
-        Assert.Equal((5L, 1L, 1L), (Count(teller, "failed"), Count(teller, "given_up"), Count(teller, "refused")));
+        Assert.Equal(DeliveryQueue.MaxRefusals, all.Count(r => r.Headers["MySqlHa-Event"] == "refused"));
+        await receiver.UntilAsync("it is counted", _ => Count(publisher, "sent") == 1);
+        Assert.Equal((5L, 1L, 1L), (Count(publisher, "failed"), Count(publisher, "given_up"), Count(publisher, "refused")));
         var words = _log.All;
         Assert.Contains($"does not accept an event: it answers {status}; the agent tries 5 times in all", words, StringComparison.Ordinal);
         Assert.Contains("The webhook at http://127.0.61.35:9700 refused refused (", words, StringComparison.Ordinal);
@@ -89,16 +89,16 @@ public sealed class WebhookTests
     [InlineData(500)]
     [InlineData(503)]
     [InlineData(302)]
-    public async Task What_may_pass_is_tried_on_however_often_it_is_said(int status)
+    public async Task Transient_errors_are_retried_beyond_the_refusal_limit(int status)
     {
-        const int Times = DeliveryQueue.MostRefusals + 2;
+        const int Times = DeliveryQueue.MaxRefusals + 2;
         await using var receiver = new Receiver("127.0.61.36:9700") { Answer = n => n < Times ? status : 204 };
-        await using var teller = Start(receiver);
+        await using var publisher = Start(receiver);
         Add(Node("a"), Node("b"));
         var all = await receiver.UntilAsync("both are accepted", r => r.Count == Times + 2);
         Assert.Equal([.. Enumerable.Repeat("a", Times + 1), "b"], all.Select(r => r.Headers["MySqlHa-Event"]));
-        await receiver.UntilAsync("it is counted", _ => Count(teller, "sent") == 2);
-        Assert.Equal((0L, 0L), (Count(teller, "given_up"), Count(teller, "refused")));
+        await receiver.UntilAsync("it is counted", _ => Count(publisher, "sent") == 2);
+        Assert.Equal((0L, 0L), (Count(publisher, "given_up"), Count(publisher, "refused")));
     }
 
     /// <summary>The receiver is unavailable between its refusals. Those attempts do not count as refusals.</summary>
@@ -106,17 +106,17 @@ public sealed class WebhookTests
     public async Task Only_refusals_are_counted_as_such()
     {
         await using var receiver = new Receiver("127.0.61.37:9700") { Answer = n => n == 8 ? 204 : n % 2 == 0 ? 404 : 503 };
-        await using var teller = Start(receiver);
+        await using var publisher = Start(receiver);
         Add(Node("a"));
-        await receiver.UntilAsync("the event is accepted", _ => Count(teller, "sent") == 1);
-        Assert.Equal((8L, 0L), (Count(teller, "failed"), Count(teller, "refused")));
+        await receiver.UntilAsync("the event is accepted", _ => Count(publisher, "sent") == 1);
+        Assert.Equal((8L, 0L), (Count(publisher, "failed"), Count(publisher, "refused")));
     }
 
     [Fact]
-    public async Task Only_what_was_asked_for_is_posted()
+    public async Task Only_subscribed_events_are_posted()
     {
         await using var receiver = new Receiver("127.0.61.33:9700");
-        await using var teller = Start(receiver, "/", "b");
+        await using var publisher = Start(receiver, "/", "b");
         Add(Node("a"), Node("b"), Node("c"), Node("b"));
         var all = await receiver.UntilAsync("two posts", r => r.Count >= 2);
         Assert.Equal(["b", "b"], all.Select(r => r.Headers["MySqlHa-Event"]));
@@ -124,42 +124,42 @@ public sealed class WebhookTests
     }
 
     [Fact]
-    public async Task A_receiver_that_is_not_there_costs_a_bounded_queue_and_nobody_waits()
+    public async Task An_unreachable_receiver_has_a_bounded_queue_and_blocks_nothing()
     {
         var target = new WebhookTarget(new Uri("http://127.0.61.34:9/"), [], []);
-        await using var teller = EventPublisher.Start(
-            _book, () => _view, [target], traces: null, _log, TimeSpan.FromMilliseconds(10))!;
-        for (var i = 0; i < DeliveryQueue.MostWaiting + 500; i++)
+        await using var publisher = EventPublisher.Start(
+            _history, () => _view, [target], traces: null, _log, TimeSpan.FromMilliseconds(10))!;
+        for (var i = 0; i < DeliveryQueue.MaxWaiting + 500; i++)
         {
             Add(Node("a"));
         }
 
-        await WaitAsync(() => teller.Counters.Single(c => c.Key == "webhooks_failed").Value > 2);
+        await WaitAsync(() => publisher.Counters.Single(c => c.Key == "webhooks_failed").Value > 2);
         // The history keeps 1,000 events, so the publisher may have missed some. It counts those that it saw and dropped.
-        var given = teller.Counters.Single(c => c.Key == "webhooks_given_up").Value;
+        var given = publisher.Counters.Single(c => c.Key == "webhooks_given_up").Value;
         Assert.InRange(given, 0, 500);
-        const string Told = "http://127.0.61.34:9 does not accept an event: it does not answer";
-        Assert.Contains(_log.Lines, l => l.Text.Contains(Told, StringComparison.Ordinal));
+        const string Expected = "http://127.0.61.34:9 does not accept an event: it does not answer";
+        Assert.Contains(_log.Lines, l => l.Text.Contains(Expected, StringComparison.Ordinal));
     }
 
     [Fact]
-    public void What_the_cluster_agreed_on_is_told_by_whoever_controls_and_by_its_successor_where_that_may_have_kept_silent()
+    public void The_controller_sends_cluster_events_and_a_new_controller_repeats_recent_ones()
     {
         var controls = false;
-        var desk = new EventDeduplicator(() => controls);
+        var filter = new EventDeduplicator(() => controls);
         var at = DateTimeOffset.UnixEpoch;
         ClusterEvent One(string code, EventScope scope, int second, long id) =>
             new(code, "", scope) { At = at.AddSeconds(second), Id = id };
 
-        Assert.Equal(["own"], Codes(desk.Tell([One("old", EventScope.Cluster, 0, 1), One("own", EventScope.Node, 0, 2)])));
-        Assert.Empty(desk.Tell([One("closed", EventScope.Cluster, 11, 3)]));
+        Assert.Equal(["own"], Codes(filter.SelectToSend([One("old", EventScope.Cluster, 0, 1), One("own", EventScope.Node, 0, 2)])));
+        Assert.Empty(filter.SelectToSend([One("closed", EventScope.Cluster, 11, 3)]));
         controls = true;
-        Assert.Equal(["closed", "controller"], Codes(desk.Tell([One("controller", EventScope.Node, 12, 4)])));
-        Assert.Equal(["opened"], Codes(desk.Tell([One("opened", EventScope.Cluster, 12, 5)])));
+        Assert.Equal(["closed", "controller"], Codes(filter.SelectToSend([One("controller", EventScope.Node, 12, 4)])));
+        Assert.Equal(["opened"], Codes(filter.SelectToSend([One("opened", EventScope.Cluster, 12, 5)])));
         controls = false;
-        Assert.Empty(desk.Tell([One("phases", EventScope.Cluster, 13, 6)]));
+        Assert.Empty(filter.SelectToSend([One("phases", EventScope.Cluster, 13, 6)]));
         controls = true;
-        Assert.Equal(["own"], Codes(desk.Tell([One("own", EventScope.Node, 30, 7)])));
+        Assert.Equal(["own"], Codes(filter.SelectToSend([One("own", EventScope.Node, 30, 7)])));
     }
 
     /// <summary>Verifies the signature as a receiver would.</summary>
@@ -176,7 +176,7 @@ public sealed class WebhookTests
 
     private static IEnumerable<string> Codes(IEnumerable<ClusterEvent> events) => events.Select(e => e.Code);
 
-    private static long Count(EventPublisher teller, string what) => teller.Counters.Single(c => c.Key == $"webhooks_{what}").Value;
+    private static long Count(EventPublisher publisher, string what) => publisher.Counters.Single(c => c.Key == $"webhooks_{what}").Value;
 
     private static async Task WaitAsync(Func<bool> condition)
     {
@@ -190,8 +190,8 @@ public sealed class WebhookTests
     private EventPublisher Start(Receiver receiver, string path = "/hook", params string[] events)
     {
         var target = new WebhookTarget(new Uri($"http://{receiver.Host}{path}"), [.. events], [.. Encoding.UTF8.GetBytes(Secret)]);
-        return EventPublisher.Start(_book, () => _view, [target], traces: null, _log, TimeSpan.FromMilliseconds(10))!;
+        return EventPublisher.Start(_history, () => _view, [target], traces: null, _log, TimeSpan.FromMilliseconds(10))!;
     }
 
-    private void Add(params ClusterEvent[] events) => _book.Add(DateTimeOffset.UtcNow, events);
+    private void Add(params ClusterEvent[] events) => _history.Add(DateTimeOffset.UtcNow, events);
 }

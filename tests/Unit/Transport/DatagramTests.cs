@@ -25,7 +25,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void Any_changed_bit_of_a_datagram_makes_it_refused_and_the_whole_one_still_opens()
+    public void A_datagram_with_any_changed_bit_is_refused_and_the_original_still_opens()
     {
         using var sealer = new DatagramSealer(Key, RingPeer.NewId());
         using var opener = new DatagramOpener(RingKeys.Of(Key), RingPeer.NewId());
@@ -73,7 +73,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void No_key_and_nonce_of_two_processes_of_one_node_are_ever_the_same()
+    public void Two_processes_of_one_node_never_reuse_a_key_and_nonce()
     {
         var self = RingPeer.NewId();
         using var before = new DatagramSealer(Key, self);
@@ -99,7 +99,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void A_sender_out_of_more_than_are_remembered_still_gets_through()
+    public void A_sender_is_still_accepted_after_the_sender_cache_overflows()
     {
         using var opener = new DatagramOpener(RingKeys.Of(Key), RingPeer.NewId());
         using var first = new DatagramSealer(Key, RingPeer.NewId());
@@ -114,7 +114,7 @@ public sealed class DatagramTests
     }
 
     [Fact]
-    public void The_window_takes_each_counter_once_in_any_order_and_nothing_older_than_itself()
+    public void The_replay_window_accepts_each_counter_once_in_any_order_unless_it_is_too_old()
     {
         var random = new Random(1);
         var window = new ReplayWindow();

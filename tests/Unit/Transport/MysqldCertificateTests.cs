@@ -12,9 +12,9 @@ public sealed class MysqldCertificateTests
     private static readonly string[] Hosts = ["10.0.0.11", "fd00::11", "DB1.example.", "db1.example", "no name"];
 
     [Fact]
-    public void A_client_verifies_it_by_the_authority_and_by_every_name()
+    public void A_client_verifies_the_certificate_by_its_authority_and_every_name()
     {
-        using var shown = Shown(MysqldCertificate.Mint(Key, Hosts, Now));
+        using var shown = Load(MysqldCertificate.Mint(Key, Hosts, Now));
         Assert.True(Verifies(shown, Key, DateTime.Now));
         Assert.False(Verifies(shown, Next, DateTime.Now));
         Assert.All((string[])["10.0.0.11", "fd00::11", "db1.example"], host => Assert.True(shown.MatchesHostname(host), host));
@@ -22,9 +22,9 @@ public sealed class MysqldCertificateTests
     }
 
     [Fact]
-    public void Clocks_may_differ_by_weeks_and_no_system_finds_it_valid_for_too_long()
+    public void The_validity_allows_weeks_of_clock_skew_and_stays_below_825_days()
     {
-        using var shown = Shown(MysqldCertificate.Mint(Key, Hosts, Now));
+        using var shown = Load(MysqldCertificate.Mint(Key, Hosts, Now));
         Assert.True(Verifies(shown, Key, DateTime.Now.AddDays(-60)));
         Assert.True(Verifies(shown, Key, DateTime.Now.AddDays(600)));
         Assert.True((shown.NotAfter - shown.NotBefore).TotalDays < 825);
@@ -32,11 +32,11 @@ public sealed class MysqldCertificateTests
 
     /// <summary>Certificates of the ring's authority are valid only for their own purpose.</summary>
     [Fact]
-    public void It_opens_nothing_on_the_ring_and_no_members_certificate_passes_for_a_server()
+    public void Server_and_member_certificates_are_not_interchangeable()
     {
-        using var shown = Shown(MysqldCertificate.Mint(Key, Hosts, Now));
+        using var shown = Load(MysqldCertificate.Mint(Key, Hosts, Now));
         using var identity = new RingIdentity(RingKeys.Of(Key), RingPeer.NewId());
-        Assert.Equal(RingRefusal.NotANode, identity.Judge(shown).Refusal);
+        Assert.Equal(RingRefusal.NotANode, identity.Verify(shown).Refusal);
 
         using var member = new RingIdentity(RingKeys.Of(Key), RingPeer.NewId());
         Assert.Empty(HostCertificate.NamesOf(member.Certificate.TargetCertificate));
@@ -47,7 +47,7 @@ public sealed class MysqldCertificateTests
     }
 
     [Fact]
-    public void It_is_read_again_as_it_was_written_and_nothing_else_is()
+    public void The_certificate_survives_a_round_trip_and_invalid_PEM_is_refused()
     {
         var made = MysqldCertificate.Mint(Key, Hosts, Now);
         Assert.Equal(made.Pem, MysqldCertificate.Parse(made.Pem)?.Pem);
@@ -63,11 +63,11 @@ public sealed class MysqldCertificateTests
     [InlineData(400, false)] // long before it ends
     [InlineData(-30, true)]
     [InlineData(-80, false)] // the clock was set back: clients with a right one would soon refuse it
-    public void It_is_renewed_in_time(int days, bool serves) =>
+    public void The_certificate_is_renewed_in_time(int days, bool serves) =>
         Assert.Equal(serves, MysqldCertificate.Mint(Key, Hosts, Now).Serves(Key, Hosts, Now.AddDays(days)));
 
     [Fact]
-    public void It_is_renewed_for_another_name_and_not_for_one_that_is_gone()
+    public void The_certificate_is_renewed_for_an_added_name_but_not_for_a_removed_one()
     {
         var made = MysqldCertificate.Mint(Key, Hosts, Now);
         Assert.False(made.Serves(Key, [.. Hosts, "10.0.0.12"], Now));
@@ -77,7 +77,7 @@ public sealed class MysqldCertificateTests
 
     /// <summary>Clients can install the new authority at any time between the first and the last step of a rotation.</summary>
     [Fact]
-    public void It_stays_with_its_authority_for_as_long_as_the_ring_accepts_that()
+    public void The_issuer_stays_the_same_while_the_ring_accepts_its_key()
     {
         var made = MysqldCertificate.Mint(Key, Hosts, Now);
         Assert.Equal(Key, MysqldCertificate.IssuerFor(RingKeys.Of(Key, Next), made));
@@ -86,7 +86,7 @@ public sealed class MysqldCertificateTests
         Assert.Equal(Next, MysqldCertificate.IssuerFor(RingKeys.Of(Next, Key), present: null));
     }
 
-    private static X509Certificate2 Shown(MysqldCertificate certificate) => X509Certificate2.CreateFromPem(certificate.Pem);
+    private static X509Certificate2 Load(MysqldCertificate certificate) => X509Certificate2.CreateFromPem(certificate.Pem);
 
     /// <summary>Checks the dates, key usage and authority, as drivers do.</summary>
     private static bool Verifies(X509Certificate2 shown, RingKey key, DateTime at)

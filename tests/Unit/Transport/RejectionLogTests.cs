@@ -11,25 +11,25 @@ public sealed class RejectionLogTests
     private readonly RecordedLog _log = new();
     private readonly RingCounters _counters = new();
     private readonly HandClock _clock = new();
-    private readonly RejectionLog _book;
+    private readonly RejectionLog _rejections;
 
-    public RejectionLogTests() => _book = new RejectionLog(_counters, _log, _clock);
+    public RejectionLogTests() => _rejections = new RejectionLog(_counters, _log, _clock);
 
     [Fact]
     public void One_address_and_reason_is_logged_once_in_ten_minutes_and_counted_each_time()
     {
         for (var minute = 0; minute < 10; minute++)
         {
-            _book.Refuse(RingRefusal.NotTls, Remote, "garbage");
+            _rejections.Refuse(RingRefusal.NotTls, Remote, "garbage");
             _clock.Advance(TimeSpan.FromSeconds(59));
         }
 
         Assert.Equal(1, _log.Refusals);
         Assert.Equal(10, _counters.Refused(RingRefusal.NotTls));
-        _book.Refuse(RingRefusal.PlainHttp, Remote, "http");
+        _rejections.Refuse(RingRefusal.PlainHttp, Remote, "http");
         Assert.Equal(2, _log.Refusals);
         _clock.Advance(TimeSpan.FromSeconds(10));
-        _book.Refuse(RingRefusal.NotTls, Remote, "garbage");
+        _rejections.Refuse(RingRefusal.NotTls, Remote, "garbage");
         Assert.Equal(3, _log.Refusals);
     }
 
@@ -51,7 +51,7 @@ public sealed class RejectionLogTests
     {
         for (var i = 0; i < count; i++)
         {
-            _book.Refuse(RingRefusal.DatagramGarbage, new IPAddress(0x0A000000 + i), "garbage");
+            _rejections.Refuse(RingRefusal.DatagramGarbage, new IPAddress(0x0A000000 + i), "garbage");
         }
     }
 }

@@ -34,7 +34,7 @@ public sealed class RingExchangeTests
     }
 
     [Fact]
-    public async Task Messages_are_received_without_the_thread_pool_also_on_a_connection_that_replaces_another()
+    public async Task Messages_are_received_without_the_thread_pool_even_after_a_reconnect()
     {
         await using var one = new RingPeer(Key, "127.0.31.1");
         await using var two = new RingPeer(Key, "127.0.31.2");
@@ -66,7 +66,7 @@ public sealed class RingExchangeTests
     }
 
     [Fact]
-    public async Task A_connection_with_nothing_to_say_ends_and_is_made_anew_for_the_next_frame_without_a_word_in_the_log()
+    public async Task An_idle_connection_closes_and_reconnects_for_the_next_frame_without_logging()
     {
         await using var one = new RingPeer(Key, "127.0.31.1", quiet: TimeSpan.FromMilliseconds(300));
         await using var two = new RingPeer(Key, "127.0.31.2");
@@ -129,7 +129,7 @@ public sealed class RingExchangeTests
     }
 
     [Fact]
-    public async Task A_payload_that_is_too_long_is_an_error_of_the_caller()
+    public async Task An_oversized_payload_throws()
     {
         await using var one = new RingPeer(Key, "127.0.31.1");
         one.Transport.SendDatagram("127.0.31.2", 9, new byte[RingTransport.MaxDatagram]);
@@ -185,7 +185,7 @@ public sealed class RingExchangeTests
     }
 
     [Fact]
-    public async Task A_host_that_is_no_address_is_dropped_and_counted_and_logged_once()
+    public async Task Messages_to_an_invalid_host_are_dropped_counted_and_logged_once()
     {
         await using var one = new RingPeer(Key, "127.0.31.1");
         for (var i = 0; i < 3; i++)
@@ -200,7 +200,7 @@ public sealed class RingExchangeTests
     }
 
     [Fact]
-    public async Task A_port_that_is_taken_and_an_address_of_another_machine_are_named()
+    public async Task A_port_in_use_and_a_non_local_address_are_reported()
     {
         await using var one = new RingPeer(Key, "127.0.31.1");
         var taken = Assert.Throws<RingBindException>(() => new RingPeer(Key, "127.0.31.1", one.Port));

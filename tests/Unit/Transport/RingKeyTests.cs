@@ -14,7 +14,7 @@ public sealed class RingKeyTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
-    public void A_key_survives_its_file()
+    public void A_key_survives_saving_and_loading()
     {
         var key = RingKey.Create("production");
         key.Save(KeyPath);
@@ -50,7 +50,7 @@ public sealed class RingKeyTests : IDisposable
     }
 
     [Fact]
-    public void A_saved_key_is_for_its_owner_only_and_is_never_written_over_a_file()
+    public void A_saved_key_is_private_and_never_overwrites_a_file()
     {
         var key = RingKey.Create("production");
         key.Save(KeyPath);
@@ -77,7 +77,7 @@ public sealed class RingKeyTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_is_missing_or_no_key_is_named_by_its_path()
+    public void A_missing_or_invalid_key_file_is_reported_with_its_path()
     {
         Assert.Equal($"ring key {KeyPath} does not exist", Assert.Throws<RingKeyException>(() => RingKey.Load(KeyPath)).Message);
         File.WriteAllText(KeyPath, "");
@@ -93,7 +93,7 @@ public sealed class RingKeyTests : IDisposable
     [InlineData("MYSQLHA-RING-KEY-1\nproduction-20260101120000\n", "2 lines")]
     [InlineData("MYSQLHA-RING-KEY-1\nproduction\na\nb\nc\nd\n", "name and revision")]
     [InlineData("MYSQLHA-RING-KEY-1\nproduction-20260101120000\na\nb\nc\nd\n", "damaged")]
-    public void A_text_that_is_no_key_is_refused_with_what_is_wrong(string text, string says) =>
+    public void An_invalid_key_text_is_refused_with_the_reason(string text, string says) =>
         Assert.Contains(says, Assert.Throws<FormatException>(() => RingKey.Parse(text)).Message, StringComparison.Ordinal);
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class RingKeyTests : IDisposable
     }
 
     [Fact]
-    public void A_key_may_have_line_ends_of_another_system()
+    public void A_key_may_have_CRLF_line_endings()
     {
         var key = RingKey.Create("production");
         var text = key.ToFileText().Replace("\n", "\r\n", StringComparison.Ordinal);
@@ -128,6 +128,6 @@ public sealed class RingKeyTests : IDisposable
     [InlineData("a\n")]
     [InlineData("CN=x,O=y")]
     [InlineData("1234567890123456789012345678901234567890123456789")]
-    public void A_name_that_cannot_name_a_ring_is_refused(string name) =>
+    public void An_invalid_ring_name_is_refused(string name) =>
         Assert.Contains("letters, digits", Assert.Throws<ArgumentException>(() => RingKey.Create(name)).Message, StringComparison.Ordinal);
 }

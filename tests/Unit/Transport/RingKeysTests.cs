@@ -17,7 +17,7 @@ public sealed class RingKeysTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void One_to_three_keys_are_read_in_their_order_one_behind_the_other()
+    public void One_to_three_concatenated_keys_are_read_in_order()
     {
         Assert.Equal([A.Fingerprint], RingKeys.Parse(A.ToFileText()).Fingerprints.AsEnumerable());
         var keys = RingKeys.Parse(C.ToFileText() + A.ToFileText().Trim() + "\r\n\n\n" + B.ToFileText());
@@ -33,7 +33,7 @@ public sealed class RingKeysTests : IDisposable
     }
 
     [Fact]
-    public void What_is_no_file_of_keys_is_refused_in_a_sentence()
+    public void An_invalid_key_file_is_refused_with_a_clear_message()
     {
         static string Refused(string text) => Assert.Throws<FormatException>(() => RingKeys.Parse(text)).Message;
         string Text(params RingKey[] keys) => string.Concat(keys.Select(k => k.ToFileText()));
@@ -49,7 +49,7 @@ public sealed class RingKeysTests : IDisposable
     }
 
     [Fact]
-    public void The_steps_lead_from_the_old_key_alone_to_the_new_one_alone_and_can_be_repeated()
+    public void The_rotation_steps_replace_the_key_and_are_idempotent()
     {
         var keys = RingKeys.Of(A);
         foreach (var (step, after) in new[]
@@ -78,7 +78,7 @@ public sealed class RingKeysTests : IDisposable
     }
 
     [Fact]
-    public void Another_key_can_be_brought_in_before_a_rotation_is_finished()
+    public void Another_key_can_be_added_before_a_rotation_is_finished()
     {
         var keys = RingRotation.After(RingKeys.Of(B, A), C, RotationStep.Accept)!;
         Assert.Equal([B, A, C], keys.All.AsEnumerable());
@@ -88,7 +88,7 @@ public sealed class RingKeysTests : IDisposable
     }
 
     [Fact]
-    public void A_file_is_replaced_as_a_whole_for_its_owner_alone_and_behind_a_link()
+    public void Replacing_a_key_file_follows_symlinks_and_keeps_it_private()
     {
         var (path, link) = (_directory.File("ring.key"), _directory.File("link.key"));
         A.Save(path);

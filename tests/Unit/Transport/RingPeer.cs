@@ -13,7 +13,7 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
     private const string Greeting = "greeting ";
 
     private readonly RingTransport _transport;
-    private long _given;
+    private long _submitted;
 
     internal RingPeer(RingKey key, string host, int port = 0, NodeId? id = null, TimeSpan? quiet = null)
         : this(RingKeys.Of(key), host, port, id, quiet)
@@ -52,20 +52,20 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
     internal bool UsedPool { get; private set; }
 
     /// <summary>Called for each frame before it is recorded. Reading resumes after it returns.</summary>
-    internal Action Reading { get; set; } = () => { };
+    internal Action BeforeFrame { get; set; } = () => { };
 
     internal static NodeId NewId() => NodeId.From(RandomNumberGenerator.GetBytes(16));
 
     internal void Send(RingPeer to, string text)
     {
-        _ = Interlocked.Increment(ref _given);
+        _ = Interlocked.Increment(ref _submitted);
         _transport.Send(to.Id, to.Host, to.Port, Encoding.UTF8.GetBytes(text));
     }
 
     /// <summary>Waits until every submitted frame is counted as sent or dropped. A frame may arrive before it is counted.</summary>
-    internal Task CountedAsync() => Eventually.HoldsAsync(
+    internal Task WaitCountedAsync() => Eventually.HoldsAsync(
         "every submitted frame is counted",
-        () => Counters.FramesSent + Counters.FramesDropped == Interlocked.Read(ref _given));
+        () => Counters.FramesSent + Counters.FramesDropped == Interlocked.Read(ref _submitted));
 
     internal void SendDatagram(RingPeer to, string text) => _transport.SendDatagram(to.Host, to.Port, Encoding.UTF8.GetBytes(text));
 
@@ -105,7 +105,7 @@ internal sealed class RingPeer : IRingReceiver, IAsyncDisposable
         }
         else
         {
-            Reading();
+            BeforeFrame();
             Frames.Enqueue((from, text));
             Arrivals.Enqueue((from, Stopwatch.GetTimestamp()));
         }

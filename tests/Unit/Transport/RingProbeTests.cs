@@ -24,7 +24,7 @@ public sealed class RingProbeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_of_another_ring_is_named_as_such()
+    public async Task A_node_of_another_ring_is_reported()
     {
         await using var stranger = new RingPeer(RingKey.Create("other"), "127.0.31.23");
         Assert.Equal("other-key", (await _node.Transport.ProbeAsync(stranger.Host, stranger.Port, default))?.Code);
@@ -33,10 +33,10 @@ public sealed class RingProbeTests : IAsyncLifetime
     [Theory]
     [InlineData("127.0.31.24")]
     [InlineData("db9")]
-    public async Task Where_nobody_is_nobody_answers(string host) =>
+    public async Task An_unreachable_host_is_reported_as_no_answer(string host) =>
         Assert.Equal("no-answer", (await _node.Transport.ProbeAsync(host, 9638, default))?.Code);
 
     [Fact]
-    public async Task It_does_not_take_itself_for_another() =>
+    public async Task A_node_recognises_its_own_address() =>
         Assert.Equal("already-member", (await _node.Transport.ProbeAsync(_node.Host, _node.Port, default))?.Code);
 }

@@ -42,11 +42,11 @@ public sealed class RingRefusalTests : IAsyncLifetime
             _node.SendDatagram(stranger, "hello?");
         }
 
-        await RefusedOnceInLogAsync(_node, RingRefusal.DatagramOtherKey, 5);
-        await RefusedOnceInLogAsync(stranger, RingRefusal.DatagramOtherKey, 5);
+        await AssertLoggedOnceAsync(_node, RingRefusal.DatagramOtherKey, 5);
+        await AssertLoggedOnceAsync(stranger, RingRefusal.DatagramOtherKey, 5);
         Assert.Empty(_node.Datagrams);
         Assert.Empty(stranger.Datagrams);
-        await MembersStillTalkAsync();
+        await AssertRingWorksAsync();
     }
 
     [Fact]
@@ -56,12 +56,12 @@ public sealed class RingRefusalTests : IAsyncLifetime
         await SendUntilAsync(stranger, _node, () => _node.Counters.Refused(RingRefusal.OtherKey) >= 3);
         await SendUntilAsync(_node, stranger, () => stranger.Counters.Refused(RingRefusal.OtherKey) >= 6);
 
-        await RefusedOnceInLogAsync(_node, RingRefusal.OtherKey, 3);
-        await RefusedOnceInLogAsync(stranger, RingRefusal.OtherKey, 6);
+        await AssertLoggedOnceAsync(_node, RingRefusal.OtherKey, 3);
+        await AssertLoggedOnceAsync(stranger, RingRefusal.OtherKey, 6);
         Assert.Equal(0, _node.Counters.Connects + _node.Counters.Accepts + stranger.Counters.Connects + stranger.Counters.Accepts);
         Assert.Empty(_node.Frames);
         Assert.Empty(stranger.Frames);
-        await MembersStillTalkAsync();
+        await AssertRingWorksAsync();
     }
 
     [Fact]
@@ -71,12 +71,12 @@ public sealed class RingRefusalTests : IAsyncLifetime
         await socket.SendAsync(Encoding.ASCII.GetBytes("GET / HTTP/1.1\r\n\r\n"), _node.Host, _node.Port);
         await socket.SendAsync(Array.Empty<byte>(), _node.Host, _node.Port);
         await socket.SendAsync(new byte[60_000], _node.Host, _node.Port);
-        await RefusedOnceInLogAsync(_node, RingRefusal.DatagramGarbage, 3);
-        await MembersStillTalkAsync();
+        await AssertLoggedOnceAsync(_node, RingRefusal.DatagramGarbage, 3);
+        await AssertRingWorksAsync();
     }
 
     [Fact]
-    public async Task A_datagram_that_comes_twice_is_taken_once()
+    public async Task A_replayed_datagram_is_accepted_only_once()
     {
         using var sealer = new DatagramSealer(Key, RingPeer.NewId());
         using var socket = new UdpClient(new IPEndPoint(IPAddress.Parse(StrangersHost), 0));
@@ -86,7 +86,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
             await socket.SendAsync(datagram, _node.Host, _node.Port);
         }
 
-        await RefusedOnceInLogAsync(_node, RingRefusal.DatagramReplayed, 2);
+        await AssertLoggedOnceAsync(_node, RingRefusal.DatagramReplayed, 2);
         Assert.Single(_node.Datagrams);
     }
 
@@ -99,11 +99,11 @@ public sealed class RingRefusalTests : IAsyncLifetime
             var bytes = RandomNumberGenerator.GetBytes(4096);
             bytes[0] = 0x42;
             await stranger.Stream.WriteAsync(bytes);
-            Assert.True(await stranger.IsHungUpOnAsync());
+            Assert.True(await stranger.WaitForCloseAsync());
         }
 
-        await RefusedOnceInLogAsync(_node, RingRefusal.NotTls, 3);
-        await MembersStillTalkAsync();
+        await AssertLoggedOnceAsync(_node, RingRefusal.NotTls, 3);
+        await AssertRingWorksAsync();
     }
 
     [Fact]
@@ -111,29 +111,29 @@ public sealed class RingRefusalTests : IAsyncLifetime
     {
         using var stranger = new Stranger(_node, StrangersHost);
         await stranger.Stream.WriteAsync((byte[])[0x16, 3, 1, 0, 200, .. RandomNumberGenerator.GetBytes(200)]);
-        Assert.True(await stranger.IsHungUpOnAsync());
-        await RefusedOnceInLogAsync(_node, RingRefusal.HandshakeFailed, 1);
-        await MembersStillTalkAsync();
+        Assert.True(await stranger.WaitForCloseAsync());
+        await AssertLoggedOnceAsync(_node, RingRefusal.HandshakeFailed, 1);
+        await AssertRingWorksAsync();
     }
 
     [Fact]
-    public async Task A_plain_HTTP_request_is_refused_and_called_by_its_name()
+    public async Task A_plain_HTTP_request_is_refused_and_logged_as_HTTP()
     {
         using var stranger = new Stranger(_node, StrangersHost);
         await stranger.Stream.WriteAsync(Encoding.ASCII.GetBytes("GET /census HTTP/1.1\r\nHost: db\r\n\r\n"));
-        Assert.True(await stranger.IsHungUpOnAsync());
-        await RefusedOnceInLogAsync(_node, RingRefusal.PlainHttp, 1);
+        Assert.True(await stranger.WaitForCloseAsync());
+        await AssertLoggedOnceAsync(_node, RingRefusal.PlainHttp, 1);
         Assert.Contains(_node.Log.Lines, l => l.Text.Contains("plain HTTP", StringComparison.Ordinal));
-        await MembersStillTalkAsync();
+        await AssertRingWorksAsync();
     }
 
     [Fact]
-    public async Task A_connection_that_never_says_anything_is_closed_after_the_deadline()
+    public async Task A_silent_connection_is_closed_after_the_deadline()
     {
         using var stranger = new Stranger(_node, StrangersHost);
-        await MembersStillTalkAsync();
-        Assert.True(await stranger.IsHungUpOnAsync());
-        await RefusedOnceInLogAsync(_node, RingRefusal.HandshakeTooSlow, 1);
+        await AssertRingWorksAsync();
+        Assert.True(await stranger.WaitForCloseAsync());
+        await AssertLoggedOnceAsync(_node, RingRefusal.HandshakeTooSlow, 1);
     }
 
     [Fact]
@@ -141,12 +141,12 @@ public sealed class RingRefusalTests : IAsyncLifetime
     {
         using var stranger = new Stranger(_node, StrangersHost);
         await stranger.Stream.WriteAsync((byte[])[0x16, 3, 1, 2, 0, 1, 0, 1]);
-        Assert.True(await stranger.IsHungUpOnAsync());
-        await RefusedOnceInLogAsync(_node, RingRefusal.HandshakeTooSlow, 1);
+        Assert.True(await stranger.WaitForCloseAsync());
+        await AssertLoggedOnceAsync(_node, RingRefusal.HandshakeTooSlow, 1);
     }
 
     [Fact]
-    public async Task A_crowd_that_says_nothing_does_not_keep_a_member_out()
+    public async Task Many_silent_connections_do_not_block_a_member()
     {
         var crowd = new List<Stranger>();
         try
@@ -159,7 +159,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
             await Eventually.HoldsAsync(
                 "the excess connections are closed",
                 () => _node.Counters.Refused(RingRefusal.HandshakesTooMany) >= 2 * PeerListener.MaxHandshakes);
-            await MembersStillTalkAsync();
+            await AssertRingWorksAsync();
         }
         finally
         {
@@ -171,21 +171,21 @@ public sealed class RingRefusalTests : IAsyncLifetime
     public async Task TLS_without_a_certificate_is_refused()
     {
         using var stranger = new Stranger(_node, StrangersHost);
-        await using var tls = await stranger.SpeakTlsAsync(ServerName, Protocol, certificate: null);
-        Assert.True(await stranger.IsHungUpOnAsync(tls));
-        await RefusedOnceInLogAsync(_node, RingRefusal.NoCertificate, 1);
-        await MembersStillTalkAsync();
+        await using var tls = await stranger.StartTlsAsync(ServerName, Protocol, certificate: null);
+        Assert.True(await stranger.WaitForCloseAsync(tls));
+        await AssertLoggedOnceAsync(_node, RingRefusal.NoCertificate, 1);
+        await AssertRingWorksAsync();
     }
 
     [Fact]
-    public async Task A_certificate_of_ones_own_making_is_refused_though_it_names_a_member()
+    public async Task A_self_signed_certificate_is_refused_even_if_it_names_a_member()
     {
         using var stranger = new Stranger(_node, StrangersHost);
         using var certificate = TestCertificates.SelfSigned($"CN={_member.Id.Hex}");
-        await using var tls = await stranger.SpeakTlsAsync(ServerName, Protocol, certificate);
-        Assert.True(await stranger.IsHungUpOnAsync(tls));
-        await RefusedOnceInLogAsync(_node, RingRefusal.OtherKey, 1);
-        await MembersStillTalkAsync();
+        await using var tls = await stranger.StartTlsAsync(ServerName, Protocol, certificate);
+        Assert.True(await stranger.WaitForCloseAsync(tls));
+        await AssertLoggedOnceAsync(_node, RingRefusal.OtherKey, 1);
+        await AssertRingWorksAsync();
     }
 
     [Fact]
@@ -193,9 +193,9 @@ public sealed class RingRefusalTests : IAsyncLifetime
     {
         using var stranger = new Stranger(_node, StrangersHost);
         using var certificate = TestCertificates.OfRing(Key, "CN=db1");
-        await using var tls = await stranger.SpeakTlsAsync(ServerName, Protocol, certificate);
-        Assert.True(await stranger.IsHungUpOnAsync(tls));
-        await RefusedOnceInLogAsync(_node, RingRefusal.NotANode, 1);
+        await using var tls = await stranger.StartTlsAsync(ServerName, Protocol, certificate);
+        Assert.True(await stranger.WaitForCloseAsync(tls));
+        await AssertLoggedOnceAsync(_node, RingRefusal.NotANode, 1);
     }
 
     [Theory]
@@ -208,15 +208,15 @@ public sealed class RingRefusalTests : IAsyncLifetime
         using var certificate = TestCertificates.OfRing(Key, $"CN={RingPeer.NewId().Hex}");
         try
         {
-            await using var tls = await stranger.SpeakTlsAsync(ServerName, protocol, certificate);
-            Assert.True(await stranger.IsHungUpOnAsync(tls));
+            await using var tls = await stranger.StartTlsAsync(ServerName, protocol, certificate);
+            Assert.True(await stranger.WaitForCloseAsync(tls));
         }
         catch (System.Security.Authentication.AuthenticationException)
         {
             // The server refused during the handshake.
         }
 
-        await RefusedOnceInLogAsync(_node, RingRefusal.HandshakeVersion, 1);
+        await AssertLoggedOnceAsync(_node, RingRefusal.HandshakeVersion, 1);
     }
 
     [Fact]
@@ -225,7 +225,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
         await using var copy = new RingPeer(Key, StrangersHost, id: _node.Id);
         copy.Transport.Send(RingPeer.NewId(), _node.Host, _node.Port, "x"u8.ToArray());
         copy.SendDatagram(_node, "x");
-        await RefusedOnceInLogAsync(copy, RingRefusal.OwnId, 1);
+        await AssertLoggedOnceAsync(copy, RingRefusal.OwnId, 1);
         // The counter is updated before the log.
         await Eventually.HoldsAsync(
             "the datagram is refused",
@@ -235,7 +235,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_member_that_is_not_the_node_wanted_is_refused_by_the_client_and_gets_nothing()
+    public async Task A_client_refuses_a_member_with_the_wrong_id_and_sends_it_nothing()
     {
         var wanted = RingPeer.NewId();
         await Eventually.HoldsAsync(
@@ -249,24 +249,24 @@ public sealed class RingRefusalTests : IAsyncLifetime
         Assert.Equal(0, _member.Counters.Connects);
         Assert.Equal(0, _member.Counters.FramesSent);
         Assert.Equal(0, _node.Counters.Accepts);
-        await MembersStillTalkAsync();
+        await AssertRingWorksAsync();
         Assert.Empty(_node.Frames);
     }
 
     [Fact]
-    public async Task A_frame_that_is_too_long_ends_the_connection_before_a_byte_of_it_is_kept()
+    public async Task An_oversized_frame_closes_the_connection_before_it_is_buffered()
     {
         using var stranger = new Stranger(_node, StrangersHost);
         using var certificate = TestCertificates.OfRing(Key, $"CN={RingPeer.NewId().Hex}");
-        await using var tls = await stranger.SpeakTlsAsync(ServerName, Protocol, certificate);
+        await using var tls = await stranger.StartTlsAsync(ServerName, Protocol, certificate);
         await tls.WriteAsync((byte[])[0, 0, 0, 2, (byte)'o', (byte)'k', 0, 0x80, 0, 1, 1, 2, 3]);
-        Assert.True(await stranger.IsHungUpOnAsync(tls));
-        await RefusedOnceInLogAsync(_node, RingRefusal.FrameTooLong, 1);
+        Assert.True(await stranger.WaitForCloseAsync(tls));
+        await AssertLoggedOnceAsync(_node, RingRefusal.FrameTooLong, 1);
         Assert.Equal("ok", Assert.Single(_node.Frames).Text);
-        await MembersStillTalkAsync();
+        await AssertRingWorksAsync();
     }
 
-    private async Task MembersStillTalkAsync()
+    private async Task AssertRingWorksAsync()
     {
         var frames = _node.Counters.FramesReceived;
         await _member.ReachAsync(_node);
@@ -285,7 +285,7 @@ public sealed class RingRefusalTests : IAsyncLifetime
             return condition();
         });
 
-    private static async Task RefusedOnceInLogAsync(RingPeer peer, RingRefusal reason, int atLeast)
+    private static async Task AssertLoggedOnceAsync(RingPeer peer, RingRefusal reason, int atLeast)
     {
         await Eventually.HoldsAsync(
             $"{peer.Host} refuses {atLeast} times: {reason}",

@@ -41,7 +41,7 @@ public sealed class RingStallTests
     }
 
     [Fact]
-    public async Task A_host_that_does_not_answer_costs_only_its_own_frames()
+    public async Task An_unresponsive_host_loses_only_its_own_frames()
     {
         await using var one = new RingPeer(Key, "127.0.31.31");
         await using var good = new RingPeer(Key, "127.0.31.32");
@@ -63,7 +63,7 @@ public sealed class RingStallTests
     }
 
     [Fact]
-    public async Task A_transport_ends_while_a_peer_stalls_and_drops_what_comes_after()
+    public async Task A_transport_stops_despite_a_stalled_peer_and_drops_later_messages()
     {
         await using var silent = new SilentNode(Key, "127.0.31.33");
         var one = new RingPeer(Key, "127.0.31.31");

@@ -18,7 +18,7 @@ public sealed class RotationTests(ITestOutputHelper output)
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Through_all_passes_no_frame_or_datagram_is_lost_and_none_comes_out_of_order(int nodes)
+    public async Task No_message_is_lost_and_no_frame_is_reordered_during_a_rotation(int nodes)
     {
         var peers = Enumerable.Range(1, nodes).Select(n => new RingPeer(States[0], $"127.0.31.{n}")).ToList();
         var pairs = (from a in peers from b in peers where a != b select (From: a, To: b)).ToList();
@@ -82,31 +82,31 @@ public sealed class RotationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task What_a_slow_peer_has_not_read_yet_arrives_before_the_connection_is_made_anew()
+    public async Task A_slow_peer_reads_all_pending_frames_before_the_reconnect()
     {
         const int Many = 200;
         await using var node = new RingPeer(States[1], "127.0.31.1");
         await using var slow = new RingPeer(States[1], "127.0.31.2");
         await node.ReachAsync(slow);
-        using var goesOn = new ManualResetEventSlim();
-        slow.Reading = () =>
+        using var resume = new ManualResetEventSlim();
+        slow.BeforeFrame = () =>
         {
-            Assert.True(goesOn.Wait(TimeSpan.FromSeconds(15)));
+            Assert.True(resume.Wait(TimeSpan.FromSeconds(15)));
             Thread.SpinWait(5_000); // reads slowly, so that an early close would lose frames
         };
-        await node.CountedAsync();
+        await node.WaitCountedAsync();
         var (dropped, connects) = (node.Counters.FramesDropped, node.Counters.Connects);
         for (var i = 0; i < Many; i++)
         {
             node.Send(slow, $"{i}");
         }
 
-        await node.CountedAsync();
+        await node.WaitCountedAsync();
         Assert.Equal(dropped, node.Counters.FramesDropped);
         node.Transport.Use(States[2]);
         // Leave most of the drain time for the peer to read, even on a busy machine.
         var early = SpinWait.SpinUntil(() => node.Counters.Connects > connects, LinkLimits.Drain / 10);
-        goesOn.Set();
+        resume.Set();
 
         Assert.False(early, "the node reconnected before the old connection was drained");
         await Eventually.HoldsAsync("all arrives", () => slow.Frames.Count == Many);
@@ -127,7 +127,7 @@ public sealed class RotationTests(ITestOutputHelper output)
     [InlineData(2, 2)]
     [InlineData(2, 3)]
     [InlineData(3, 3)]
-    public async Task Nodes_talk_that_are_at_most_a_step_apart(int one, int other)
+    public async Task Nodes_communicate_only_if_they_are_at_most_one_step_apart(int one, int other)
     {
         await using var a = new RingPeer(States[one], "127.0.31.1");
         await using var b = new RingPeer(States[other], "127.0.31.2");
@@ -148,19 +148,19 @@ public sealed class RotationTests(ITestOutputHelper output)
             a.Send(b, "let me in");
             b.Send(a, "let me in");
             return refuses.Counters.Refused(RingRefusal.OtherKey) > 1
-                && refused.Log.Lines.Any(l => Tells(l.Text)) && refuses.Log.Lines.Any(l => Tells(l.Text));
+                && refused.Log.Lines.Any(l => HasHint(l.Text)) && refuses.Log.Lines.Any(l => HasHint(l.Text));
         });
         Assert.Empty(a.Frames);
         Assert.Empty(b.Frames);
-        Assert.Contains(refuses.Log.Lines, l => Tells(l.Text)
+        Assert.Contains(refuses.Log.Lines, l => HasHint(l.Text)
             && l.Text.Contains($"this node uses {States[one == 0 ? one : other]}", StringComparison.Ordinal));
 
-        static bool Tells(string text) =>
+        static bool HasHint(string text) =>
             text.Contains("one of the two missed a step of a key rotation: compare 'mysqlha ring show' on both", StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_key_that_was_dropped_is_refused_at_once_also_where_a_connection_stands_on_it()
+    public async Task A_dropped_key_is_refused_at_once_even_on_an_open_connection()
     {
         await using var node = new RingPeer(States[2], "127.0.31.1");
         await using var behind = new RingPeer(States[1], "127.0.31.2");
@@ -207,19 +207,19 @@ public sealed class RotationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_nonce_never_repeats_and_a_key_that_is_used_gets_a_salt_of_its_own()
+    public async Task A_nonce_never_repeats_and_each_key_change_gets_a_new_salt()
     {
         await using var node = new RingPeer(States[0], "127.0.31.1");
-        using var ear = new UdpClient(new IPEndPoint(IPAddress.Parse("127.0.31.2"), 0));
+        using var tap = new UdpClient(new IPEndPoint(IPAddress.Parse("127.0.31.2"), 0));
         var heard = new List<(string Key, string Salt, string Counter)>();
         foreach (var state in (RingKeys[])[.. States, .. States.Reverse()])
         {
             node.Transport.Use(state);
             for (var i = 0; i < 3; i++)
             {
-                node.Transport.SendDatagram("127.0.31.2", ((IPEndPoint)ear.Client.LocalEndPoint!).Port, "x"u8);
+                node.Transport.SendDatagram("127.0.31.2", ((IPEndPoint)tap.Client.LocalEndPoint!).Port, "x"u8);
                 using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(15));
-                var bytes = (await ear.ReceiveAsync(deadline.Token)).Buffer;
+                var bytes = (await tap.ReceiveAsync(deadline.Token)).Buffer;
                 heard.Add((
                     Convert.ToHexString(bytes[DatagramFormat.KeyIdAt..DatagramFormat.SaltAt]),
                     Convert.ToHexString(bytes[DatagramFormat.SaltAt..DatagramFormat.CounterAt]),
@@ -234,7 +234,7 @@ public sealed class RotationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void What_was_heard_stays_heard_while_its_key_is_accepted()
+    public void Replay_protection_persists_while_a_key_is_accepted()
     {
         using var old = new DatagramSealer(Old, RingPeer.NewId());
         using var next = new DatagramSealer(New, RingPeer.NewId());

@@ -20,7 +20,7 @@ internal sealed class Stranger : IDisposable
     internal NetworkStream Stream => _client.GetStream();
 
     /// <summary>True if the peer closes or resets the connection.</summary>
-    internal async Task<bool> IsHungUpOnAsync(Stream? stream = null)
+    internal async Task<bool> WaitForCloseAsync(Stream? stream = null)
     {
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(10));
         try
@@ -43,7 +43,7 @@ internal sealed class Stranger : IDisposable
     }
 
     /// <summary>Runs the client's TLS handshake. The stream is usable even if the server is about to refuse.</summary>
-    internal async Task<SslStream> SpeakTlsAsync(string serverName, string? protocol, X509Certificate2? certificate)
+    internal async Task<SslStream> StartTlsAsync(string serverName, string? protocol, X509Certificate2? certificate)
     {
         var tls = new SslStream(Stream, leaveInnerStreamOpen: true);
         await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions

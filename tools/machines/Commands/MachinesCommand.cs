@@ -61,7 +61,7 @@ public static class MachinesCommand
     private static Command Up()
     {
         var options = new UpOptions();
-        return Does(
+        return WithAction(
             options.AddTo(new Command("up", "Creates or updates the machines and the cluster, then prints the outputs")),
             (desk, parsed, cancellation) => desk.UpAsync(options.Read(parsed), preview: false, cancellation));
     }
@@ -69,7 +69,7 @@ public static class MachinesCommand
     private static Command Preview()
     {
         var options = new UpOptions();
-        return Does(
+        return WithAction(
             options.AddTo(new Command("preview", "Shows what up would do")),
             (desk, parsed, cancellation) => desk.UpAsync(options.Read(parsed), preview: true, cancellation));
     }
@@ -77,7 +77,7 @@ public static class MachinesCommand
     private static Command Status()
     {
         var json = new Option<bool>("--json") { Description = "For scripts" };
-        return Does(
+        return WithAction(
             new Command("status", "Lists the machines and their roles") { json },
             (desk, parsed, cancellation) => desk.StatusAsync(parsed.GetValue(json), cancellation));
     }
@@ -86,7 +86,7 @@ public static class MachinesCommand
     {
         var secrets = new Option<bool>("--show-secrets") { Description = "Includes secret outputs" };
         var json = new Option<bool>("--json") { Description = "For scripts" };
-        return Does(
+        return WithAction(
             new Command("outputs", "Prints the stack's outputs of the last up") { secrets, json },
             (desk, parsed, _) => Task.FromResult(desk.Outputs(parsed.GetValue(secrets), parsed.GetValue(json))));
     }
@@ -98,40 +98,40 @@ public static class MachinesCommand
             Description = "After --: a command to run there",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        return Does(
+        return WithAction(
             new Command("ssh", "Opens a session on a machine, as its user with sudo") { Node, words },
             (desk, parsed, cancellation) => desk.SshAsync(parsed.GetRequiredValue(Node), parsed.GetValue(words) ?? [], cancellation));
     }
 
-    private static Command Kill() => Does(
+    private static Command Kill() => WithAction(
         new Command("kill", "Cuts a machine's power") { Node },
         (desk, parsed, cancellation) => desk.KillAsync(parsed.GetRequiredValue(Node), cancellation));
 
-    private static Command Start() => Does(
+    private static Command Start() => WithAction(
         new Command("start", "Boots a machine that is off") { Node },
         (desk, parsed, cancellation) => desk.StartAsync(parsed.GetRequiredValue(Node), cancellation));
 
-    private static Command Remove() => Does(
+    private static Command Remove() => WithAction(
         new Command("delete", "Deletes a machine with its disk, without updating the stack; its data volume stays") { Node },
         (desk, parsed, cancellation) => desk.DeleteAsync(parsed.GetRequiredValue(Node), cancellation));
 
-    private static Command Heal() => Does(
+    private static Command Heal() => WithAction(
         new Command("heal", "Removes a machine's injected fault") { Node },
         (desk, parsed, cancellation) => desk.HealAsync(parsed.GetRequiredValue(Node), cancellation));
 
-    private static Command ConsoleText() => Does(
+    private static Command ConsoleText() => WithAction(
         new Command("console", "Prints a machine's console output") { Node },
         (desk, parsed, cancellation) => desk.ConsoleAsync(parsed.GetRequiredValue(Node), cancellation));
 
     private static Command Down()
     {
         var force = new Option<bool>("--force") { Description = "Ignores the stack's state, even if protected or damaged" };
-        return Does(
+        return WithAction(
             new Command("down", "Destroys the stack; leaves no machine, volume, interface, mount or process of it") { force },
             (desk, parsed, cancellation) => desk.DownAsync(parsed.GetValue(force), cancellation));
     }
 
-    private static Command Does(Command command, Func<MachinesDesk, ParseResult, CancellationToken, Task<int>> work)
+    private static Command WithAction(Command command, Func<MachinesDesk, ParseResult, CancellationToken, Task<int>> work)
     {
         command.SetAction(async (parsed, cancellation) =>
         {

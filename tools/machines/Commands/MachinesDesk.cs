@@ -118,7 +118,7 @@ public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
         }
         else
         {
-            StackRun.Tell(new EngineLog(writer), outputs);
+            StackRun.PrintOutputs(new EngineLog(writer), outputs);
         }
 
         return 0;

@@ -16,7 +16,7 @@ public sealed class AttachmentProvider(MachinePlace place) : IProvider
     {
         var (volume, instance) = Ends(inputs);
         var machine = Machine.Find(place, instance) ?? throw new MachinesException($"InvalidInstanceID.NotFound: {instance}");
-        await machine.PlugAsync(_volumes.Give(volume, instance));
+        await machine.PlugAsync(_volumes.Attach(volume, instance));
         return (RecordedProvider.NewId("vai-"), []);
     }
 
@@ -43,7 +43,7 @@ public sealed class AttachmentProvider(MachinePlace place) : IProvider
             }
         }
 
-        await _volumes.TakeAsync(id);
+        await _volumes.DetachAsync(id);
     }
 
     public JsonObject Foreseen(ResourceState old) => old.Outputs;

@@ -21,9 +21,9 @@ public abstract class CommandProvider(string type, EngineLog log) : IProvider
 
     public Task<ResourceState?> ReadAsync(ResourceState old) => Task.FromResult<ResourceState?>(old);
 
-    /// <param name="said">Receives each output line, and whether it is from standard error.</param>
+    /// <param name="onLine">Receives each output line, and whether it is from standard error.</param>
     protected abstract Task<ShellResult> RunAsync(
-        string command, JsonObject inputs, Action<string, bool> said, CancellationToken cancellation);
+        string command, JsonObject inputs, Action<string, bool> onLine, CancellationToken cancellation);
 
     private async Task<JsonObject> RunAsync(string name, string? command, JsonObject inputs, CancellationToken cancellation)
     {
@@ -55,7 +55,7 @@ public abstract class CommandProvider(string type, EngineLog log) : IProvider
             };
             if (shown && line.Trim().Length > 0)
             {
-                log.Said(title, line);
+                log.Output(title, line);
             }
         };
     }

@@ -28,7 +28,7 @@ internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IPro
             }
             else
             {
-                await OneAsync(resource, going, cancellation);
+                await DeleteAsync(resource, going, cancellation);
                 state.Remove(resource);
             }
         }
@@ -44,8 +44,8 @@ internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IPro
     /// immutable input from it.
     /// </summary>
     /// <param name="isRegistered">Resources already registered in this run no longer depend on the old one.</param>
-    /// <param name="goOn">Throws if no new operation may start.</param>
-    public async Task<ResourceState> BeforeReplacementAsync(ResourceState old, Func<string, bool> isRegistered, Action goOn)
+    /// <param name="throwIfOver">Throws if no new operation may start.</param>
+    public async Task<ResourceState> BeforeReplacementAsync(ResourceState old, Func<string, bool> isRegistered, Action throwIfOver)
     {
         var going = new HashSet<string?> { old.Urn };
         var before = new List<ResourceState>();
@@ -71,8 +71,8 @@ internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IPro
                 continue;
             }
 
-            goOn();
-            await OneAsync(resource, going, CancellationToken.None);
+            throwIfOver();
+            await DeleteAsync(resource, going, CancellationToken.None);
             if (resource.Replaced)
             {
                 state.Remove(resource);
@@ -94,7 +94,7 @@ internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IPro
             && (providers[resource.Type].MustReplace(input.Key, resource, resource.Inputs)
                 || resource.Treatment.ReplaceOnChanges.Any(path => path == "*" || Difference.Names(path, input.Key))));
 
-    private async Task OneAsync(ResourceState resource, HashSet<string?> going, CancellationToken cancellation)
+    private async Task DeleteAsync(ResourceState resource, HashSet<string?> going, CancellationToken cancellation)
     {
         if (resource.Treatment.RetainOnDelete)
         {
@@ -125,14 +125,14 @@ internal sealed class Deletion(StateFile state, IReadOnlyDictionary<string, IPro
     private static List<ResourceState> InOrder(IEnumerable<ResourceState> resources)
     {
         var left = resources.OrderByDescending(r => r.Order).ToList();
-        var resting = left.SelectMany(r => r.Dependencies).GroupBy(urn => urn).ToDictionary(urn => urn.Key, urn => urn.Count());
+        var dependents = left.SelectMany(r => r.Dependencies).GroupBy(urn => urn).ToDictionary(urn => urn.Key, urn => urn.Count());
         var order = new List<ResourceState>();
         while (left.Count > 0)
         {
-            var next = left.FirstOrDefault(r => resting.GetValueOrDefault(r.Urn ?? "") == 0) ?? left[0];
+            var next = left.FirstOrDefault(r => dependents.GetValueOrDefault(r.Urn ?? "") == 0) ?? left[0];
             foreach (var urn in next.Dependencies)
             {
-                resting[urn]--;
+                dependents[urn]--;
             }
 
             order.Add(next);

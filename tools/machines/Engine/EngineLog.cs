@@ -34,7 +34,7 @@ public sealed class EngineLog(TextWriter writer)
     }
 
     /// <summary>Prints a line of a resource's own output.</summary>
-    public void Said(string title, string text) => Line($"    {title}: {text}");
+    public void Output(string title, string text) => Line($"    {title}: {text}");
 
     public void Line(string text)
     {

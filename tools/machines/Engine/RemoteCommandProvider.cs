@@ -7,9 +7,9 @@ namespace MySqlHa.Machines.Engine;
 public sealed class RemoteCommandProvider(EngineLog log) : CommandProvider("command:remote:Command", log)
 {
     protected override async Task<ShellResult> RunAsync(
-        string command, JsonObject inputs, Action<string, bool> said, CancellationToken cancellation)
+        string command, JsonObject inputs, Action<string, bool> onLine, CancellationToken cancellation)
     {
         using var ssh = await SshConnection.DialAsync(inputs["connection"]!.AsObject(), cancellation);
-        return await ssh.RunAsync(command, inputs["environment"] as JsonObject, (string?)inputs["stdin"], said, cancellation);
+        return await ssh.RunAsync(command, inputs["environment"] as JsonObject, (string?)inputs["stdin"], onLine, cancellation);
     }
 }

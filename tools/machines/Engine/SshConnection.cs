@@ -10,7 +10,7 @@ namespace MySqlHa.Machines.Engine;
 /// </summary>
 public sealed class SshConnection : IDisposable
 {
-    private const string Anything = "/dev/null";
+    private const string DevNull = "/dev/null";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mha-ssh-").FullName;
     private readonly string _host;
@@ -28,9 +28,9 @@ public sealed class SshConnection : IDisposable
         File.WriteAllText(known, hostKey is null ? "" : $"{(_port == 22 ? _host : $"[{_host}]:{_port}")} {hostKey}\n");
         _options =
         [
-            "-F", Anything, "-o", "LogLevel=ERROR", "-o", "ControlPath=" + Path.Combine(_folder, "control"), "-o", "BatchMode=yes",
+            "-F", DevNull, "-o", "LogLevel=ERROR", "-o", "ControlPath=" + Path.Combine(_folder, "control"), "-o", "BatchMode=yes",
             "-o", $"StrictHostKeyChecking={(hostKey is null ? "no" : "yes")}",
-            "-o", $"UserKnownHostsFile={(hostKey is null ? Anything : known)}", "-o", "GlobalKnownHostsFile=" + Anything,
+            "-o", $"UserKnownHostsFile={(hostKey is null ? DevNull : known)}", "-o", "GlobalKnownHostsFile=" + DevNull,
             "-o", string.Create(CultureInfo.InvariantCulture, $"ConnectTimeout={(int)((double?)connection["perDialTimeout"] ?? 15)}"),
             "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6",
         ];
@@ -157,7 +157,7 @@ public sealed class SshConnection : IDisposable
         var identity = Identity("proxy", (string)proxy["privateKey"]!);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"ssh -F {Anything} -o LogLevel=ERROR -o BatchMode=yes -o IdentitiesOnly=yes -i {identity} "
+            $"ssh -F {DevNull} -o LogLevel=ERROR -o BatchMode=yes -o IdentitiesOnly=yes -i {identity} "
             + $"-o StrictHostKeyChecking={check} -o UserKnownHostsFile={known} -p {port} -W %h:%p {(string)proxy["user"]!}@{host}");
     }
 

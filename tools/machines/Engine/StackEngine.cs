@@ -21,7 +21,7 @@ internal sealed class StackEngine(
 {
     private readonly ConcurrentDictionary<string, bool> _registered = new();
     // Existing resources that were registered again, keyed by creation order because their URN may have changed.
-    private readonly ConcurrentDictionary<int, bool> _met = new();
+    private readonly ConcurrentDictionary<int, bool> _matched = new();
     private readonly ConcurrentQueue<string> _failures = new();
     private readonly ConcurrentDictionary<string, JsonObject> _outputs = new();
     private readonly List<Task> _underWay = [];
@@ -117,7 +117,7 @@ internal sealed class StackEngine(
     /// <summary>After a successful run, deletes unregistered and replaced resources.</summary>
     public async Task DeleteTheRestAsync(CancellationToken cancellation)
     {
-        bool IsWanted(ResourceState resource) => _met.ContainsKey(resource.Order) || _registered.ContainsKey(resource.Urn ?? "");
+        bool IsWanted(ResourceState resource) => _matched.ContainsKey(resource.Order) || _registered.ContainsKey(resource.Urn ?? "");
         foreach (var gone in state.Resources.Where(r => r.PendingReplacement && !IsWanted(r)))
         {
             state.Remove(gone);
@@ -178,7 +178,7 @@ internal sealed class StackEngine(
             return await MakeAsync(provider, wanted, null, "+", "created");
         }
 
-        _met[old.Order] = true;
+        _matched[old.Order] = true;
         if (old.PendingReplacement)
         {
             return await MakeAsync(provider, wanted, old, "+-", "replaced");

@@ -85,7 +85,7 @@ public sealed class StackRun(
         if (failures.Count == 0 && !preview)
         {
             state.SetOutputs(engine.Outputs);
-            Tell(log, state.Outputs);
+            PrintOutputs(log, state.Outputs);
         }
 
         foreach (var failure in failures.Distinct())
@@ -120,7 +120,7 @@ public sealed class StackRun(
     }
 
     /// <summary>Prints the stack's outputs with secrets hidden.</summary>
-    public static void Tell(EngineLog log, JsonObject outputs)
+    public static void PrintOutputs(EngineLog log, JsonObject outputs)
     {
         if (outputs.Count == 0)
         {

@@ -15,7 +15,7 @@ public static class CleanUp
         var volumes = new Volumes(place);
         foreach (var volume in volumes.All)
         {
-            await volumes.TakeAsync(volume.Id);
+            await volumes.DetachAsync(volume.Id);
             await volumes.DeleteAsync(volume.Id);
         }
 

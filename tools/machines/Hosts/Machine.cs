@@ -73,7 +73,7 @@ public sealed class Machine
 
         _ = await Shell.MustAsync("mkfs.ext4", "-q", "-m", "0", "-E", "lazy_itable_init=1,lazy_journal_init=1", machine.RootImage);
         machine.Seed();
-        machine.Keep();
+        machine.Save();
         return machine;
     }
 
@@ -85,7 +85,7 @@ public sealed class Machine
             return;
         }
 
-        await ReleasedAsync();
+        await WaitForReleaseAsync();
         var network = IPNetwork.Parse(Record.Network);
         List<string> boot =
         [
@@ -129,7 +129,7 @@ public sealed class Machine
     public async Task PowerOffAsync()
     {
         await Group.KillAsync();
-        await ReleasedAsync();
+        await WaitForReleaseAsync();
         await _addresses.StopAsync(Record.Id);
     }
 
@@ -154,7 +154,7 @@ public sealed class Machine
         var volumes = new Volumes(_place);
         foreach (var volume in volumes.All.Where(v => v.Machine == Record.Id))
         {
-            await volumes.TakeAsync(volume.Id);
+            await volumes.DetachAsync(volume.Id);
         }
 
         foreach (var left in Directory.Exists("/run/systemd/nspawn") ? Directory.GetDirectories("/run/systemd/nspawn") : [])
@@ -224,7 +224,7 @@ public sealed class Machine
     {
         var fault = Record.Fault;
         Record = Record with { Fault = MachineFault.None };
-        Keep();
+        Save();
         switch (fault)
         {
             case MachineFault.NoNetwork when FindInit() is { } init:
@@ -324,7 +324,7 @@ public sealed class Machine
     }
 
     /// <summary>Waits until a stopping machine has released its disk, which must not be mounted twice.</summary>
-    private async Task ReleasedAsync()
+    private async Task WaitForReleaseAsync()
     {
         if (!await Shell.UntilAsync(async () => !IsRunning && await Volumes.LoopAsync(RootImage) is null, TimeSpan.FromSeconds(20)))
         {
@@ -334,7 +334,7 @@ public sealed class Machine
         Group.Remove();
     }
 
-    private void Keep()
+    private void Save()
     {
         var file = Path.Combine(Folder, "machine.json");
         File.WriteAllText(file + ".new", JsonSerializer.Serialize(Record, Json));

@@ -63,10 +63,10 @@ public static class Shell
     }
 
     /// <summary>Polls a condition every 50 ms. Returns false on timeout.</summary>
-    public static async Task<bool> UntilAsync(Func<Task<bool>> so, TimeSpan deadline, CancellationToken cancellation = default)
+    public static async Task<bool> UntilAsync(Func<Task<bool>> condition, TimeSpan deadline, CancellationToken cancellation = default)
     {
         var clock = Stopwatch.StartNew();
-        while (!await so())
+        while (!await condition())
         {
             if (clock.Elapsed > deadline)
             {

@@ -58,7 +58,7 @@ public sealed class Volumes(MachinePlace place)
     }
 
     /// <summary>Records the attachment. <see cref="DevicesAsync"/> creates the devices.</summary>
-    public VolumeRecord Give(string id, string machine)
+    public VolumeRecord Attach(string id, string machine)
     {
         var volume = Find(id) ?? throw new MachinesException($"there is no volume {id}");
         if (volume.Machine is { } other && other != machine)
@@ -74,7 +74,7 @@ public sealed class Volumes(MachinePlace place)
     }
 
     /// <summary>Detaches a volume that the machine no longer uses. Idempotent.</summary>
-    public async Task TakeAsync(string id)
+    public async Task DetachAsync(string id)
     {
         if (Find(id) is { } volume)
         {

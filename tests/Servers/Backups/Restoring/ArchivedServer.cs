@@ -86,7 +86,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
     }
 
     /// <summary>A copy of all backups, for a test to damage.</summary>
-    public string StoreAgain()
+    public string CopyStore()
     {
         var copy = Path.Combine(Home, $"store-{Guid.NewGuid():N}");
         Run("cp", "-a", Store, copy);
@@ -107,7 +107,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
     }
 
     /// <summary>Runs a query on restored data, using a server that needs no password.</summary>
-    public async Task<ImmutableArray<Row>> AskAsync(string directory, string query)
+    public async Task<ImmutableArray<Row>> QueryAsync(string directory, string query)
     {
         var options = new MysqldOptions
         {
@@ -124,7 +124,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
         }
         finally
         {
-            mysqld.EndInOrder();
+            mysqld.ShutDown();
             Assert.Equal(0, (await mysqld.Exited).ExitCode);
         }
     }

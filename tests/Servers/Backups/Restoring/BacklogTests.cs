@@ -17,7 +17,7 @@ public sealed class BacklogTests(MysqldTemplate template)
         var commits = new List<(DateTimeOffset At, MySqlHa.Model.GtidSet All)>();
         foreach (var share in (double[])[0.4, 0.4, 0.4, 1.2, 0.1]) // of an object; the fourth transaction is archived in parts
         {
-            await server.Node.ClientDoesAsync($"INSERT shop.large (bytes) VALUES (REPEAT('x', {(long)(LogObjectFormat.Longest * share)}))");
+            await server.Node.ClientDoesAsync($"INSERT shop.large (bytes) VALUES (REPEAT('x', {(long)(LogObjectFormat.MaxBytes * share)}))");
             commits.Add((DateTimeOffset.UtcNow, (await server.Node.StatusAsync()).Executed));
         }
 

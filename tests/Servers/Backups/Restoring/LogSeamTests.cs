@@ -34,7 +34,7 @@ public sealed class LogSeamTests(MysqldTemplate template)
         _ = await server.ArchiveAsync();
         var (directory, _) = await server.RestoreAsync(await server.PlanAsync("latest"), batchLength: 1 << 30);
         var tables = string.Concat(Enumerable.Range(0, 12).Select(i => $" UNION ALL SELECT id FROM shop.t{i}"));
-        var rows = await server.AskAsync(directory, $"SELECT n FROM shop.n{tables}");
+        var rows = await server.QueryAsync(directory, $"SELECT n FROM shop.n{tables}");
         Assert.Equal(["383", .. Enumerable.Repeat("3", 12)], rows.Select(row => row.Text("n")));
 
         async Task CountAsync(int times)

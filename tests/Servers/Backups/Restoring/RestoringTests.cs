@@ -65,7 +65,7 @@ public sealed class RestoringTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task What_belonged_to_the_former_cluster_is_gone_and_what_is_peoples_stays()
+    public async Task A_restore_drops_the_former_clusters_state_and_keeps_user_objects()
     {
         await using var server = await ArchivedServer.StartAsync(template, 72);
         _ = await server.DoAsync(
@@ -102,7 +102,7 @@ public sealed class RestoringTests(MysqldTemplate template)
         }
         finally
         {
-            mysqld.EndInOrder();
+            mysqld.ShutDown();
             _ = await mysqld.Exited;
         }
 
@@ -165,11 +165,11 @@ public sealed class RestoringTests(MysqldTemplate template)
             "CREATE DATABASE shop", "CREATE TABLE shop.old (id INT PRIMARY KEY) ENGINE = MyISAM", "INSERT INTO shop.old VALUES (1)");
         var (directory, _) = await server.RestoreAsync(await server.PlanAsync("latest"));
         ForeignData.RequireFit(directory, (await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(60))).Version);
-        Assert.Equal("1", Assert.Single(await server.AskAsync(directory, "SELECT id FROM shop.old"))["id"]);
+        Assert.Equal("1", Assert.Single(await server.QueryAsync(directory, "SELECT id FROM shop.old"))["id"]);
     }
 
     [Fact]
-    public async Task Every_fault_is_named_and_nothing_is_restored()
+    public async Task Every_fault_is_reported_and_nothing_is_restored()
     {
         await using var server = await ArchivedServer.StartAsync(template, 74);
         List<GtidSet> sets =
@@ -202,27 +202,27 @@ public sealed class RestoringTests(MysqldTemplate template)
             store => File.Delete(PathOf(store, ObjectNames.Part("first", 1))), GtidSet.Empty, $"{ObjectNames.Part("first", 1)} is missing");
 
         // If the newest objects are missing, the plan reports where the archive ends.
-        var cut = server.StoreAgain();
+        var cut = server.CopyStore();
         File.Delete(PathOf(cut, Name(5)));
         var plan = await server.PlanAsync("latest", store: cut);
         Assert.Equal(sets[2], plan.Transactions);
         Assert.True(plan.ArchiveEnds < (await server.PlanAsync("latest")).ArchiveEnds);
 
         // A corrupt part is detected only when it is read.
-        var changed = server.StoreAgain();
+        var changed = server.CopyStore();
         plan = await server.PlanAsync("latest", store: changed);
         Change(PathOf(changed, ObjectNames.Part("first", 1)), Flipped);
         var damaged = await Assert.ThrowsAsync<BackupDamagedException>(() => server.RestoreAsync(plan, changed));
         Assert.Contains(ObjectNames.Part("first", 1), damaged.Message, StringComparison.Ordinal);
 
         // The GTID set reveals a log that holds fewer transactions than planned.
-        var lies = plan with { Log = plan.Log.RemoveAt(1) };
-        var failed = await Assert.ThrowsAsync<RestoreFailedException>(() => server.RestoreAsync(lies));
+        var incomplete = plan with { Log = plan.Log.RemoveAt(1) };
+        var failed = await Assert.ThrowsAsync<RestoreFailedException>(() => server.RestoreAsync(incomplete));
         Assert.Equal(third, failed.Missing);
 
         // Path traversal in a forged manifest is refused.
         var manifest = (await BaseCopies.ReadAsync(server.Vault(), "first", CancellationToken.None))!;
-        var forged = server.StoreAgain();
+        var forged = server.CopyStore();
         File.Delete(PathOf(forged, ObjectNames.Manifest("first")));
         var text = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(
             manifest with { Files = manifest.Files.SetItem(0, new CopiedFile("../../evil", manifest.Files[0].Length)) },
@@ -235,7 +235,7 @@ public sealed class RestoringTests(MysqldTemplate template)
 
         async Task RefusedAsync(Action<string> damage, GtidSet missing, string named)
         {
-            var store = server.StoreAgain();
+            var store = server.CopyStore();
             damage(store);
             var why = await Assert.ThrowsAsync<RestoreRefusedException>(() => server.PlanAsync("latest", store: store));
             Assert.Contains(named, why.Message, StringComparison.Ordinal);
@@ -249,7 +249,7 @@ public sealed class RestoringTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task A_directory_with_data_is_left_alone_and_what_a_killed_restore_left_is_not()
+    public async Task A_directory_with_data_is_refused_and_leftovers_of_a_killed_restore_are_removed()
     {
         await using var server = await ArchivedServer.StartAsync(template, 75);
         _ = await server.DoAsync("CREATE DATABASE shop");
@@ -290,9 +290,9 @@ public sealed class RestoringTests(MysqldTemplate template)
         Assert.Empty(notes);
         if (sums is not null)
         {
-            Assert.Equal(sums, string.Join(' ', (await server.AskAsync(directory, Sums)).Select(r => r["Checksum"])));
+            Assert.Equal(sums, string.Join(' ', (await server.QueryAsync(directory, Sums)).Select(r => r["Checksum"])));
         }
 
-        return (await server.AskAsync(directory, "SELECT text FROM shop.orders ORDER BY id DESC LIMIT 1"))[0].Text("text");
+        return (await server.QueryAsync(directory, "SELECT text FROM shop.orders ORDER BY id DESC LIMIT 1"))[0].Text("text");
     }
 }

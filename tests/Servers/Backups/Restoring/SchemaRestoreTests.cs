@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Servers.Backups.Restoring;
 public sealed class SchemaRestoreTests(MysqldTemplate template)
 {
     [Fact]
-    public async Task A_dropped_schema_comes_back_beside_what_is_there_with_each_kind_of_row_and_definition()
+    public async Task A_dropped_schema_is_restored_under_a_new_name_with_every_kind_of_row_and_definition()
     {
         await using var server = await ArchivedServer.StartAsync(template, 75);
         _ = await server.DoAsync(
@@ -51,7 +51,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template)
     }
 
     [Fact]
-    public async Task What_cannot_be_restored_is_named_and_nothing_is_left_of_it()
+    public async Task A_failed_restore_reports_the_cause_and_leaves_no_schema()
     {
         await using var server = await ArchivedServer.StartAsync(template, 76);
         _ = await server.DoAsync(

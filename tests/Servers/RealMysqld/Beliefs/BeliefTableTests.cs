@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 public sealed class BeliefTableTests
 {
     [Fact]
-    public void Every_belief_has_its_row_in_the_protocol_and_every_row_its_belief()
+    public void The_assumptions_match_the_table_in_the_protocol_document()
     {
         var lines = File.ReadAllLines(Path.Combine(Repository.Root, "docs", "protocol.md"));
         var rows = lines.SkipWhile(l => l != "| assumption | MySQL | model | shown by |").Skip(2).TakeWhile(l => l.StartsWith('|'));
@@ -17,7 +17,7 @@ public sealed class BeliefTableTests
     }
 
     [Fact]
-    public void Every_belief_stands_in_the_model_and_is_shown_by_something() => Repository.None(
+    public void Every_assumption_is_modelled_and_tested() => Repository.None(
         from belief in BeliefTable.Rows
         let place = belief.Model.Split('.')
         let type = typeof(SimMysqld).Assembly.GetType($"{typeof(SimMysqld).Namespace}.{place[0]}")
@@ -26,6 +26,6 @@ public sealed class BeliefTableTests
         select belief.Name);
 
     [Fact]
-    public void Every_act_of_a_course_shows_some_belief() =>
+    public void Every_kind_of_step_tests_an_assumption() =>
         Assert.Empty(Enum.GetValues<Verb>().Except(BeliefTable.Rows.SelectMany(b => b.Acts)));
 }

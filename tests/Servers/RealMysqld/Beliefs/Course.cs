@@ -127,14 +127,14 @@ internal static class Course
                 continue;
             }
 
-            foreach (var act in OfReadOnly(model, n))
+            foreach (var act in PossibleIfReadOnly(model, n))
             {
                 yield return act;
             }
         }
     }
 
-    private static IEnumerable<(int Weight, Act Act)> OfReadOnly(ModelSide model, int n)
+    private static IEnumerable<(int Weight, Act Act)> PossibleIfReadOnly(ModelSide model, int n)
     {
         var mysqld = model[n];
         var others = Enumerable.Range(0, Servers).Where(o => o != n).ToList();

@@ -37,7 +37,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
             var began = Stopwatch.GetTimestamp();
             var course = seed == 0 ? Course.WithRewind : await Course.DrawAsync(seed, Length);
             output.WriteLine($"seed {seed}: {string.Join(", ", course)}");
-            var difference = await CompareAsync(course, new ModelSide(), started: () => began = Stopwatch.GetTimestamp(), goesOn: () =>
+            var difference = await CompareAsync(course, new ModelSide(), started: () => began = Stopwatch.GetTimestamp(), continues: () =>
                 acts++ < Course.Beginning.Count + 2 || Stopwatch.GetElapsedTime(began) < left);
             Assert.True(difference is null, $"BELIEF_SEED={seed}: {difference}");
             left -= Stopwatch.GetElapsedTime(began);
@@ -50,7 +50,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
     /// <summary>Uses the model alone to find the first seed for which the mutation makes a difference.</summary>
     [Fact]
-    public async Task It_finds_an_agent_that_loses_what_was_received_when_it_changes_the_source()
+    public async Task Comparison_detects_an_agent_that_loses_its_relay_log_when_it_changes_the_source()
     {
         var careless = new Mutation { Effects = new EffectFaults { MovesWithBothOff = true } };
         for (var seed = 1; seed < 500; seed++)
@@ -71,7 +71,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
     /// <summary>At its end, CLONE waits for each commit in progress on the donor, and such a commit may wait for the recipient.</summary>
     [Fact]
-    public async Task It_finds_a_model_whose_clones_do_not_wait_for_commits()
+    public async Task Comparison_detects_clones_that_do_not_wait_for_commits()
     {
         Act[] course =
         [
@@ -86,7 +86,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
         var wrong = new ModelSide(new Mutation { Effects = new EffectFaults { ClonesBesideWaiting = true } });
         var difference = await CompareAsync(course, wrong) ?? "nothing found";
         Assert.Contains("Clone 2 0", difference, StringComparison.Ordinal);
-        Assert.EndsWith(right.Look(), difference, StringComparison.Ordinal);
+        Assert.EndsWith(right.Describe(), difference, StringComparison.Ordinal);
     }
 
     private static async Task<int?> FirstDifferenceAsync(List<Act> course, Mutation mutation)
@@ -96,7 +96,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
         {
             await right.DoAsync(course[i]);
             await wrong.DoAsync(course[i]);
-            if (right.Look() != wrong.Look())
+            if (right.Describe() != wrong.Describe())
             {
                 return i;
             }
@@ -107,7 +107,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
     /// <summary>Returns the first difference, or null if the states matched after each step.</summary>
     private async Task<string?> CompareAsync(
-        IEnumerable<Act> course, ModelSide model, bool movesWithBothOff = false, Action? started = null, Func<bool>? goesOn = null)
+        IEnumerable<Act> course, ModelSide model, bool movesWithBothOff = false, Action? started = null, Func<bool>? continues = null)
     {
         await using var mysql = new MysqlSide(await TestNodes.StartAsync(template, Course.Servers), template, movesWithBothOff);
         await mysql.PrepareAsync();
@@ -115,7 +115,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
         var done = new List<Act>();
         foreach (var act in course)
         {
-            if (goesOn?.Invoke() == false)
+            if (continues?.Invoke() == false)
             {
                 break;
             }
@@ -128,21 +128,21 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
             }
             catch (TimeoutException)
             {
-                return $"after {string.Join(", ", done)}\nMySQL timed out in the last step:\n{await mysql.LookAsync()}";
+                return $"after {string.Join(", ", done)}\nMySQL timed out in the last step:\n{await mysql.DescribeAsync()}";
             }
 
-            var expected = await model.LookAsync();
+            var expected = await model.DescribeAsync();
             var deadline = TestNode.Within(20);
-            string seen;
-            while ((seen = await mysql.LookAsync()) != expected && !deadline.IsCancellationRequested)
+            string actual;
+            while ((actual = await mysql.DescribeAsync()) != expected && !deadline.IsCancellationRequested)
             {
                 // InnoDB refreshes its transaction list only after 0.1 s without a query for it.
                 await Task.Delay(150, CancellationToken.None);
             }
 
-            if (seen != expected)
+            if (actual != expected)
             {
-                return $"after {string.Join(", ", done)}\nthe model:\n{expected}\nMySQL:\n{seen}";
+                return $"after {string.Join(", ", done)}\nthe model:\n{expected}\nMySQL:\n{actual}";
             }
         }
 

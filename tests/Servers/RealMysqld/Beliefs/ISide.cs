@@ -6,5 +6,5 @@ internal interface ISide
     Task DoAsync(Act act);
 
     /// <summary>Describes the servers' observable state, in the same format for real and simulated servers.</summary>
-    Task<string> LookAsync();
+    Task<string> DescribeAsync();
 }

@@ -11,7 +11,7 @@ internal sealed class ModelSide : ISide
     private static readonly ImmutableSortedDictionary<string, string> NoSettings = ImmutableSortedDictionary<string, string>.Empty;
     private readonly World _world;
     private readonly Names _names = new();
-    private readonly List<string> _told = [];
+    private readonly List<string> _clientResults = [];
     private readonly Dictionary<SimMysqld, ImmutableSortedDictionary<string, string>> _settings = [];
     private string _answer = "";
 
@@ -35,17 +35,17 @@ internal sealed class ModelSide : ISide
         return Task.CompletedTask;
     }
 
-    public Task<string> LookAsync() => Task.FromResult(Look());
+    public Task<string> DescribeAsync() => Task.FromResult(Describe());
 
-    public string Look()
+    public string Describe()
     {
         foreach (var node in _world.Nodes)
         {
-            _names.Note(node.Number, node.Mysqld.Uuid);
+            _names.Register(node.Number, node.Mysqld.Uuid);
         }
 
-        var seen = _world.Nodes.Select(n => $"{n.Number}: {Text(n.Mysqld)}");
-        return string.Join('\n', [.. seen, $"clients: {string.Join(' ', _told)}", _answer]);
+        var states = _world.Nodes.Select(n => $"{n.Number}: {Text(n.Mysqld)}");
+        return string.Join('\n', [.. states, $"clients: {string.Join(' ', _clientResults)}", _answer]);
     }
 
     public static string Branch(int number) => $"x{number}";
@@ -53,7 +53,7 @@ internal sealed class ModelSide : ISide
     /// <summary>The transactions that a rewind keeps: those committed on this server or held by the other.</summary>
     public GtidSet Kept(int node, int other) => this[node].Executed.Union(this[other].Holds);
 
-    private string Text(SimMysqld mysqld) => !mysqld.Running ? "down" : new Sight(
+    private string Text(SimMysqld mysqld) => !mysqld.Running ? "down" : new ObservedServer(
         !mysqld.ReadOnly, mysqld.Offline, mysqld.Executed, mysqld.Received, mysqld.Purged, mysqld.Receiver is { Attached: true },
         mysqld.Source is not null && mysqld.Status().ApplierRunning, mysqld.WaitingSessions > 0, mysqld.Branches.Prepared.Count)
     {
@@ -71,7 +71,7 @@ internal sealed class ModelSide : ISide
         }
 
         mysqld.Cut(tail);
-        return $"cut [{_names.In(tail.Aggregate(GtidSet.Empty, (set, t) => set.Union(t.Gtid)))}]";
+        return $"cut [{_names.Format(tail.Aggregate(GtidSet.Empty, (set, t) => set.Union(t.Gtid)))}]";
     }
 
     private string Configure(SimMysqld mysqld, SettingChange real)
@@ -94,9 +94,9 @@ internal sealed class ModelSide : ISide
 
     private Action<bool> Client()
     {
-        var client = _told.Count;
-        _told.Add("waits");
-        return ok => _told[client] = ok ? "OK" : "lost";
+        var client = _clientResults.Count;
+        _clientResults.Add("waits");
+        return ok => _clientResults[client] = ok ? "OK" : "lost";
     }
 
     private void Do(Act act)
@@ -170,7 +170,7 @@ internal sealed class ModelSide : ISide
                 mysqld.ExpireLogs();
                 break;
             case Verb.Clone when this[act.Other].WaitingSessions > 0 && !_world.Mutation.Effects.ClonesBesideWaiting:
-                mysqld.GiveUp();
+                mysqld.DropData();
                 mysqld.Initialise();
                 Start(mysqld);
                 break;

@@ -97,20 +97,20 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
         }
     }
 
-    public async Task<string> LookAsync()
+    public async Task<string> DescribeAsync()
     {
-        var seen = new List<string>();
+        var states = new List<string>();
         for (var n = 0; n < Course.Servers; n++)
         {
             if (_down.ContainsKey(n))
             {
-                seen.Add($"{n}: down");
+                states.Add($"{n}: down");
                 continue;
             }
 
             var s = await nodes[n].StatusAsync();
-            _names.Note(n, s.ServerUuid);
-            seen.Add($"{n}: " + new Sight(
+            _names.Register(n, s.ServerUuid);
+            states.Add($"{n}: " + new ObservedServer(
                 !s.ReadOnly, s.OfflineMode, s.Executed, s.Received, s.Purged, s.Receiver.State == ReplicationState.On,
                 s.Applier.State == ReplicationState.On, s.SemiSync.WaitSessions > 0, await nodes[n].PreparedAsync())
             {
@@ -119,8 +119,8 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
             }.Text(_names));
         }
 
-        var told = _clients.Select(c => c.IsCompletedSuccessfully ? "OK" : c.IsCompleted ? "lost" : "waits");
-        return string.Join('\n', [.. seen, $"clients: {string.Join(' ', told)}", _answer]);
+        var results = _clients.Select(c => c.IsCompletedSuccessfully ? "OK" : c.IsCompleted ? "lost" : "waits");
+        return string.Join('\n', [.. states, $"clients: {string.Join(' ', results)}", _answer]);
     }
 
     public async ValueTask DisposeAsync()
@@ -162,7 +162,7 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
         var outcome = await BinlogRewind.RunAsync(node.Options.DataDirectory, order, archives, DateTimeOffset.UtcNow, TestNode.Within(60));
         return outcome switch
         {
-            RewindOutcome.Cut cut => $"cut [{_names.In(cut.Transactions)}]",
+            RewindOutcome.Cut cut => $"cut [{_names.Format(cut.Transactions)}]",
             RewindOutcome.Refused => "not cut",
             _ => "nothing to cut",
         };

@@ -9,7 +9,7 @@ internal sealed partial class Names
     private readonly Dictionary<string, string> _names = [];
     private readonly Dictionary<int, int> _count = [];
 
-    public void Note(int node, string uuid)
+    public void Register(int node, string uuid)
     {
         if (uuid.Length > 0 && !_names.ContainsKey(uuid))
         {
@@ -18,7 +18,7 @@ internal sealed partial class Names
         }
     }
 
-    public string In(GtidSet set) =>
+    public string Format(GtidSet set) =>
         string.Join(' ', Uuid().Replace(set.ToString(), m => _names.GetValueOrDefault(m.Value, "?"))
             .Split(',', StringSplitOptions.TrimEntries).Order(StringComparer.Ordinal));
 

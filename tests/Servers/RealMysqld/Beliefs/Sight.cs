@@ -3,7 +3,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
 /// <summary>The observable state of one server.</summary>
-internal sealed record Sight(
+internal sealed record ObservedServer(
     bool Writable, bool Offline, GtidSet Executed, GtidSet Received, GtidSet Purged, bool Receives, bool Applies, bool Waits, long Prepared)
 {
     /// <summary>
@@ -14,8 +14,8 @@ internal sealed record Sight(
     public required string Settings { get; init; }
 
     public string Text(Names names) =>
-        $"{(Writable ? "writable" : "read-only")}{(Offline ? ", offline" : "")}, executed [{names.In(Executed)}], "
-        + $"received and not applied [{names.In(Received.Minus(Executed))}], purged [{names.In(Purged)}]"
-        + $"{(Receives ? ", receives" : "")}{(Applies ? ", applies" : "")}{(Waits ? $", commits wait [{names.In(UnderWay)}]" : "")}"
+        $"{(Writable ? "writable" : "read-only")}{(Offline ? ", offline" : "")}, executed [{names.Format(Executed)}], "
+        + $"received and not applied [{names.Format(Received.Minus(Executed))}], purged [{names.Format(Purged)}]"
+        + $"{(Receives ? ", receives" : "")}{(Applies ? ", applies" : "")}{(Waits ? $", commits wait [{names.Format(UnderWay)}]" : "")}"
         + (Prepared > 0 ? $", {Prepared} prepared" : "") + $", settings [{Settings}]";
 }

@@ -14,7 +14,7 @@ public sealed class DumpFilterTests
     [InlineData(7)]
     [InlineData(4096)]
     [InlineData(1 << 20)]
-    public async Task Definers_of_definitions_go_and_all_else_passes_as_it_is(int atOnce)
+    public async Task Definers_are_removed_from_definitions_and_data_is_unchanged(int chunkSize)
     {
         var rows = $"INSERT INTO `a` VALUES (1,' DEFINER=`x`@`y` {Long}');\n";
         var dump = rows + """
@@ -36,15 +36,15 @@ public sealed class DumpFilterTests
         byte[] raw = [0, 255, 254, 10, 13, 10];
         using var load = new MemoryStream();
         var passed = 0L;
-        using var pipe = new SlowStream([.. Encoding.UTF8.GetBytes(dump), (byte)'\n', .. raw], atOnce);
+        using var pipe = new SlowStream([.. Encoding.UTF8.GetBytes(dump), (byte)'\n', .. raw], chunkSize);
         await DumpFilter.CopyAsync(pipe, load, done => passed = done, CancellationToken.None);
         Assert.Equal([.. Encoding.UTF8.GetBytes(wanted), (byte)'\n', .. raw], load.ToArray());
         Assert.Equal(Encoding.UTF8.GetByteCount(dump) + 1 + raw.Length, passed);
     }
 
-    private sealed class SlowStream(byte[] content, int atOnce) : MemoryStream(content)
+    private sealed class SlowStream(byte[] content, int chunkSize) : MemoryStream(content)
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-            base.ReadAsync(buffer[..Math.Min(atOnce, buffer.Length)], cancellationToken);
+            base.ReadAsync(buffer[..Math.Min(chunkSize, buffer.Length)], cancellationToken);
     }
 }

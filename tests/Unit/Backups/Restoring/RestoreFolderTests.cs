@@ -14,14 +14,14 @@ public sealed class RestoreFolderTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void What_root_restores_belongs_to_the_owner_of_the_folder_around_it(bool exists)
+    public void Files_restored_by_root_belong_to_the_owner_of_the_enclosing_folder(bool exists)
     {
         var owner = FileOwner.Of(_home.FullName)!.Value;
         var data = Path.Combine(_home.FullName, "lib", "mysql");
         if (Environment.IsPrivilegedProcess)
         {
             owner = new FileOwner(65534, 65533);
-            owner.Take(exists ? Directory.CreateDirectory(data).FullName : _home.FullName);
+            owner.ApplyTo(exists ? Directory.CreateDirectory(data).FullName : _home.FullName);
         }
 
         using (var folder = RestoreFolder.Take(data))

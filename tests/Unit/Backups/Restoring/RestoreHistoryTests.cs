@@ -14,7 +14,7 @@ public sealed class RestoreHistoryTests
     private readonly Dictionary<string, GtidSet> _held = []; // the GTID set after each transaction, on its last leader
 
     [Fact]
-    public async Task Every_moment_is_planned_as_it_was_or_refused_with_one_that_can_be_had()
+    public async Task Every_point_is_planned_exactly_or_refused_with_restorable_alternatives()
     {
         var (planned, refused) = (0, 0);
         for (var seed = 0; seed < 300; seed++)
@@ -55,7 +55,7 @@ public sealed class RestoreHistoryTests
                     _ = history.Copy(random.Next(4) == 0 ? [0] : []);
                     break;
                 case 1 when history.CommitLarge(epoch, random.Next(2, 4)) is [.., var end]:
-                    Note(history, end, history.Held.Minus(end.Head.Holds));
+                    RecordHeld(history, end, history.Held.Minus(end.Head.Holds));
                     break;
                 case 2:
                     epoch++;
@@ -67,11 +67,11 @@ public sealed class RestoreHistoryTests
                     var transactions = again ? history.TransactionsOf(last) : [];
                     history.Held = again ? before : history.Held;
                     var undone = again ? GtidSet.Empty : last.Head.Holds;
-                    Note(history, history.Add(epoch, [.. transactions, history.Next(epoch)], undone), before);
+                    RecordHeld(history, history.Add(epoch, [.. transactions, history.Next(epoch)], undone), before);
                     break;
                 default:
                     var held = history.Held;
-                    Note(history, history.Commit(epoch, random.Next(4)), held);
+                    RecordHeld(history, history.Commit(epoch, random.Next(4)), held);
                     break;
             }
         }
@@ -84,7 +84,7 @@ public sealed class RestoreHistoryTests
         return history;
     }
 
-    private void Note(History history, ArchivedObject archived, GtidSet held)
+    private void RecordHeld(History history, ArchivedObject archived, GtidSet held)
     {
         foreach (var one in history.TransactionsOf(archived))
         {

@@ -11,7 +11,7 @@ public sealed class RestorePlannerTests
     private readonly History _history = new();
 
     [Fact]
-    public async Task The_newest_copy_that_is_old_enough_is_taken_and_only_what_it_lacks_is_replayed()
+    public async Task The_newest_copy_before_the_point_is_used_and_only_the_rest_is_replayed()
     {
         var first = _history.Copy();
         var pieces = new[] { _history.Commit(1, 3), _history.Commit(1, 3) };
@@ -47,7 +47,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task The_estimated_time_is_that_of_fetching_replaying_and_the_servers_start()
+    public async Task The_estimate_adds_download_replay_and_server_start()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 4000);
@@ -63,7 +63,7 @@ public sealed class RestorePlannerTests
     [InlineData(3.5, 3)]
     [InlineData(4, 4)]
     [InlineData(6, 6)]
-    public async Task A_time_has_all_that_was_committed_by_then(double seconds, long last)
+    public async Task Restoring_to_a_time_includes_everything_committed_by_then(double seconds, long last)
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);
@@ -75,7 +75,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task A_time_behind_the_archive_is_refused_and_its_end_is_told()
+    public async Task A_time_after_the_archive_is_refused_with_the_archives_end()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);
@@ -90,7 +90,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task A_clock_that_is_behind_after_a_change_of_leader_hides_nothing()
+    public async Task A_new_leaders_slow_clock_hides_no_transaction()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 5);
@@ -119,7 +119,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task Transactions_that_no_order_of_objects_makes_right_are_refused()
+    public async Task Transactions_that_cannot_be_ordered_by_reordering_objects_are_refused()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);
@@ -144,7 +144,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task A_missing_object_is_refused_with_its_transactions_and_the_moments_on_both_sides()
+    public async Task A_missing_object_is_reported_with_its_transactions_and_the_nearest_points()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);
@@ -175,7 +175,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task A_damaged_object_counts_as_missing_and_at_the_end_it_is_not_taken_for_the_end()
+    public async Task A_damaged_last_object_is_not_mistaken_for_the_end_of_the_archive()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);
@@ -188,7 +188,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task Without_the_newest_objects_the_end_of_what_is_left_is_told()
+    public async Task If_the_newest_objects_are_missing_the_plan_reports_where_the_archive_ends()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);
@@ -206,7 +206,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task A_copy_that_lacks_a_part_is_passed_over_or_named_where_there_is_no_other()
+    public async Task An_incomplete_copy_is_skipped_or_reported_if_there_is_no_other()
     {
         var whole = _history.Copy();
         _ = _history.Commit(1, 3);
@@ -227,7 +227,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task What_was_undone_is_left_out_from_then_on_and_there_before()
+    public async Task Undone_transactions_are_restored_only_for_points_before_the_undo()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 5);
@@ -243,7 +243,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task A_late_object_of_the_leader_before_does_no_harm()
+    public async Task A_late_object_of_the_previous_leader_is_harmless()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);
@@ -263,13 +263,13 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task A_transaction_over_several_objects_needs_them_all()
+    public async Task A_transaction_that_spans_several_objects_needs_them_all()
     {
         _ = _history.Copy();
         var before = _history.Commit(1, 1);
         var parts = _history.CommitLarge(1, 3);
-        var behind = _history.Commit(1, 1);
-        Assert.Equal([before, .. parts, behind], (await _history.PlanAsync("latest")).Log.AsEnumerable());
+        var after = _history.Commit(1, 1);
+        Assert.Equal([before, .. parts, after], (await _history.PlanAsync("latest")).Log.AsEnumerable());
         Assert.Equal([before, .. parts], (await _history.PlanAsync($"{Source(1)}:2")).Log.AsEnumerable());
         Assert.Equal([before], (await _history.PlanAsync($"{Source(1)}:2", before: true)).Log.AsEnumerable());
 
@@ -283,7 +283,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public async Task A_transaction_that_is_not_there_is_refused_with_the_reason()
+    public async Task An_unarchived_transaction_is_refused_with_the_reason()
     {
         _ = _history.Copy();
         _ = _history.Commit(1, 3);

@@ -16,7 +16,7 @@ public sealed class RestorePointTests
     [InlineData("2026-03-01T14:00:05.123456z", "2026-03-01T14:00:05.123456Z")]
     [InlineData($"{Uuid}:23", $"{Uuid}:23")]
     [InlineData("3E11FA47-71CA-11E1-9E33-C80AA9429562:nightly:7", $"{Uuid}:nightly:7")]
-    public void A_moment_is_read_and_written_so_that_it_is_read_again(string text, string written)
+    public void A_restore_point_round_trips(string text, string written)
     {
         var point = RestorePoint.Parse(text, before: false, out _);
         Assert.Equal(written, point?.ToString());
@@ -32,9 +32,9 @@ public sealed class RestorePointTests
     [InlineData("", false, "'' is not a restore point")]
     [InlineData("latest", true, "is not a transaction")]
     [InlineData("2026-03-01T14:00Z", true, "is not a transaction")]
-    public void What_is_no_moment_is_refused_with_what_is_allowed(string text, bool before, string why)
+    public void An_invalid_restore_point_is_refused_with_the_allowed_forms(string text, bool before, string why)
     {
-        Assert.Null(RestorePoint.Parse(text, before, out var told));
-        Assert.Contains(why, told, StringComparison.Ordinal);
+        Assert.Null(RestorePoint.Parse(text, before, out var error));
+        Assert.Contains(why, error, StringComparison.Ordinal);
     }
 }

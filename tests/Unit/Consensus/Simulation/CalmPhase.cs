@@ -32,7 +32,7 @@ internal sealed class CalmPhase(World world)
     private void Recover()
     {
         Await("no leader that is ready", () => world.Leader?.Core is { LeaderIsReady: true });
-        long? question = null;
+        long? read = null;
         long goal = 0;
         var askedTerm = 0L;
         var askAgain = 0L;
@@ -49,12 +49,12 @@ internal sealed class CalmPhase(World world)
                 askedTerm = core.Term;
                 askAgain = world.Now + 500_000;
                 world.Propose(leader);
-                question = world.Ask(leader);
+                read = world.RequestRead(leader);
                 goal = core.LastIndex;
             }
 
             var members = core.Configuration.Voters.Union(core.Configuration.Learners);
-            return leader.Answered.Contains(question!.Value) && members.All(m => world.Nodes[m].Applied >= goal);
+            return leader.Answered.Contains(read!.Value) && members.All(m => world.Nodes[m].Applied >= goal);
         });
     }
 

@@ -15,18 +15,18 @@ internal sealed class Disturber(World world, SwarmWeights weights)
         {
             if ((pick -= weight) < 0)
             {
-                Do(kind);
+                Inject(kind);
                 return;
             }
         }
     }
 
-    private void Do(Disturbance kind)
+    private void Inject(Disturbance kind)
     {
         switch (kind)
         {
             case Disturbance.Crash:
-                Crash(Any());
+                Crash(RandomNode());
                 break;
             case Disturbance.CrashAll:
                 foreach (var node in world.Nodes.Values)
@@ -43,10 +43,10 @@ internal sealed class Disturber(World world, SwarmWeights weights)
 
                 break;
             case Disturbance.Freeze:
-                Any().Freeze(world.Now + Random.NextInt64(600_000));
+                RandomNode().Freeze(world.Now + Random.NextInt64(600_000));
                 break;
             case Disturbance.Compact:
-                var compacted = Any();
+                var compacted = RandomNode();
                 if (compacted.Core is not null)
                 {
                     compacted.PostCompact();
@@ -71,10 +71,10 @@ internal sealed class Disturber(World world, SwarmWeights weights)
                 Separate((a, b) => left.Contains(a) != left.Contains(b));
                 break;
             case Disturbance.CutOneWay:
-                world.Network.Cut(Any().Id, Any().Id);
+                world.Network.Cut(RandomNode().Id, RandomNode().Id);
                 break;
             case Disturbance.Isolate:
-                var alone = Any().Id;
+                var alone = RandomNode().Id;
                 Separate((a, b) => a == alone || b == alone);
                 break;
             case Disturbance.IsolateLeader when world.Leader is { } leader:
@@ -95,7 +95,7 @@ internal sealed class Disturber(World world, SwarmWeights weights)
             return;
         }
 
-        var target = Any().Id;
+        var target = RandomNode().Id;
         world.Post(leader, (core, now) =>
         {
             if (kind == Disturbance.Transfer)
@@ -135,5 +135,5 @@ internal sealed class Disturber(World world, SwarmWeights weights)
         }
     }
 
-    private SimulatedNode Any() => world.Nodes.Values.ElementAt(Random.Next(world.Nodes.Count));
+    private SimulatedNode RandomNode() => world.Nodes.Values.ElementAt(Random.Next(world.Nodes.Count));
 }

@@ -12,7 +12,7 @@ internal sealed class Referee
     private readonly Dictionary<long, NodeId> _leaders = [];
     private readonly Dictionary<(long Index, long Term), (ulong Data, long PrevTerm)> _entries = [];
     private readonly List<Applied> _history = [];
-    private readonly Dictionary<(NodeId, long Context), long> _questions = [];
+    private readonly Dictionary<(NodeId, long Context), long> _reads = [];
 
     public int Terms => _leaders.Count;
 
@@ -20,7 +20,7 @@ internal sealed class Referee
     public long Newest => _history.Count;
 
     /// <summary>The founding state counts as applied: index 1.</summary>
-    public void Founded(RaftSnapshot snapshot) => _history.Add(new Applied(snapshot.Term, StateOf(snapshot), snapshot.Term));
+    public void RecordFounding(RaftSnapshot snapshot) => _history.Add(new Applied(snapshot.Term, StateOf(snapshot), snapshot.Term));
 
     public static byte[] StateBytes(ulong state) => BitConverter.GetBytes(state);
 
@@ -34,7 +34,7 @@ internal sealed class Referee
     }
 
     /// <summary>Election safety and leader completeness.</summary>
-    public void Leads(NodeId node, long term, Func<RaftPersistent> kept)
+    public void CheckLeader(NodeId node, long term, Func<RaftPersistent> kept)
     {
         if (!_leaders.TryAdd(term, node))
         {
@@ -55,7 +55,7 @@ internal sealed class Referee
     }
 
     /// <summary>Log matching: an index and a term identify one entry and all entries before it.</summary>
-    public void Keeps(NodeId node, LogEntry entry, long prevTerm)
+    public void CheckEntry(NodeId node, LogEntry entry, long prevTerm)
     {
         var seen = (Fingerprint(entry), prevTerm);
         if (!_entries.TryAdd((entry.Index, entry.Term), seen))
@@ -67,12 +67,12 @@ internal sealed class Referee
     }
 
     /// <summary>The active configuration is the newest in the log, also after a truncation.</summary>
-    public void Follows(NodeId node, RaftConfiguration inForce, RaftConfiguration newestInLog) => Require(
+    public void CheckConfiguration(NodeId node, RaftConfiguration inForce, RaftConfiguration newestInLog) => Require(
         inForce.Voters.SetEquals(newestInLog.Voters) && inForce.Learners.SetEquals(newestInLog.Learners),
         $"configuration: {node} uses one that is not the newest in its log");
 
     /// <summary>State machine safety.</summary>
-    public void Applies(NodeId node, LogEntry entry, ulong stateAfter, long termOfNode)
+    public void CheckApply(NodeId node, LogEntry entry, ulong stateAfter, long termOfNode)
     {
         if (entry.Index == Newest + 1)
         {
@@ -88,7 +88,7 @@ internal sealed class Referee
                 + $"another node applied one of term {known.Term}");
     }
 
-    public void Restores(NodeId node, RaftSnapshot snapshot)
+    public void CheckRestore(NodeId node, RaftSnapshot snapshot)
     {
         Require(snapshot.Index <= Newest, $"state machine safety: {node} restores {snapshot.Index}, which nobody applied");
         Require(
@@ -96,23 +96,23 @@ internal sealed class Referee
             $"state machine safety: the snapshot at {snapshot.Index} on {node} does not match the applied entries");
     }
 
-    public void Asks(NodeId node, long context) => _questions[(node, context)] = Newest;
+    public void RecordRead(NodeId node, long context) => _reads[(node, context)] = Newest;
 
     /// <summary>Linearizable reads: a read covers every entry that any node had applied before the read began.</summary>
-    public void Answers(NodeId node, ReadConfirmed read, long appliedByNode)
+    public void CheckRead(NodeId node, ReadConfirmed read, long appliedByNode)
     {
-        var floor = _questions[(node, read.Context)];
+        var floor = _reads[(node, read.Context)];
         Require(
             read.Index >= floor,
             $"linearizable read: {node} answers {read.Index}, but {floor} was applied before the read began");
         Require(read.Index <= appliedByNode, $"linearizable read: {node} answers {read.Index} having applied {appliedByNode}");
     }
 
-    public static void Require(bool holds, string sentence)
+    public static void Require(bool holds, string message)
     {
         if (!holds)
         {
-            throw new Violation(sentence);
+            throw new Violation(message);
         }
     }
 

@@ -68,11 +68,11 @@ internal sealed class SimulatedNode(
             return [];
         }
 
-        var leaving = new List<(NodeId, RaftMessage)>();
+        var outgoing = new List<(NodeId, RaftMessage)>();
         if (_syncing is { } synced)
         {
             _syncing = null;
-            Finish(core, synced, leaving);
+            Finish(core, synced, outgoing);
         }
 
         do
@@ -92,40 +92,40 @@ internal sealed class SimulatedNode(
                 {
                     _syncing = output;
                     BusyUntil = now + delay;
-                    return leaving;
+                    return outgoing;
                 }
             }
 
-            Finish(core, output, leaving);
+            Finish(core, output, outgoing);
         }
         while (_inbox.Count > 0);
-        return leaving;
+        return outgoing;
     }
 
-    private void Finish(RaftCore core, RaftOutput output, List<(NodeId, RaftMessage)> leaving)
+    private void Finish(RaftCore core, RaftOutput output, List<(NodeId, RaftMessage)> outgoing)
     {
         disk.Sync();
         JustSynced |= output.NeedsSync;
         if (output.NeedsSync)
         {
-            referee.Follows(Id, core.Configuration, disk.Configuration());
+            referee.CheckConfiguration(Id, core.Configuration, disk.Configuration());
         }
 
         foreach (var entry in output.Append)
         {
-            referee.Keeps(
+            referee.CheckEntry(
                 Id, entry, disk.TermAt(entry.Index - 1) ?? throw new Violation($"{Id} persists entry {entry.Index} after a gap"));
         }
 
         if (core.Role == RaftRole.Leader)
         {
-            referee.Leads(Id, core.Term, disk.Load);
+            referee.CheckLeader(Id, core.Term, disk.Load);
         }
 
-        leaving.AddRange(output.Messages);
+        outgoing.AddRange(output.Messages);
         if (output.Restore is { } snapshot)
         {
-            referee.Restores(Id, snapshot);
+            referee.CheckRestore(Id, snapshot);
             _state = Referee.StateOf(snapshot);
             Applied = snapshot.Index;
             Restores++;
@@ -136,12 +136,12 @@ internal sealed class SimulatedNode(
             Referee.Require(entry.Index == Applied + 1, $"{Id} is told to apply {entry.Index} after {Applied}");
             _state = Referee.Next(_state, entry);
             Applied = entry.Index;
-            referee.Applies(Id, entry, _state, core.Term);
+            referee.CheckApply(Id, entry, _state, core.Term);
         }
 
         foreach (var read in output.Reads)
         {
-            referee.Answers(Id, read, Applied);
+            referee.CheckRead(Id, read, Applied);
             Answered.Add(read.Context);
         }
     }

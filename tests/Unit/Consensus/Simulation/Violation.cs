@@ -1,4 +1,4 @@
 namespace MySqlHa.Tests.Unit.Consensus.Simulation;
 
 /// <summary>A checker saw something that Raft forbids.</summary>
-internal sealed class Violation(string sentence) : Exception(sentence);
+internal sealed class Violation(string message) : Exception(message);

@@ -26,7 +26,7 @@ internal sealed class World
         var ids = Enumerable.Range(1, _weights.Voters + _weights.Spares).Select(Id).ToImmutableArray();
         var founded = RaftBootstrap.Found(
             new RaftConfiguration([.. ids.Take(_weights.Voters)], []), Referee.StateBytes((ulong)seed));
-        Referee.Founded(founded.Snapshot);
+        Referee.RecordFounding(founded.Snapshot);
         foreach (var id in ids)
         {
             var disk = new SimulatedDisk(founded.Snapshot.Configuration.Voters.Contains(id) ? founded : RaftPersistent.Initial);
@@ -103,14 +103,14 @@ internal sealed class World
     }
 
     /// <summary>Requests a read index from a node and returns the request's id.</summary>
-    public long Ask(SimulatedNode node)
+    public long RequestRead(SimulatedNode node)
     {
         var context = ++_contexts;
         Post(node, (core, now) =>
         {
             if (core.ReadIndex(now, context))
             {
-                Referee.Asks(node.Id, context);
+                Referee.RecordRead(node.Id, context);
             }
         });
         return context;
@@ -131,7 +131,7 @@ internal sealed class World
         {
             if (_random.Next(3) == 0)
             {
-                Ask(node);
+                RequestRead(node);
             }
             else
             {
@@ -163,7 +163,7 @@ internal sealed class World
             }
         }
 
-        Age(node);
+        MaybeCrashOrCompact(node);
         if (node.Core is null)
         {
             return;
@@ -179,7 +179,7 @@ internal sealed class World
     }
 
     /// <summary>Right after a sync, the node may compact its log or crash at the worst moment.</summary>
-    private void Age(SimulatedNode node)
+    private void MaybeCrashOrCompact(SimulatedNode node)
     {
         if (node.Core is not { } core)
         {

@@ -23,7 +23,7 @@ internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
         [Types.Bucket] = ["tags"],
         [Types.Versioning] = ["versioningConfiguration"],
         [Types.Encryption] = ["rules"],
-        [Types.Closed] = ["blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets"],
+        [Types.AccessBlock] = ["blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets"],
         [Types.BucketPolicy] = ["policy"],
         [Types.LifeCycle] = ["rules"],
         [Types.Role] = ["tags", "description", "assumeRolePolicy"],
@@ -39,7 +39,7 @@ internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
     {
         (Types.Instance, "instanceType") =>
             ArchitectureOf(old.Inputs) != ArchitectureOf(inputs) || old.Inputs[input] is null || inputs[input] is null,
-        _ when Changeable.TryGetValue(type, out var able) => !able.Contains(input),
+        _ when Changeable.TryGetValue(type, out var inPlace) => !inPlace.Contains(input),
         _ => new RecordedProvider(type).MustReplace(input, old, inputs),
     };
 
@@ -49,7 +49,7 @@ internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
         {
             var id = type == Types.KeyPair && (string?)inputs["keyName"] is { } given ? given : cloud.NewId(Prefix);
             var part = new Part(id, type, name, inputs.DeepClone().AsObject());
-            Refusals.OfCreation(cloud.State, part);
+            Refusals.CheckCreation(cloud.State, part);
             cloud.Change(now => Effects.Created(now with { Parts = now.Parts.SetItem(id, part) }, part));
             return (Id: id, Outputs: Outputs(id));
         }, made => new UnfinishedException("InternalError: it was made, and then something failed", made.Id, made.Outputs));
@@ -61,14 +61,14 @@ internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
             var wanted = part with { Inputs = inputs.DeepClone().AsObject() };
             var changed = inputs.Select(p => p.Key).Union(part.Inputs.Select(p => p.Key))
                 .Where(key => !JsonNode.DeepEquals(inputs[key], part.Inputs[key])).ToList();
-            Refusals.OfChange(cloud.State, part, wanted);
+            Refusals.CheckChange(cloud.State, part, wanted);
             var stops = type == Types.Instance && changed.Any(NeedAStop.Contains) && cloud.State.Hosts[old.Id].Runs;
             if (stops)
             {
                 cloud.Change(now => Effects.Stopped(now, old.Id));
             }
 
-            if (type == Types.Instance && Refusals.OfType(wanted) is { } refused)
+            if (type == Types.Instance && Refusals.TypeError(wanted) is { } refused)
             {
                 // The instance stays stopped and keeps its old type.
                 throw new UnfinishedException(refused, old.Id, Outputs(old.Id));
@@ -88,7 +88,7 @@ internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
         {
             if (cloud.State.Parts.GetValueOrDefault(old.Id) is { } part)
             {
-                Refusals.OfDeletion(cloud.State, part);
+                Refusals.CheckDeletion(cloud.State, part);
                 cloud.Change(now => Effects.Deleted(now, part));
             }
 

@@ -15,7 +15,7 @@ internal sealed class Census(Cloud cloud) : ICensus
         return Task.FromResult(members.FirstOrDefault(node => node.Name == cloud.State.Cluster?.Leader) ?? members.FirstOrDefault());
     }
 
-    public Task<IReadOnlyList<CensusNode>> UnwellAsync(IReadOnlyList<CensusNode> nodes) => Task.FromResult<IReadOnlyList<CensusNode>>(
+    public Task<IReadOnlyList<CensusNode>> UnhealthyAsync(IReadOnlyList<CensusNode> nodes) => Task.FromResult<IReadOnlyList<CensusNode>>(
         [.. nodes.Where(node => !Rules.Serves(cloud.State, node.Name[(node.Name.LastIndexOf('-') + 1)..]))]);
 
     private IEnumerable<CensusNode> Answering(IReadOnlyList<CensusNode> nodes)

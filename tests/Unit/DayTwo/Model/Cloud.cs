@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Unit.DayTwo.Model;
 internal sealed class Cloud(CloudState state)
 {
     private readonly Lock _lock = new();
-    private readonly List<string> _course = [];
+    private readonly List<string> _trace = [];
     private readonly List<string> _harm = [];
     private Fault? _fault;
     private Action _kill = () => { };
@@ -20,13 +20,13 @@ internal sealed class Cloud(CloudState state)
     public CloudState State { get; private set; } = state;
 
     /// <summary>The operations so far, for failure messages.</summary>
-    public string Course => string.Join('\n', _course);
+    public string Trace => string.Join('\n', _trace);
 
     /// <summary>The invariant violations so far.</summary>
     public IReadOnlyList<string> Harm => _harm;
 
     /// <summary>Whether look-ups of existing resources return nothing.</summary>
-    public bool IsUnknown { get; set; }
+    public bool HidesResources { get; set; }
 
     /// <summary>Whether a refusal is delayed until all other running operations have finished.</summary>
     public bool RefusesLate { get; set; }
@@ -35,7 +35,7 @@ internal sealed class Cloud(CloudState state)
     public string? CreatesLate { get; set; }
 
     /// <summary>A refusal is delayed until this condition holds; null for no condition.</summary>
-    public Func<CloudState, bool>? RefusesOnce { get; set; }
+    public Func<CloudState, bool>? RefusesAfter { get; set; }
 
     /// <summary>Machines that were stopped outside the stack.</summary>
     public IReadOnlyList<string> StoppedByOthers { get; private set; } = [];
@@ -52,7 +52,7 @@ internal sealed class Cloud(CloudState state)
     {
         (_fault, _kill, _number) = (fault, kill, 0);
         WasKilled |= fault?.Kills == true;
-        _course.Add("--- run");
+        _trace.Add("--- run");
     }
 
     /// <param name="unfinished">Creates the exception for a failure after the operation took effect; null for the usual one.</param>
@@ -61,7 +61,7 @@ internal sealed class Cloud(CloudState state)
         await Task.Yield();
         if (verb == "create" && CreatesLate is { } late && name.EndsWith(late, StringComparison.Ordinal))
         {
-            await QuietAsync(looks: 40);
+            await WaitUntilIdleAsync(polls: 40);
         }
 
         try
@@ -71,18 +71,18 @@ internal sealed class Cloud(CloudState state)
                 var operation = _operation = new Operation(++_number, verb, type, name);
                 if (_fault is not { } fault || !fault.Hits(operation))
                 {
-                    _course.Add($"{operation}");
-                    return Told(act);
+                    _trace.Add($"{operation}");
+                    return RunTraced(act);
                 }
 
                 _fault = null;
-                _course.Add($"{operation}: {(fault.Kills ? "the run is killed" : "fails")}{(fault.Done ? ", once it is done" : "")}");
+                _trace.Add($"{operation}: {(fault.Kills ? "the run is killed" : "fails")}{(fault.Done ? ", once it is done" : "")}");
                 if (fault.Kills)
                 {
                     _kill();
                 }
 
-                if (fault.Done && Told(act) is var done && unfinished is not null)
+                if (fault.Done && RunTraced(act) is var done && unfinished is not null)
                 {
                     throw unfinished(done);
                 }
@@ -92,13 +92,13 @@ internal sealed class Cloud(CloudState state)
         }
         catch (Exception e) when (e is MachinesException or UnfinishedException)
         {
-            if (RefusesOnce is { } come)
+            if (RefusesAfter is { } condition)
             {
-                _ = await Shell.UntilAsync(() => Task.FromResult(come(State)), TimeSpan.FromSeconds(20));
+                _ = await Shell.UntilAsync(() => Task.FromResult(condition(State)), TimeSpan.FromSeconds(20));
             }
             else if (RefusesLate)
             {
-                await QuietAsync();
+                await WaitUntilIdleAsync();
             }
 
             throw;
@@ -106,11 +106,11 @@ internal sealed class Cloud(CloudState state)
     }
 
     /// <summary>Applies a change that is made outside the stack.</summary>
-    public void Outside(string what, Func<CloudState, CloudState> change)
+    public void ChangeExternally(string what, Func<CloudState, CloudState> change)
     {
         lock (_lock)
         {
-            _course.Add($"outside: {what}");
+            _trace.Add($"outside: {what}");
             State = Rules.Settled(change(State));
             StoppedByOthers = [.. State.Hosts.Where(h => !h.Value.Runs).Select(h => h.Key)];
         }
@@ -130,7 +130,7 @@ internal sealed class Cloud(CloudState state)
         return $"{prefix}{State.Count:x17}";
     }
 
-    private T Told<T>(Func<T> act)
+    private T RunTraced<T>(Func<T> act)
     {
         try
         {
@@ -138,16 +138,16 @@ internal sealed class Cloud(CloudState state)
         }
         catch (Exception e) when (e is MachinesException or UnfinishedException)
         {
-            _course.Add($"    refused: {e.Message}");
+            _trace.Add($"    refused: {e.Message}");
             throw;
         }
     }
 
     /// <summary>Waits until no new operation has started for a moment.</summary>
-    /// <param name="looks">The number of consecutive idle polls required; running operations take longer on a busy machine.</param>
-    private async Task QuietAsync(int looks = 1)
+    /// <param name="polls">The number of consecutive idle polls required; running operations take longer on a busy machine.</param>
+    private async Task WaitUntilIdleAsync(int polls = 1)
     {
-        for (var (seen, same) = (_number, 0); same < looks;)
+        for (var (seen, same) = (_number, 0); same < polls;)
         {
             await Task.Delay(5);
             var now = _number;

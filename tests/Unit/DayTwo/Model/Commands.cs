@@ -44,13 +44,13 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
     private Task<JsonObject> RunAsync(string verb, string name, string? command, JsonObject inputs) =>
         cloud.DoAsync(verb, type, name, () =>
         {
-            var said = type switch
+            var stdout = type switch
             {
                 Types.LocalCommand => NewKeyPair(),
-                Types.Copy => Reached(inputs).Node,
-                _ => OnMachine(Reached(inputs), command!, (string?)inputs["stdin"] ?? ""),
+                Types.Copy => Connect(inputs).Node,
+                _ => RunOnMachine(Connect(inputs), command!, (string?)inputs["stdin"] ?? ""),
             };
-            return new JsonObject { ["stdout"] = said, ["stderr"] = "" };
+            return new JsonObject { ["stdout"] = stdout, ["stderr"] = "" };
         });
 
     private string NewKeyPair()
@@ -60,7 +60,7 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
     }
 
     /// <summary>Returns the host that the connection reaches, or throws the error of an ssh client.</summary>
-    private Host Reached(JsonObject inputs)
+    private Host Connect(JsonObject inputs)
     {
         var connection = inputs["connection"]!.AsObject();
         var address = (string?)connection["host"];
@@ -89,7 +89,7 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
 
     private static string KeyIn(string? text) => KeyPattern().Match(text ?? "").Value;
 
-    private string OnMachine(Host host, string command, string stdin)
+    private string RunOnMachine(Host host, string command, string stdin)
     {
         if (command != Shell.Runner)
         {
@@ -107,13 +107,13 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
         return new Steps(cloud, host, Variables(stdin)).Run(script ?? "");
     }
 
-    private string Put(Host host, string said)
+    private string Put(Host host, string stdout)
     {
         cloud.Change(now => now with
         {
             Hosts = now.Hosts.SetItem(now.Hosts.Single(h => h.Value.Node == host.Node && h.Value.PublicIp == host.PublicIp).Key, host),
         });
-        return said;
+        return stdout;
     }
 
     [GeneratedRegex(@"\G([A-Z_]+)='((?:[^']|'\\'')*)'\n")]

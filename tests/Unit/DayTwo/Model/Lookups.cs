@@ -78,7 +78,7 @@ internal static class Lookups
             _ when filter.StartsWith("tag:", StringComparison.Ordinal) => values.Contains(Tag(part, filter[4..])!),
             _ => throw new NotSupportedException($"the model has no filter {filter}"),
         };
-        return cloud.IsUnknown ? [] :
+        return cloud.HidesResources ? [] :
         [
             .. cloud.Of(type).Where(part => tags.All(t => Tag(part, t.Key) == (string)t.Value))
                 .Where(part => Filters(arguments).All(f => Passes(part, f.Name, f.Values)))

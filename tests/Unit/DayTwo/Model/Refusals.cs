@@ -10,7 +10,7 @@ internal static class Refusals
     /// <summary>A well-formed name of an instance type that does not exist.</summary>
     public const string NoSuchType = "m7g.9xlarge";
 
-    public static void OfCreation(CloudState now, Part part)
+    public static void CheckCreation(CloudState now, Part part)
     {
         IEnumerable<Part> Others(string type) => now.Parts.Values.Where(p => p.Type == type);
         switch (part.Type)
@@ -39,7 +39,7 @@ internal static class Refusals
                 Refuse(
                     Others(Types.Instance).Any(i => i.Text("privateIp") == address && VpcOf(now, i) == subnet.Text("vpcId")),
                     $"InvalidIPAddress.InUse: Address {address} is in use.");
-                Refuse(OfType(part) is not null, OfType(part) ?? "");
+                Refuse(TypeError(part) is not null, TypeError(part) ?? "");
                 break;
             case Types.Attachment:
                 var (volume, machine) = (now.Parts[part.Text("volumeId")!], now.Parts[part.Text("instanceId")!]);
@@ -55,14 +55,14 @@ internal static class Refusals
                     $"InvalidParameterValue: Attachment point {device} is already in use");
                 break;
             case Types.Listener:
-                OfListener(now, part);
+                CheckListener(now, part);
                 break;
             default:
                 break;
         }
     }
 
-    public static void OfChange(CloudState now, Part old, Part wanted)
+    public static void CheckChange(CloudState now, Part old, Part wanted)
     {
         switch (old.Type)
         {
@@ -74,20 +74,20 @@ internal static class Refusals
                 Refuse(Root(wanted) < Root(old), "InvalidParameterValue: New size cannot be smaller than existing size");
                 break;
             case Types.Gateway when old.Text("vpcId") != wanted.Text("vpcId"):
-                Mapped(now, old.Text("vpcId")!);
+                CheckNoPublicAddresses(now, old.Text("vpcId")!);
                 break;
             case Types.Listener:
-                OfListener(now, wanted);
+                CheckListener(now, wanted);
                 break;
             default:
                 break;
         }
     }
 
-    public static void OfDeletion(CloudState now, Part part)
+    public static void CheckDeletion(CloudState now, Part part)
     {
         bool Used(string input, params string[] types) =>
-            now.Parts.Values.Any(p => types.Contains(p.Type) && p.Id != part.Id && Names(p.Inputs[input], part.Id));
+            now.Parts.Values.Any(p => types.Contains(p.Type) && p.Id != part.Id && RefersTo(p.Inputs[input], part.Id));
         switch (part.Type)
         {
             case Types.Vpc:
@@ -101,7 +101,7 @@ internal static class Refusals
                     $"DependencyViolation: The subnet '{part.Id}' has dependencies and cannot be deleted.");
                 break;
             case Types.Gateway:
-                Mapped(now, part.Text("vpcId")!);
+                CheckNoPublicAddresses(now, part.Text("vpcId")!);
                 break;
             case Types.SecurityGroup:
                 Refuse(
@@ -127,36 +127,36 @@ internal static class Refusals
     }
 
     /// <summary>Returns the error for an unknown instance type, or null if the type exists.</summary>
-    public static string? OfType(Part machine) => machine.Text("instanceType") == NoSuchType
+    public static string? TypeError(Part machine) => machine.Text("instanceType") == NoSuchType
         ? $"InvalidParameterValue: Invalid value '{NoSuchType}' for InstanceType."
         : null;
 
     public static string? VpcOf(CloudState now, Part machine) => now.Parts[machine.Text("subnetId")!].Text("vpcId");
 
-    private static void OfListener(CloudState now, Part part) => Refuse(
+    private static void CheckListener(CloudState now, Part part) => Refuse(
         now.Parts.Values.Any(p => p.Type == Types.Listener && p.Id != part.Id && TargetOf(p) == TargetOf(part)
             && p.Text("loadBalancerArn") != part.Text("loadBalancerArn")),
         "TargetGroupAssociationLimit: The following target groups cannot be associated with more than one load balancer: "
         + TargetOf(part));
 
     /// <summary>The real provider retries this error for twenty minutes.</summary>
-    private static void Mapped(CloudState now, string vpc) => Refuse(
+    private static void CheckNoPublicAddresses(CloudState now, string vpc) => Refuse(
         now.Parts.Values.Any(p => p.Type == Types.Instance && VpcOf(now, p) == vpc && Effects.PublicIp(now, p.Id).Length > 0),
         $"DependencyViolation: Network {vpc} has some mapped public address(es). Please unmap those public address(es) before detaching "
         + "the gateway.");
 
     private static string? TargetOf(Part listener) => (string?)listener.Inputs["defaultActions"]?[0]?["targetGroupArn"];
 
-    private static bool Names(JsonNode? input, string id) =>
+    private static bool RefersTo(JsonNode? input, string id) =>
         input is JsonArray list ? list.Any(i => (string?)i == id) : (string?)input == id;
 
     private static bool Overlap(IPNetwork one, IPNetwork other) => one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
 
-    private static void Refuse(bool refused, string words)
+    private static void Refuse(bool refused, string message)
     {
         if (refused)
         {
-            throw new MachinesException(words);
+            throw new MachinesException(message);
         }
     }
 }

@@ -28,7 +28,7 @@ internal sealed class Steps(Cloud cloud, Host host, IReadOnlyDictionary<string, 
         switch (script)
         {
             case "reach":
-                Fail(
+                FailIf(
                     Now.Release is not null && Rules.HasMajority(cloud.State) && !Rules.Serves(cloud.State, host.Node),
                     "it is not back in the cluster, so no other machine is touched");
                 break;
@@ -48,7 +48,7 @@ internal sealed class Steps(Cloud cloud, Host host, IReadOnlyDictionary<string, 
                 Members([.. variables["NAMES"].Split(' ')], int.Parse(variables["VOTERS"]));
                 break;
             case "password":
-                Fail(cloud.State.Cluster is null, "it has no client.cnf yet");
+                FailIf(cloud.State.Cluster is null, "it has no client.cnf yet");
                 return $"password-of-{cloud.State.Cluster!.Id}";
             default:
                 break;
@@ -59,10 +59,10 @@ internal sealed class Steps(Cloud cloud, Host host, IReadOnlyDictionary<string, 
 
     private void Prepare(string volume)
     {
-        Fail(
+        FailIf(
             !cloud.Of(Types.Attachment).Any(a => a.Text("volumeId") == volume && a.Text("instanceId") == Machine),
             $"its data volume {volume} has not appeared within 60 s");
-        Fail(
+        FailIf(
             KeepsFstab && Now.Mounted is { } other && other != volume,
             $"its data volume {volume} holds something that cannot be mounted: nothing was changed on it");
         Put(Now with { Mounted = volume });
@@ -72,12 +72,12 @@ internal sealed class Steps(Cloud cloud, Host host, IReadOnlyDictionary<string, 
     {
         if (volume.Length == 0)
         {
-            Fail(Now.Configuration.Contains(Paths.Scratch, StringComparison.Ordinal), "its scratch volume is still in use");
+            FailIf(Now.Configuration.Contains(Paths.Scratch, StringComparison.Ordinal), "its scratch volume is still in use");
             Put(Now with { Scratch = null });
             return;
         }
 
-        Fail(
+        FailIf(
             !cloud.Of(Types.Attachment).Any(a => a.Text("volumeId") == volume && a.Text("instanceId") == Machine),
             $"its scratch volume {volume} has not appeared within 60 s");
         Put(Now with { Scratch = volume });
@@ -98,39 +98,39 @@ internal sealed class Steps(Cloud cloud, Host host, IReadOnlyDictionary<string, 
                 HandOver();
             }
 
-            Fail(!Now.Staged.ContainsKey(Release), $"release {Release} is not at hand");
+            FailIf(!Now.Staged.ContainsKey(Release), $"release {Release} is not at hand");
             Put(Now with { Release = Release });
         }
 
         if (had || last)
         {
-            Fail(!Rules.Serves(cloud.State, host.Node), $"it is not in order in release {Release}, so nothing is rolled out further");
+            FailIf(!Rules.Serves(cloud.State, host.Node), $"it is not in order in release {Release}, so nothing is rolled out further");
         }
     }
 
     private void HandOver()
     {
         var next = cloud.State.Cluster!.Members.FirstOrDefault(m => m != host.Node && Rules.Serves(cloud.State, m));
-        Fail(next is null, "it leads and cannot hand over");
+        FailIf(next is null, "it leads and cannot hand over");
         cloud.Change(now => now with { Cluster = now.Cluster! with { Leader = next } });
     }
 
     private void Members(ImmutableSortedSet<string> names, int voters)
     {
-        Fail(!Rules.HasMajority(cloud.State), "its agent does not say how many nodes vote");
+        FailIf(!Rules.HasMajority(cloud.State), "its agent does not say how many nodes vote");
         cloud.Change(now => now with { Cluster = now.Cluster! with { Members = now.Cluster.Members.Intersect(names), Voters = voters } });
         var serving = cloud.State.Cluster!.Members.Count(m => Rules.Serves(cloud.State, m));
         var removed = string.Join(' ', names.Except(cloud.State.Cluster.Members));
-        Fail(serving < voters, $"{serving} of {voters} nodes vote; {removed} may join anew with an empty data folder");
+        FailIf(serving < voters, $"{serving} of {voters} nodes vote; {removed} may join anew with an empty data folder");
     }
 
     private void Put(Host changed) => cloud.Change(now => Rules.Settled(now with { Hosts = now.Hosts.SetItem(Machine, changed) }));
 
-    private void Fail(bool failed, string sentence)
+    private void FailIf(bool failed, string message)
     {
         if (failed)
         {
-            throw new MachinesException($"Process exited with status 1: {host.Node}: {sentence}");
+            throw new MachinesException($"Process exited with status 1: {host.Node}: {message}");
         }
     }
 }

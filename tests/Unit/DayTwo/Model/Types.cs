@@ -23,7 +23,7 @@ internal static class Types
     public const string Bucket = "aws:s3/bucket:Bucket";
     public const string Versioning = "aws:s3/bucketVersioning:BucketVersioning";
     public const string Encryption = "aws:s3/bucketServerSideEncryptionConfiguration:BucketServerSideEncryptionConfiguration";
-    public const string Closed = "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock";
+    public const string AccessBlock = "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock";
     public const string BucketPolicy = "aws:s3/bucketPolicy:BucketPolicy";
     public const string LifeCycle = "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration";
     public const string Role = "aws:iam/role:Role";
@@ -38,7 +38,7 @@ internal static class Types
     public static IReadOnlyList<string> OfAws { get; } =
     [
         Vpc, Subnet, Gateway, RouteTable, RouteTableAssociation, SecurityGroup, KeyPair, Volume, Instance, InstanceState, Attachment,
-        Address, AddressAssociation, Balancer, TargetGroup, Target, Listener, Bucket, Versioning, Encryption, Closed, BucketPolicy,
+        Address, AddressAssociation, Balancer, TargetGroup, Target, Listener, Bucket, Versioning, Encryption, AccessBlock, BucketPolicy,
         LifeCycle, Role, RolePolicy, Profile, Secret, SecretVersion,
     ];
 }
