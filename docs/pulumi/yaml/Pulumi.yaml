@@ -1,7 +1,7 @@
 name: shop
 runtime: yaml
 packages:
-  mysqlha: REPOSITORY@VERSION
+  mysqlha: ../../.. # the path of your clone, relative to this file
 resources:
   orders:
     type: mysqlha:MySqlCluster
