@@ -2,8 +2,9 @@ using System.CommandLine;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
@@ -36,7 +37,7 @@ internal static class AdoptCheckCommand
                 return ExitCodes.Usage;
             }
 
-            var outcome = await AdoptionCheck.RunAsync(access, parse.GetRequiredValue(client), MysqldSettings.IsOwned);
+            var outcome = await AdoptionCheck.RunAsync(access, parse.GetRequiredValue(client), SettingNames.IsOwned);
             if (outcome is Outcome<AdoptionCheck>.Failed(_, var why))
             {
                 await error.WriteLineAsync($"mysqlha: the server at '{access.Socket}' cannot be checked: {why}");

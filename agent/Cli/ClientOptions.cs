@@ -1,6 +1,7 @@
 using System.CommandLine;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Transport;
 
 namespace MySqlHa.Cli;
@@ -17,7 +18,7 @@ internal static class ClientOptions
 
     public static Option<string?> TokenFile { get; } = new("--token-file")
     {
-        Description = $"File with the API token in its first line. Default: {ClientAccess.Variable}, "
+        Description = $"File with the API token in its first line. Default: {Credentials.Variable}, "
             + "else the ring's token, derived from the ring key",
         HelpName = "FILE",
     };
@@ -99,7 +100,7 @@ internal static class ClientOptions
             try
             {
                 SystemCertificates.MayBeIgnored &= !RestoreSource.IsUsedBy(command); // needed to verify a bucket
-                ClusterClient ClientOf(IReadOnlyList<PeerAddress> addresses) => new(addresses, ClientAccess.Of(
+                ClusterClient ClientOf(IReadOnlyList<PeerAddress> addresses) => new(addresses, Credentials.Find(
                     parse.GetValue(TokenFile), parse.GetValue(Authority), parse.GetValue(RingKey), parse.GetValue(Plain), addresses));
                 var given = command.Options.Contains(Address) ? parse.GetValue(Address) ?? [] : [];
                 using var client = ClientOf(addressesOf(parse, await NodeAddresses.OfMembersAsync(given, ClientOf, cancellation)));

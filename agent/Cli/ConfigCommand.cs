@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 
@@ -143,7 +144,7 @@ internal static class ConfigCommand
 
     private static string Key(string setting) => Normal(setting.Split('=', 2)[0]);
 
-    private static string Normal(string name) => MysqldSettings.Normal(name.Trim());
+    private static string Normal(string name) => SettingNames.Normal(name.Trim());
 
     internal static async Task<ConfigurationView> FetchAsync(ClusterClient client, CancellationToken cancellation) =>
         (await client.ViewAsync(cancellation)).Configuration

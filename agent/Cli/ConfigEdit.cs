@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 

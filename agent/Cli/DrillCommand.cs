@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;

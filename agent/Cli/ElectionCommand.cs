@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.ApplicationLeases;
+using MySqlHa.Model;
 
 namespace MySqlHa.Cli;
 

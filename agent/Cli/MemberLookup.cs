@@ -1,3 +1,4 @@
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cli;

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Sandbox;
 
 namespace MySqlHa.Cli;

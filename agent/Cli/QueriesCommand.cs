@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cli;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 
 namespace MySqlHa.Cli;

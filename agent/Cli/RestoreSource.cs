@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Model;

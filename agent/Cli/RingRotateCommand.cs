@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using System.Diagnostics;
-using MySqlHa.Model;
+using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
-using MySqlHa.Transport;
+using MySqlHa.Model;
 using MySqlHa.Sandbox;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Cli;
 
@@ -53,7 +54,7 @@ internal static class RingRotateCommand
                 var wanted = Enum.Parse<RotationStep>(parse.GetRequiredValue(step), ignoreCase: true);
                 var given = await NodeAddresses.OfMembersAsync(
                     parse.GetValue(ClientOptions.Address) ?? [],
-                    others => new ClusterClient(others, ClientAccess.Of(null, null, file, false, others)),
+                    others => new ClusterClient(others, Credentials.Find(null, null, file, false, others)),
                     cancellation);
                 var addresses = parse.GetValue(unchecked_) ? null : NodeAddresses.Of(given);
                 await RotateAsync(file, parse.GetRequiredValue(next), wanted, addresses, configuration.Output, cancellation);
@@ -123,7 +124,7 @@ internal static class RingRotateCommand
     private static async Task RequireMembersAsync(
         string file, RingKey next, RotationStep step, IReadOnlyList<PeerAddress> addresses, CancellationToken cancellation)
     {
-        using var client = new ClusterClient(addresses, ClientAccess.Of(null, null, file, plain: false, addresses));
+        using var client = new ClusterClient(addresses, Credentials.Find(null, null, file, plain: false, addresses));
         var began = Stopwatch.GetTimestamp();
         while (true)
         {
@@ -188,7 +189,7 @@ internal static class RingRotateCommand
             ];
             try
             {
-                using var its = new ClusterClient(living, ClientAccess.Of(null, null, file, plain: false, living));
+                using var its = new ClusterClient(living, Credentials.Find(null, null, file, plain: false, living));
                 missing.AddRange(Missing(await its.ViewAsync(cancellation), fingerprint, step).Select(m => $"{group.Group}: {m}"));
             }
             catch (ClientException e)

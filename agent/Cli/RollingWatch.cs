@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cli;

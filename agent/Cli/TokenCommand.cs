@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 

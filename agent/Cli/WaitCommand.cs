@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MySqlHa.ApiClient;
 using MySqlHa.Model;
 
 namespace MySqlHa.Cli;

@@ -283,20 +283,20 @@ public static class AgentOptionsFile
 
         foreach (var name in given.Keys)
         {
-            if (!MysqldSettings.IsName(name))
+            if (!SettingNames.IsName(name))
             {
                 given.Refuse(name, "is not a setting name", "letters, digits, _ and -, like max_connections");
             }
-            else if (MysqldSettings.IsOwned(name))
+            else if (SettingNames.IsOwned(name))
             {
                 given.Refuse(name, "can be set only by the agent", "settings that do not touch replication, durability, ports or files");
             }
             else if ((given.Line(name) ?? "") is var value
-                && MysqldSettings.Unsafe(name, value) is { } allowed)
+                && SettingNames.Unsafe(name, value) is { } allowed)
             {
                 given.Refuse(name, "skips disk syncs that commits depend on", allowed);
             }
-            else if (!settings.TryAdd(MysqldSettings.Normal(name), value))
+            else if (!settings.TryAdd(SettingNames.Normal(name), value))
             {
                 given.Refuse(name, "is set twice, with - and with _", "each setting once");
             }

@@ -1,61 +1,79 @@
-using System.Text.RegularExpressions;
+using System.Globalization;
+using MySqlHa.Model;
+using static MySqlHa.Configuration.SettingNames;
 
 namespace MySqlHa.Configuration;
 
-/// <summary>Which settings of mysqld an operator may set. Those that the agent's guarantees depend on are set only by the agent.</summary>
-internal static partial class MysqldSettings
+/// <summary>Which settings of mysqld the cluster's configuration may have for all nodes.</summary>
+internal static class MysqldSettings
 {
-    private static readonly string[] Owned =
+    // Settings that are allowed in the configuration of one node, but not for the whole cluster: they describe a machine or a data
+    // directory, or could lock out the agents' own accounts or sessions.
+    private static readonly string[] NotForAll =
     [
-        "admin_address", "admin_port", "auto_cnf", "basedir", "bind_address", "binlog_do_db", "binlog_error_action", "binlog_format",
-        "binlog_ignore_db", "binlog_order_commits", "binlog_row_image", "daemonize", "datadir", "disabled_storage_engines",
-        "early_plugin_load", "enforce_gtid_consistency", "event_scheduler", "grant_tables", "gtid_executed", "gtid_mode", "gtid_purged",
-        "init_connect", "init_file", "init_replica", "initialize", "initialize_insecure", "innodb_doublewrite",
-        "innodb_flush_log_at_trx_commit", "innodb_force_recovery", "innodb_read_only", "log_bin", "log_bin_index", "log_error",
-        "log_replica_updates", "log_slave_updates", "networking", "offline_mode", "partial_revokes", "persisted_globals_load", "pid_file",
-        "plugin_load", "plugin_load_add", "port", "read_only", "replica_exec_mode", "replica_net_timeout", "replica_parallel_type",
-        "replica_preserve_commit_order", "replica_skip_errors", "replica_start", "report_host", "report_port", "rpl_stop_replica_timeout",
-        "server_id", "server_uuid", "slave_exec_mode", "slave_net_timeout", "slave_skip_errors", "slave_start", "socket",
-        "super_read_only", "sync_binlog", "sync_relay_log", "tc_heuristic_recover", "user",
+        "activate_all_roles_on_login", "authentication_policy", "autocommit", "binlog_checksum", "binlog_encryption",
+        "binlog_transaction_compression", "clone_valid_donor_list", "completion_type", "default_password_lifetime", "event_scheduler",
+        "explicit_defaults_for_timestamp", "general_log_file", "innodb_data_file_path", "innodb_directories", "innodb_page_size",
+        "keyring_operations", "large_pages", "lower_case_table_names", "mandatory_roles", "max_user_connections", "named_pipe",
+        "partial_revokes", "password_require_current", "performance_schema", "persisted_globals_load", "secure_file_priv", "server_id_bits",
+        "slow_query_log_file", "sql_log_bin",
+        "sql_replica_skip_counter", "sql_require_primary_key", "sql_slave_skip_counter", "tmpdir", "transaction_isolation",
+        "transaction_read_only",
     ];
 
-    private static readonly string[] OwnedFamilies = ["defaults_", "mysqlx", "relay_log", "replicate_", "rpl_semi_sync_"];
+    private static readonly string[] FamiliesNotForAll =
+    [
+        "admin_", "caching_sha2_", "gtid_", "ssl_", "tls_", "validate_password", "replica_exec", "replica_net", "replica_skip",
+        "slave_exec", "slave_net", "slave_skip", "rpl_",
+    ];
 
-    /// <summary>The form that the agent uses: lower case, with underscores.</summary>
-    public static string Normal(string name) => name.Replace('-', '_').ToLowerInvariant();
-
-    public static bool IsName(string name) => Name().IsMatch(name);
+    private static readonly string[] EndingsNotForAll = ["_dir", "_directory", "_file", "_path"];
 
     /// <summary>
-    /// Whether the agent sets this itself. mysqld also accepts names with the prefixes <c>loose_</c>, <c>skip_</c>, <c>enable_</c>,
-    /// <c>disable_</c> and <c>maximum_</c>, and any unambiguous beginning of a name, so these are recognised too.
+    /// Whether the cluster's configuration may have this setting: it belongs neither to the agent nor to a single machine.
     /// </summary>
-    public static bool IsOwned(string name)
+    public static bool IsForAll(string name)
     {
-        var bare = Prefix().Replace(Normal(name), "");
-        return Owned.Any(o => o.StartsWith(bare, StringComparison.Ordinal))
-            || OwnedFamilies.Any(f => bare.StartsWith(f, StringComparison.Ordinal) || f.StartsWith(bare, StringComparison.Ordinal));
+        var normal = Normal(name);
+        return IsName(name) && !IsOwned(name) && !NotForAll.Contains(normal)
+            && !FamiliesNotForAll.Any(f => normal.StartsWith(f, StringComparison.Ordinal))
+            && !EndingsNotForAll.Any(e => normal.EndsWith(e, StringComparison.Ordinal)) && !SecretText.IsSetting(name);
     }
 
     /// <summary>
-    /// If this value skips disk syncs, so that an acknowledged commit might not be on the disk, returns the allowed values; otherwise null.
-    /// mysqld accepts names of values in any case, and their numbers. It also accepts beginnings of them, but those are refused here.
+    /// What is wrong with a value that mysqld itself would accept: it is too low for the agents' own sessions, needs more memory than the
+    /// machine has, or skips disk syncs that commits depend on. Null: nothing.
     /// </summary>
-    public static string? Unsafe(string name, string value)
+    /// <param name="memory">Memory in bytes that this machine has, or that this process may use.</param>
+    public static string? ValueProblem(string name, string value, long memory)
     {
-        const string FlushMethod = "innodb_flush_method";
-        const string Allowed = "fsync, O_DSYNC, O_DIRECT or O_DIRECT_NO_FSYNC";
-        string[] synced = ["fsync", "o_dsync", "o_direct", "o_direct_no_fsync", "0", "1", "4", "5"];
-        var bare = Prefix().Replace(Normal(name), "");
-        return bare.Length > "innodb_flush_".Length && FlushMethod.StartsWith(bare, StringComparison.Ordinal)
-            && !synced.Contains(value.ToLowerInvariant())
-            ? Allowed
+        var (normal, number) = (Normal(name), NumberIn(value));
+        return (normal, number) switch
+        {
+            ("max_connections", { } count) when count < MinConnections =>
+                $"{value} is too few for the cluster's own sessions; allowed: {MinConnections} or more",
+            ("max_allowed_packet", { } bytes) when bytes < MinPacket =>
+                $"{value} is too short for the agents' own statements; allowed: {MinPacket} or more",
+            ("innodb_buffer_pool_size", { } bytes) when bytes > (UInt128)memory =>
+                $"{value} is more than the {memory} bytes of memory of this machine; allowed: less than that",
+            _ when Unsafe(name, value) is { } safe => $"{value} skips disk syncs that commits depend on; allowed: {safe}",
+            _ => null,
+        };
+    }
+
+    private const ulong MinConnections = 32;
+    private const ulong MinPacket = 65536;
+
+    /// <summary>Reads a whole number, with or without a unit (K, M, G, T, P or E); null: it is not one.</summary>
+    private static UInt128? NumberIn(string value)
+    {
+        var unit = value.Length == 0 ? -1 : "KMGTPE".IndexOf(char.ToUpperInvariant(value[^1]), StringComparison.Ordinal);
+        return ulong.TryParse(unit < 0 ? value : value[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? (UInt128)number << (10 * (unit + 1))
             : null;
     }
 
-    [GeneratedRegex(@"\A[A-Za-z][A-Za-z0-9_-]{0,63}\z")]
-    private static partial Regex Name();
-
-    [GeneratedRegex(@"\A((loose|skip|enable|disable|maximum)_)+")]
-    private static partial Regex Prefix();
+    /// <summary>The normal form of the name, without the prefix <c>loose_</c>.</summary>
+    public static string Bare(string name) =>
+        Normal(name) is var normal && normal.StartsWith("loose_", StringComparison.Ordinal) ? normal["loose_".Length..] : normal;
 }

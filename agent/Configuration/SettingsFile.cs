@@ -103,8 +103,8 @@ public sealed record SettingsFile(ImmutableSortedDictionary<string, string> Set,
 
     private static string? NameIn(string key, string where, List<ConfigurationProblem> problems)
     {
-        var name = MysqldSettings.Normal(key.Trim());
-        if (MysqldSettings.IsName(name))
+        var name = SettingNames.Normal(key.Trim());
+        if (SettingNames.IsName(name))
         {
             return name;
         }

@@ -12,7 +12,7 @@ internal static class SettingRules
     /// <summary>Why the setting is refused; null: it is not.</summary>
     public static Reason? Refusal(string name, string value) => IsForAll(name) ? CheckLimits(name, value) : NotTaken(
         name,
-        Configuration.MysqldSettings.IsOwned(name)
+        Configuration.SettingNames.IsOwned(name)
             ? "only the agents set this, because the cluster's safety depends on their value"
             : SecretText.IsSetting(name) ? "this is a secret, and every node shows the settings of all nodes; set it in agent.yaml"
             : "this cannot be set for all nodes, because it describes one machine or could lock the agents out");

@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Sandbox;
 
 /// <summary>The commands that show a sandbox or send requests to it: status, client, logs, and operators' requests.</summary>
-internal sealed class SandboxActions(SandboxPlace place, CensusClient census, TextWriter output)
+internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, TextWriter output)
 {
     // Variables for the user's history and prompt, which the client may read.
     private static readonly string[] OfTheClient = ["MYSQL_HISTFILE", "MYSQL_HISTIGNORE", "MYSQL_PS1"];
@@ -151,7 +151,7 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
         Func<ClusterView, OperatorRequest> request, SandboxNode? not, CancellationToken cancellation)
     {
         var answers = await census.AskAsync(Awake(NodeProcesses.Of([.. place.Nodes.Where(n => n != not)])), cancellation);
-        var view = CensusClient.Best(answers) ?? throw new SandboxException(SandboxExit.NoLeader, "no node answers");
+        var view = SandboxCensus.Best(answers) ?? throw new SandboxException(SandboxExit.NoLeader, "no node answers");
         var via = answers.First(a => a.View == view).Node;
         return await census.PostAsync(via, request(view), cancellation);
     }
@@ -167,7 +167,7 @@ internal sealed class SandboxActions(SandboxPlace place, CensusClient census, Te
         cancellation);
 
     private async Task<ClusterView?> ViewAsync(IReadOnlyDictionary<SandboxNode, NodeProcesses> processes, CancellationToken cancellation) =>
-        CensusClient.Best(await census.AskAsync(Awake(processes), cancellation));
+        SandboxCensus.Best(await census.AskAsync(Awake(processes), cancellation));
 
     // A frozen agent does not answer, so a request would only wait for the timeout.
     private static IEnumerable<SandboxNode> Awake(IReadOnlyDictionary<SandboxNode, NodeProcesses> processes) =>

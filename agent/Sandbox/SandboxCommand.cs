@@ -306,7 +306,7 @@ public static class SandboxCommand
                 : Task.FromResult((int)SandboxExit.Refused));
     }
 
-    private static async Task<int> DownAsync(SandboxPlace place, CensusClient census, bool keepData, CancellationToken cancellation)
+    private static async Task<int> DownAsync(SandboxPlace place, SandboxCensus census, bool keepData, CancellationToken cancellation)
     {
         if (place.Settings is null)
         {
@@ -320,18 +320,18 @@ public static class SandboxCommand
 
     private static Argument<string> Number() => new("node") { Description = "A node's number, name or address: 2, node2, 127.0.0.12" };
 
-    private static SandboxActions Actions(SandboxPlace place, CensusClient census) => new(place.Required(), census, Console.Out);
+    private static SandboxActions Actions(SandboxPlace place, SandboxCensus census) => new(place.Required(), census, Console.Out);
 
-    private static SandboxFaults Faults(SandboxPlace place, CensusClient census) => new(place, census, Console.Out);
+    private static SandboxFaults Faults(SandboxPlace place, SandboxCensus census) => new(place, census, Console.Out);
 
-    private static Command WithAction(Command command, Func<SandboxPlace, CensusClient, ParseResult, CancellationToken, Task<int>> work)
+    private static Command WithAction(Command command, Func<SandboxPlace, SandboxCensus, ParseResult, CancellationToken, Task<int>> work)
     {
         command.SetAction(async (parsed, cancellation) =>
         {
             try
             {
                 var place = SandboxPlace.At(parsed.GetRequiredValue(BaseIp), SandboxPlace.DefaultHome());
-                using var census = new CensusClient(place.RingKeyFile);
+                using var census = new SandboxCensus(place.RingKeyFile);
                 return await work(place, census, parsed, cancellation);
             }
             catch (SandboxException e)

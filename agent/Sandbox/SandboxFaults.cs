@@ -12,7 +12,7 @@ internal sealed record KillTargets(bool Agent, bool Mysqld, bool Freeze, bool Gu
 }
 
 /// <summary>The faults that a user can cause, and how to undo each.</summary>
-internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, TextWriter output)
+internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, TextWriter output)
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
@@ -194,7 +194,7 @@ internal sealed class SandboxFaults(SandboxPlace place, CensusClient census, Tex
             {
                 // This node knows little yet. If other nodes have a better view, that is used.
                 var others = place.Nodes.Where(n => n != node && NodeProcesses.Of(n).Agents.Any(a => !a.Stopped));
-                var view = CensusClient.Best([own, .. await census.AskAsync(others, cancellation)]);
+                var view = SandboxCensus.Best([own, .. await census.AskAsync(others, cancellation)]);
                 return StatusTable.Headline(view, StatusDocument.LeaderOf(view));
             }
 

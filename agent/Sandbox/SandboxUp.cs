@@ -19,7 +19,7 @@ internal sealed record UpOptions(int? Nodes, string? Timing, string? Mysqld, str
 /// Creates a sandbox or starts an existing one, and waits for a writable leader and healthy followers. Running nodes are not changed; dead
 /// ones are started, and frozen ones are resumed. If the number of nodes changes, the cluster grows or shrinks while it is in use.
 /// </summary>
-internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWriter output)
+internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWriter output)
 {
     // The maximum time without progress. In total 'up' may take five times as long, because a busy machine needs minutes for what others do
     // in seconds.
@@ -175,7 +175,7 @@ internal sealed class SandboxUp(SandboxPlace place, CensusClient census, TextWri
                 await PrintStatusAsync(answer);
             }
 
-            var view = CensusClient.Best(answers);
+            var view = SandboxCensus.Best(answers);
             await AskForVotersAsync(view, cancellation);
             if (view is not null && Missing(view).Length == 0 && answers.All(a => a.View is { Election: ElectionStatus.Finished }))
             {

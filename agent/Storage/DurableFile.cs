@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using MySqlHa.Model;
 
 namespace MySqlHa.Storage;
 
@@ -35,13 +36,12 @@ public static class DurableFile
             }
 
             File.Move(temporary, full, overwrite: true);
+            DurableDirectory.Sync(directory);
         }
         catch (Exception bad) when (bad is IOException or UnauthorizedAccessException)
         {
             throw new StorageException($"cannot write {full}: {bad.Message}", bad);
         }
-
-        DirectorySync.Sync(directory);
     }
 
     /// <summary>

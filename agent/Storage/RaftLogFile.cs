@@ -1,4 +1,5 @@
 using MySqlHa.Consensus;
+using MySqlHa.Model;
 
 namespace MySqlHa.Storage;
 
@@ -50,14 +51,13 @@ public sealed class RaftLogFile : IDisposable
             // a vote, so it must survive a power loss. If that sync had failed, the kernel may treat the bytes as written (fsync(2), EIO),
             // and another sync would do nothing. So the bytes are written again. Only the last save can be affected.
             write(_file, last, _end - last.Length);
+            DurableDirectory.Sync(Path.GetDirectoryName(path)!);
         }
         catch (IOException bad)
         {
             _file.Dispose();
             throw new StorageException($"cannot make {path} durable: {bad.Message}", bad);
         }
-
-        DirectorySync.Sync(Path.GetDirectoryName(path)!);
     }
 
     /// <summary>Writes all bytes at an offset and syncs the file, or throws.</summary>

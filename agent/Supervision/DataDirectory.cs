@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;
 

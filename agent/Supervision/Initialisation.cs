@@ -46,17 +46,7 @@ internal sealed class Initialisation(MysqldOptions options)
     {
         // Both directories can only be left from a crashed attempt: only the agent uses this name and writes the mark. That attempt's
         // mysqld may still run.
-        foreach (var pid in LinuxProcess.All().Where(p => LinuxProcess.CommandLine(p).Contains(BuildingArgument)))
-        {
-            var handle = LinuxProcess.Open(pid);
-            if (handle >= 0)
-            {
-                LinuxProcess.Kill(handle);
-                LinuxProcess.WaitForEnd(handle);
-                LinuxProcess.Close(handle);
-            }
-        }
-
+        LinuxProcess.EndAllWith(BuildingArgument, LinuxProcess.Kill);
         Remove(_building);
         if (DataDirectory.Inspect(options.DataDirectory) == DataDirectoryState.HalfInitialised)
         {

@@ -62,6 +62,17 @@ internal static partial class LinuxProcess
     /// <summary>A handle on one thread, or -1 if it has ended or the kernel has no such handles.</summary>
     public static int OpenThread(int thread) => (int)syscall(PidfdOpen, thread, PidfdThread, 0, 0);
 
+    /// <summary>Signals each process that has this argument, and waits for its end.</summary>
+    public static void EndAllWith(string argument, Action<int> signal)
+    {
+        foreach (var handle in All().Where(pid => CommandLine(pid).Contains(argument)).Select(Open).Where(handle => handle >= 0))
+        {
+            signal(handle);
+            WaitForEnd(handle);
+            Close(handle);
+        }
+    }
+
     /// <summary>Blocks until the process of the handle has ended.</summary>
     public static void WaitForEnd(int pidfd) => _ = WaitForAny([pidfd], Timeout.Infinite);
 

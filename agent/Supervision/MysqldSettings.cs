@@ -213,7 +213,7 @@ public static partial class MysqldSettings
         Render(NamedTimeZones.Without(options))
         + "skip_networking = ON\nskip_grant_tables = ON\nread_only = OFF\nsuper_read_only = OFF\noffline_mode = OFF\n";
 
-    /// <summary>For <see cref="ScratchMysqld"/>: none of the cluster's settings.</summary>
+    /// <summary>For <see cref="ScratchOptions"/>: none of the cluster's settings.</summary>
     internal static string RenderScratch(MysqldOptions options, IReadOnlyDictionary<string, string> settings) => Text(
     [
         .. Common(options), "skip_log_bin",

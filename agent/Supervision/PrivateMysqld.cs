@@ -6,26 +6,49 @@ namespace MySqlHa.Supervision;
 /// </summary>
 public static class PrivateMysqld
 {
+    /// <summary>The account for a server without grant tables. It has no password.</summary>
+    public const string User = "root";
+
     private const string Folder = "private";
 
     /// <summary>
-    /// Starts it on the data directory as it is and returns when it answers on <see cref="SocketOf"/>; it recovers from a crash and
-    /// upgrades older data first, which may take minutes. Cancelled, it is ended again. Throws <see cref="SupervisionException"/>.
+    /// Starts a server on the node's data, and returns when it answers. Crash recovery or an upgrade may take minutes. Cancellation ends
+    /// the server. Throws <see cref="SupervisionException"/>.
     /// </summary>
     public static Task<RunningMysqld> StartAsync(MysqldOptions options, CancellationToken cancellation) =>
-        StartAsync(options, MysqldSettings.RenderPrivate, givesWay: false, cancellation);
+        StartAsync(Private(options), MysqldSettings.RenderPrivate, lowPriority: false, disposable: false, cancellation);
 
-    /// <summary>The same to restore a backup: it replays an archived log and writes none, and has settings of the data alone.</summary>
+    /// <summary>Starts a server that replays an archived log. It writes no binary log, and has only the settings of the data.</summary>
     public static Task<RunningMysqld> StartAsync(MysqldOptions options, ReplaySettings replay, CancellationToken cancellation) =>
-        StartAsync(options, own => MysqldSettings.RenderForReplay(own, replay) + OwnAccounts.Write(own), replay.LowPriority, cancellation);
+        StartAsync(
+            Private(options), own => MysqldSettings.RenderForReplay(own, replay) + OwnAccounts.Write(own), replay.LowPriority,
+            disposable: false, cancellation);
 
+    /// <summary>Starts a small server on a copy, beside production: with the lowest priority, without events and binary log.</summary>
+    public static Task<RunningMysqld> StartAsync(ScratchOptions scratch, CancellationToken cancellation) => StartAsync(
+        scratch.Mysqld, own => MysqldSettings.RenderScratch(own, scratch.Settings), lowPriority: true, disposable: true, cancellation);
+
+    public static string SocketOf(MysqldOptions options) => Private(options).Socket;
+
+    public static string SocketOf(ScratchOptions scratch) => scratch.Mysqld.Socket;
+
+    /// <summary>Shuts down a server that outlived its agent, and waits for its end.</summary>
+    public static void EndEarlier(MysqldOptions options) => End(Private(options).RunDirectory, LinuxProcess.Terminate);
+
+    /// <summary>Kills a server that outlived its agent and whose data is no longer needed, and waits for its end.</summary>
+    /// <param name="runDirectory">The run directory of its <see cref="MysqldOptions"/>.</param>
+    public static void KillEarlier(string runDirectory) => KillScratch(Path.Combine(runDirectory, Folder));
+
+    /// <summary>The same for the run directory of <see cref="ScratchOptions"/>.</summary>
+    public static void KillScratch(string runDirectory) => End(runDirectory, LinuxProcess.Kill);
+
+    /// <param name="disposable">The data is a copy, so a server that is in the way is killed instead of shut down.</param>
     private static async Task<RunningMysqld> StartAsync(
-        MysqldOptions options, Func<MysqldOptions, string> configuration, bool givesWay, CancellationToken cancellation)
+        MysqldOptions options, Func<MysqldOptions, string> configuration, bool lowPriority, bool disposable, CancellationToken cancellation)
     {
-        options = Private(options.Validated());
         try
         {
-            End(options);
+            End(options.RunDirectory, disposable ? LinuxProcess.Kill : LinuxProcess.Terminate);
             RunFolder.MakeClean(options);
             _ = Directory.CreateDirectory(Path.GetDirectoryName(options.ErrorLog)!);
             SecretFile.Write(options.ConfigFile, configuration(options));
@@ -40,7 +63,7 @@ public static class PrivateMysqld
         var log = MysqldErrorLog.FromNow(options.ErrorLog);
         var mysqld = MysqldProcess.Launch(
             options, [$"--defaults-file={options.ConfigFile}", MysqldProcess.DataDirectoryArgument(options)], log);
-        if (givesWay)
+        if (lowPriority)
         {
             LinuxPriority.SetLowest(mysqld.Pid);
         }
@@ -52,38 +75,18 @@ public static class PrivateMysqld
         }
         catch (OperationCanceledException)
         {
-            mysqld.ShutDown();
+            (disposable ? mysqld.Kill : (Action)mysqld.ShutDown)();
             _ = await mysqld.Exited;
             throw;
         }
     }
 
-    public static string SocketOf(MysqldOptions options) => Private(options.Validated()).Socket;
-
-    private static MysqldOptions Private(MysqldOptions options) => options with
+    private static MysqldOptions Private(MysqldOptions options)
     {
-        RunDirectory = Path.Combine(options.RunDirectory, Folder),
-        Certificate = null,
-    };
-
-    /// <summary>Ends one that outlived its agent, and returns when it is gone.</summary>
-    public static void EndEarlier(MysqldOptions options) => End(Private(options.Validated()));
-
-    /// <summary>The same, where its data is no longer wanted.</summary>
-    /// <param name="runDirectory">Of the options that it was started with.</param>
-    public static void KillEarlier(string runDirectory) => ScratchMysqld.EndEarlier(Path.Combine(runDirectory, Folder));
-
-    private static void End(MysqldOptions options)
-    {
-        foreach (var pid in LinuxProcess.All().Where(p => LinuxProcess.CommandLine(p).Contains($"--defaults-file={options.ConfigFile}")))
-        {
-            var handle = LinuxProcess.Open(pid);
-            if (handle >= 0)
-            {
-                LinuxProcess.Terminate(handle);
-                LinuxProcess.WaitForEnd(handle);
-                LinuxProcess.Close(handle);
-            }
-        }
+        options = options.Validated();
+        return options with { RunDirectory = Path.Combine(options.RunDirectory, Folder), Certificate = null };
     }
+
+    private static void End(string runDirectory, Action<int> signal) =>
+        LinuxProcess.EndAllWith($"--defaults-file={Path.Combine(Path.GetFullPath(runDirectory), "my.cnf")}", signal);
 }

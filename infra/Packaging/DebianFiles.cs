@@ -4,7 +4,7 @@ using System.Text;
 namespace MySqlHa.Packaging;
 
 /// <summary>The files in Debian/, with LF line endings on every system.</summary>
-internal static class DebianFiles
+public static class DebianFiles
 {
     public static byte[] Read(string name) => Encoding.UTF8.GetBytes(Text(name));
 

@@ -48,6 +48,7 @@ public static partial class DebianPackage
             PackageFile.Text("usr/share/man/man5/agent.yaml.5.gz", Zipped(Manual.OfConfiguration(version))),
             PackageFile.Text("usr/share/bash-completion/completions/mysqlha", DebianFiles.Read("completion")),
             PackageFile.Text("usr/share/lintian/overrides/mysqlha", DebianFiles.Read("lintian-overrides")),
+            PackageFile.Text("usr/share/mysqlha/dump.sed", DebianFiles.Read("dump.sed")),
             PackageFile.Text(Sample, DebianFiles.Read("agent.yaml")),
         ];
         var control = DebianFiles.Text("control")

@@ -4,7 +4,7 @@ using MySqlHa.Core;
 namespace MySqlHa.Tests.Simulation;
 
 /// <summary>
-/// An orderly reboot, as the units in docs/systemd do it: a leader is asked to step down, the agent gets SIGTERM, mysqld is killed, and
+/// An orderly reboot, as the units in the package do it: a leader is asked to step down, the agent gets SIGTERM, mysqld is killed, and
 /// the page cache reaches the disk.
 /// </summary>
 /// <param name="away">How long the host is down.</param>

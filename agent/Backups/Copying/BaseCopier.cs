@@ -129,10 +129,10 @@ public sealed class BaseCopier : IAsyncDisposable
         };
         try
         {
-            var mysqld = await ScratchMysqld.StartAsync(options, cancellation);
+            var mysqld = await PrivateMysqld.StartAsync(options, cancellation);
             try
             {
-                var settled = await DataCopying.SettleAsync(ScratchMysqld.SocketOf(options), ScratchMysqld.User, cancellation);
+                var settled = await DataCopying.SettleAsync(PrivateMysqld.SocketOf(options), PrivateMysqld.User, cancellation);
                 var held = Value(settled, cancellation);
                 mysqld.ShutDown();
                 var exit = await mysqld.Exited.WaitAsync(cancellation);

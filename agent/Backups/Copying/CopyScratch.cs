@@ -42,7 +42,7 @@ internal sealed partial class CopyScratch(CopyOrder order)
             return;
         }
 
-        ScratchMysqld.EndEarlier(Run);
+        PrivateMysqld.KillScratch(Run);
         _ = await copying.EndAsync(); // a server that does not answer copies nothing, or is about to be killed
         foreach (var folder in (string[])[Data, Run])
         {

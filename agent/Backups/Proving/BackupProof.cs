@@ -154,10 +154,10 @@ public sealed class BackupProof
         {
             Command = _order.Mysqld, DataDirectory = _scratch.Data, RunDirectory = _scratch.Run, Settings = plan.Copy.Copy.Settings,
         };
-        var mysqld = await ScratchMysqld.StartAsync(options, cancellation);
+        var mysqld = await PrivateMysqld.StartAsync(options, cancellation);
         try
         {
-            await using var restored = new TableSums(new LocalServerAccess(ScratchMysqld.SocketOf(options), ScratchMysqld.User, ""));
+            await using var restored = new TableSums(new LocalServerAccess(PrivateMysqld.SocketOf(options), PrivateMysqld.User, ""));
             var there = new RestoredTables(restored, done => _progress.Report(new ProofProgress(ProofStep.Compare, done, tables.Length)));
             return await there.CompareAsync(record, tables, cancellation);
         }

@@ -35,7 +35,7 @@ internal sealed class ProofScratch(string folder)
             return;
         }
 
-        ScratchMysqld.EndEarlier(Run);
+        PrivateMysqld.KillScratch(Run);
         RestoreRun.EndEarlier(Data);
         foreach (var part in (string[])[Data, Run])
         {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MySqlHa.Model;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;

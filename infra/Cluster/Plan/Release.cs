@@ -12,8 +12,7 @@ public sealed record Release(
     public static Release Of(ClusterPlan plan, PlannedNode node, string version)
     {
         // The sources may be checked out with CRLF, but Linux needs LF.
-        var (unit, guard, fence) =
-            (Units.Agent(plan).ReplaceLineEndings("\n"), Units.Guard.ReplaceLineEndings("\n"), Units.Fence.ReplaceLineEndings("\n"));
+        var (unit, guard, fence) = (Units.Agent, Units.Guard, Units.Fence);
         string[] tokens = plan.Settings.Tokens.Length > 0 ? [plan.Settings.Tokens] : [];
         return new Release(
             Hash([version, Plan.AgentYaml.WithoutVoters(plan, node), unit, guard, fence, .. tokens]),

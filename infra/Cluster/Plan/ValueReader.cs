@@ -148,11 +148,11 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
                 JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => property.Value.GetRawText(),
                 _ => null,
             };
-            if (!MysqlSettingRules.IsName(property.Name))
+            if (!SettingNames.IsName(property.Name))
             {
                 Refuse(name, "is not a setting name", "use letters, digits, _ and -, like max_connections");
             }
-            else if (MysqlSettingRules.IsOwned(property.Name))
+            else if (SettingNames.IsOwned(property.Name))
             {
                 Refuse(
                     name,
@@ -163,11 +163,11 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
             {
                 Refuse(name, $"'{property.Value.GetRawText()}'", "use one line of text, a number, true or false");
             }
-            else if (MysqlSettingRules.Unsafe(property.Name, value) is { } safe)
+            else if (SettingNames.Unsafe(property.Name, value) is { } safe)
             {
                 Refuse(name, $"'{value}' skips disk syncs that commits depend on", $"use {safe}");
             }
-            else if (!settings.TryAdd(MysqlSettingRules.Normal(property.Name), value))
+            else if (!settings.TryAdd(SettingNames.Normal(property.Name), value))
             {
                 Refuse(name, "is set twice, with - and with _", "remove one of them");
             }

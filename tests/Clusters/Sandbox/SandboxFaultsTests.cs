@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Sandbox;
 public sealed class SandboxFaultsTests : IDisposable
 {
     private readonly TemporarySandbox _sandbox = new("127.0.51.41");
-    private readonly CensusClient _census = new();
+    private readonly SandboxCensus _census = new();
     private readonly StringWriter _output = new();
 
     private SandboxFaults Faults => new(_sandbox.Place, _census, _output);

@@ -55,7 +55,7 @@ public sealed class StatusTests
         using var slow = new HttpListener { Prefixes = { $"http://{Nodes[0].Ip}:9631/" } };
         slow.Start();
         var view = JsonSerializer.SerializeToUtf8Bytes(View(), ViewJson.Default.ClusterView);
-        using var census = new CensusClient();
+        using var census = new SandboxCensus();
         var asking = census.AskAsync(Nodes, CancellationToken.None);
         var request = await slow.GetContextAsync().WaitAsync(TimeSpan.FromSeconds(60));
         await Task.Delay(1500); // the node is this slow
@@ -72,7 +72,7 @@ public sealed class StatusTests
     {
         var majority = View();
         var minority = View() with { Election = ElectionStatus.NoQuorum, Term = 99, AppliedIndex = 99 };
-        Assert.Same(majority, CensusClient.Best([new NodeAnswer(Nodes[0], minority, ""), new NodeAnswer(Nodes[1], majority, "")]));
+        Assert.Same(majority, SandboxCensus.Best([new NodeAnswer(Nodes[0], minority, ""), new NodeAnswer(Nodes[1], majority, "")]));
     }
 
     [Fact]

@@ -287,10 +287,10 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable
             Settings = copy.Settings,
         };
         await CopyWriter.RestoreAsync(Vault, id, copy, back.DataDirectory, rate: 0, new Reports(), TestNode.Within(60));
-        var mysqld = await ScratchMysqld.StartAsync(back, Timeout);
+        var mysqld = await PrivateMysqld.StartAsync(back, Timeout);
         try
         {
-            await using var connection = MysqlDriver.Local(ScratchMysqld.SocketOf(back), ScratchMysqld.User, "");
+            await using var connection = MysqlDriver.Local(PrivateMysqld.SocketOf(back), PrivateMysqld.User, "");
             await MysqlDriver.OpenAsync(connection);
             await check(connection);
         }

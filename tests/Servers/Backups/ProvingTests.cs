@@ -177,7 +177,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable
             await copying.WaitForExitAsync();
         }
 
-        var left = await ScratchMysqld.StartAsync(
+        var left = await PrivateMysqld.StartAsync(
             new ScratchOptions
             {
                 Command = MysqldOnThisMachine.Mysqld,

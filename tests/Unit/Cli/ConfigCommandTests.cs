@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using MySqlHa.ApiClient;
 using MySqlHa.Cli;
-using MySqlHa.Model;
 using MySqlHa.Configuration;
+using MySqlHa.Model;
 using MySqlHa.Tests.Unit.Api;
 using MySqlHa.Tests.Unit.Storage;
 using Xunit;
@@ -275,7 +276,7 @@ public sealed class ConfigCommandTests
         api.Answer = Done("rolling-restart", "it begins");
         api.OnAsked = _ => api.View = View with { Rolling = Rolling(0, 1), Election = ElectionStatus.NoQuorum };
         PeerAddress[] addresses = [new(api.Address.Host, api.Address.Port)];
-        using var client = new ClusterClient(addresses, ClientAccess.Of(RunningApi.TokenFile, null, null, plain: false, addresses));
+        using var client = new ClusterClient(addresses, Credentials.Find(RunningApi.TokenFile, null, null, plain: false, addresses));
         var watch = new RollingWatch(client, TextWriter.Null, TextWriter.Null) { QuorumTimeout = TimeSpan.FromMilliseconds(600) };
         var gone = await Assert.ThrowsAsync<ClientException>(() => watch.RunAsync(all: false, dryRun: false, CancellationToken.None));
         Assert.Equal(ExitCodes.Unknown, gone.ExitCode);

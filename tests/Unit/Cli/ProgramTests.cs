@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MySqlHa.ApiClient;
 using MySqlHa.Cli;
 using MySqlHa.Configuration;
 using MySqlHa.Machines.Commands;

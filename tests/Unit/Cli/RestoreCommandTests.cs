@@ -1,3 +1,4 @@
+using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Cli;
 using Xunit;

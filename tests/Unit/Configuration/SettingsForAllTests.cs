@@ -61,11 +61,11 @@ public sealed class SettingsForAllTests
     [InlineData("innodb_buffer_pool_size", false)]
     [InlineData("sql_mode", false)]
     public void Agent_owned_settings_are_recognised_in_every_spelling(string name, bool owned) =>
-        Assert.Equal(owned, MysqldSettings.IsOwned(name));
+        Assert.Equal(owned, SettingNames.IsOwned(name));
 
     [Fact]
     public void Settings_that_supervision_sets_are_refused_in_the_configuration() =>
-        Assert.DoesNotContain(MySqlHa.Supervision.MysqldSettings.Kept, name => !MysqldSettings.IsOwned(name));
+        Assert.DoesNotContain(MySqlHa.Supervision.MysqldSettings.Kept, name => !SettingNames.IsOwned(name));
 
     [Theory]
     [InlineData("max_connections", "31", "allowed: 32 or more")]

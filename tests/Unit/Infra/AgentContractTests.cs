@@ -4,7 +4,6 @@ using MySqlHa.Configuration;
 using MySqlHa.Infra.Plan;
 using MySqlHa.Tests.Unit.Cli;
 using Xunit;
-using PlanRules = MySqlHa.Infra.Plan.MysqlSettingRules;
 
 namespace MySqlHa.Tests.Unit.Infra;
 
@@ -70,40 +69,6 @@ public sealed partial class AgentContractTests
         }
     }
 
-    [Theory]
-    [InlineData("server_id")]
-    [InlineData("ServerId")]
-    [InlineData("skip-grant-tables")]
-    [InlineData("rpl_semi_sync_source_enabled")]
-    [InlineData("loose_relay-log-recovery")]
-    [InlineData("replicate_do_db")]
-    [InlineData("relay")]
-    [InlineData("max_connections")]
-    [InlineData("innodb_buffer_pool_size")]
-    [InlineData("sql_mode")]
-    [InlineData("innodb_flush_log_at_trx_commit")]
-    public void Both_refuse_the_same_settings(string name) => Assert.Equal(MysqldSettings.IsOwned(name), PlanRules.IsOwned(name));
-
-    [Theory]
-    [InlineData("innodb_flush_method", "nosync")]
-    [InlineData("loose-innodb-flush-meth", "LITTLESYNC")]
-    [InlineData("innodb_flush_method", "2")]
-    [InlineData("innodb_flush_method", "O_DIRECT")]
-    [InlineData("INNODB_FLUSH_METHOD", "4")]
-    [InlineData("innodb_flush_", "nosync")]
-    [InlineData("innodb_flush_neighbors", "2")]
-    public void Both_refuse_the_same_values(string name, string value) =>
-        Assert.Equal(MysqldSettings.Unsafe(name, value), PlanRules.Unsafe(name, value));
-
-    [Fact]
-    public void Both_lists_of_refused_settings_are_the_same()
-    {
-        string[] Words(string file) =>
-            [.. Quoted().Matches(File.ReadAllText(Path.Combine(House.Repository.Root, file))).Select(m => m.Groups[1].Value).Order()];
-
-        Assert.Equal(Words("agent/Configuration/MysqldSettings.cs"), Words("infra/Cluster/Plan/MysqlSettingRules.cs"));
-    }
-
     [Fact]
     public async Task The_commands_that_the_steps_use_exist_in_the_agent()
     {
@@ -132,7 +97,4 @@ public sealed partial class AgentContractTests
         key.Expect(0);
         Assert.StartsWith("production-", MySqlHa.Transport.RingKey.Parse(key.Output).NameAndRevision, StringComparison.Ordinal);
     }
-
-    [GeneratedRegex("\"([a-z_]+_?)\"")]
-    private static partial Regex Quoted();
 }

@@ -57,21 +57,6 @@ public sealed class RenderedTextTests
         Assert.Equal(File.ReadAllText(file), Folded(name));
     }
 
-    /// <summary>The manual's units are for machines that the stack did not create, whose data needs no separate volume.</summary>
-    [Theory]
-    [InlineData("mysqlha.service")]
-    [InlineData("mysqlha-guard.service")]
-    [InlineData("mysqlha-fence.service")]
-    public void The_manual_has_the_same_units(string name)
-    {
-        string[] different = ["Description=", "ExecStartPre=/usr/bin/mountpoint "];
-        var manual = File.ReadAllLines(Path.Combine(Repository.Root, "docs", "systemd", name));
-        Assert.Equal(Directives(Texts[name].Split('\n')), Directives(manual));
-
-        IEnumerable<string> Directives(string[] lines) =>
-            lines.Where(l => l.Length > 0 && !different.Any(d => l.StartsWith(d, StringComparison.Ordinal)));
-    }
-
     [Fact]
     public void Only_a_complete_script_is_replaced_by_its_name()
     {

@@ -1,12 +1,14 @@
 using System.Text.RegularExpressions;
 
+// The cloud stack compiles this file too, so that it refuses a setting before any machine gets it.
+#if CLOUD_STACK
 namespace MySqlHa.Infra.Plan;
+#else
+namespace MySqlHa.Configuration;
+#endif
 
-/// <summary>
-/// Which mysqld settings users may set. The agent rejects those that its guarantees depend on, but only during the rollout, so they are
-/// also rejected here. A test checks that both reject the same settings.
-/// </summary>
-public static partial class MysqlSettingRules
+/// <summary>Which settings of mysqld an operator may set. Those that the agent's guarantees depend on are set only by the agent.</summary>
+internal static partial class SettingNames
 {
     private static readonly string[] Owned =
     [
@@ -24,11 +26,15 @@ public static partial class MysqlSettingRules
 
     private static readonly string[] OwnedFamilies = ["defaults_", "mysqlx", "relay_log", "replicate_", "rpl_semi_sync_"];
 
-    public static bool IsName(string name) => Name().IsMatch(name);
-
+    /// <summary>The form that the agent uses: lower case, with underscores.</summary>
     public static string Normal(string name) => name.Replace('-', '_').ToLowerInvariant();
 
-    /// <summary>Whether the agent sets this itself, however it is spelled: mysqld accepts prefixes and abbreviations.</summary>
+    public static bool IsName(string name) => Name().IsMatch(name);
+
+    /// <summary>
+    /// Whether the agent sets this itself. mysqld also accepts names with the prefixes <c>loose_</c>, <c>skip_</c>, <c>enable_</c>,
+    /// <c>disable_</c> and <c>maximum_</c>, and any unambiguous beginning of a name, so these are recognised too.
+    /// </summary>
     public static bool IsOwned(string name)
     {
         var bare = Prefix().Replace(Normal(name), "");
@@ -37,8 +43,8 @@ public static partial class MysqlSettingRules
     }
 
     /// <summary>
-    /// Returns the allowed values if this value skips syncs, so that an acknowledged commit might not be on disk; otherwise null. Like
-    /// mysqld, accepts names in any case and their numbers. Unlike mysqld, rejects abbreviations.
+    /// If this value skips disk syncs, so that an acknowledged commit might not be on the disk, returns the allowed values; otherwise null.
+    /// mysqld accepts names of values in any case, and their numbers. It also accepts beginnings of them, but those are refused here.
     /// </summary>
     public static string? Unsafe(string name, string value)
     {

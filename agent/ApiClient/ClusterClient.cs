@@ -5,13 +5,13 @@ using System.Text.Json;
 using MySqlHa.Model;
 using MySqlHa.Configuration;
 
-namespace MySqlHa.Cli;
+namespace MySqlHa.ApiClient;
 
 /// <summary>
 /// Sends requests to the first node that answers. A read may be repeated on the next node at any time. A change is sent to the next node
 /// only if the one before certainly did not receive it, because otherwise it might be carried out twice.
 /// </summary>
-internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAccess access) : IDisposable
+internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, ClientAccess access, int connectSeconds = 5) : IDisposable
 {
     /// <summary>See <see cref="ClientAccess.Authority"/>.</summary>
     public string? Authority => access.Authority;
@@ -26,7 +26,7 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
         UseProxy = false,
         UseCookies = false,
         AllowAutoRedirect = false, // agents never redirect, and a request must not go to another server
-        ConnectTimeout = TimeSpan.FromSeconds(5), // with the TLS handshake, on a busy machine too
+        ConnectTimeout = TimeSpan.FromSeconds(connectSeconds), // with the TLS handshake, on a busy machine too
         SslOptions = access.Tls(),
     })
     {
@@ -35,6 +35,17 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
     };
 
     public void Dispose() => _http.Dispose();
+
+    /// <summary>
+    /// Returns the view of one node, within the caller's deadline. Throws <see cref="HttpRequestException"/> and
+    /// <see cref="JsonException"/>.
+    /// </summary>
+    public async Task<ClusterView> ViewOfAsync(PeerAddress address, CancellationToken cancellation)
+    {
+        using var message = Message(HttpMethod.Get, address, "view");
+        using var response = await _http.SendAsync(message, cancellation);
+        return ViewReader.View(await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(cancellation));
+    }
 
     /// <summary>Returns the JSON document at this path from the first node that answers with one.</summary>
     public async Task<string> ReadAsync(string path, CancellationToken cancellation)

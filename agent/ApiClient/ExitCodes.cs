@@ -1,4 +1,4 @@
-namespace MySqlHa.Cli;
+namespace MySqlHa.ApiClient;
 
 /// <summary>Exit codes for scripts. Their numbers never change.</summary>
 public static class ExitCodes

@@ -1,9 +1,6 @@
-using System.Net;
-using System.Net.Http.Headers;
-using System.Net.Http.Json;
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using MySqlHa.ApiClient;
+using MySqlHa.Configuration;
 using MySqlHa.Model;
 using MySqlHa.Transport;
 
@@ -13,9 +10,11 @@ namespace MySqlHa.Sandbox;
 public sealed record NodeAnswer(SandboxNode Node, ClusterView? View, string Silence);
 
 /// <summary>Reads the nodes' views of the cluster, which needs no token, and sends operators' requests with the ring's token.</summary>
-public sealed class CensusClient : IDisposable
+/// <param name="keyFile">The sandbox's ring key; null: only views can be read.</param>
+public sealed class SandboxCensus(string? keyFile = null) : IDisposable
 {
-    private readonly Lazy<RingKeys>? _key;
+    // A request goes to a node that has just answered, so only a busy machine can delay the handshake.
+    private const int ConnectSeconds = 15;
 
     // A frozen or isolated node accepts a connection, but does not answer.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
@@ -23,40 +22,9 @@ public sealed class CensusClient : IDisposable
     // If no node answers in that time, the machine is probably busy.
     private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(10);
 
-    // A switchover waits for replication. The agents have their own timeouts for it.
-    private static readonly TimeSpan OperatorTimeout = TimeSpan.FromSeconds(60);
+    private readonly ClusterClient _reader = new([], new ClientAccess(null, null, null, plain: true), ConnectSeconds);
 
-    // Reading a view has a shorter timeout of its own. An operator's request goes to a node that has just answered, so only a busy machine
-    // can delay the handshake.
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
-
-    private readonly HttpClient _http;
-
-    /// <param name="keyFile">
-    /// The sandbox's ring key, which provides the token and verifies the nodes; null: this client can only read views.
-    /// </param>
-    public CensusClient(string? keyFile = null)
-    {
-        _key = keyFile is null ? null : new Lazy<RingKeys>(() => RingKeys.Load(keyFile));
-        _http = new HttpClient(new SocketsHttpHandler
-        {
-            UseProxy = false,
-            AllowAutoRedirect = false,
-            ConnectTimeout = ConnectTimeout,
-            SslOptions = new SslClientAuthenticationOptions
-            {
-                RemoteCertificateValidationCallback = (_, shown, _, _) => shown is X509Certificate2 certificate && Key.Vouches(certificate),
-            },
-        })
-        {
-            Timeout = OperatorTimeout,
-            MaxResponseContentBufferSize = ViewReader.LongestAnswer,
-        };
-    }
-
-    private RingKeys Key => _key?.Value ?? throw new InvalidOperationException("this client only looks");
-
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _reader.Dispose();
 
     /// <summary>Asks all nodes at the same time. The short timeout begins when one of them has answered.</summary>
     public async Task<IReadOnlyList<NodeAnswer>> AskAsync(IEnumerable<SandboxNode> nodes, CancellationToken cancellation)
@@ -86,7 +54,7 @@ public sealed class CensusClient : IDisposable
     {
         try
         {
-            return new NodeAnswer(node, ViewReader.View(await _http.GetByteArrayAsync(UrlOf(node, "view"), timeout.Token)), "");
+            return new NodeAnswer(node, await _reader.ViewOfAsync(AddressOf(node), timeout.Token), "");
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -116,28 +84,17 @@ public sealed class CensusClient : IDisposable
     /// </summary>
     public async Task<OperatorAnswer> PostAsync(SandboxNode node, OperatorRequest request, CancellationToken cancellation)
     {
-        using var message = new HttpRequestMessage(HttpMethod.Post, UrlOf(node, "operator", tls: true));
-        message.Headers.Host = ApiCertificate.ServerName; // asks for the certificate that the key can verify
-        message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", Key.First.ApiToken);
-        message.Content = JsonContent.Create(request, OperatorJson.Default.OperatorRequest);
+        var key = RingKeys.Load(keyFile ?? throw new InvalidOperationException("a request needs the ring key"));
+        using var client = new ClusterClient([AddressOf(node)], new ClientAccess(key, null, null, plain: false), ConnectSeconds);
         try
         {
-            using var response = await _http.SendAsync(message, cancellation);
-            var body = await response.Content.ReadAsByteArrayAsync(cancellation);
-            return response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
-                ? new OperatorAnswer(OperatorOutcome.Refused, ViewReader.Problem(body))
-                : ViewReader.Answer(body);
+            return await client.AskAsync(request, cancellation);
         }
-        catch (Exception e) when (e is HttpRequestException or JsonException
-            || (e is OperationCanceledException && !cancellation.IsCancellationRequested))
+        catch (ClientException e)
         {
-            return Unknown($"{node.Name} gave no answer that can be read: {e.Message}");
+            return new OperatorAnswer(OperatorOutcome.Unknown, new Reason("no-answer", $"{e.Message}; check the status and try again"));
         }
     }
 
-    private static OperatorAnswer Unknown(string text) =>
-        new(OperatorOutcome.Unknown, new Reason("no-answer", text + "; look at status before trying again"));
-
-    private static Uri UrlOf(SandboxNode node, string path, bool tls = false) =>
-        new($"{(tls ? "https" : "http")}://{node.Ip}:{node.Address.HttpPort}/{path}");
+    private static PeerAddress AddressOf(SandboxNode node) => new(node.Address.Host, node.Address.HttpPort);
 }

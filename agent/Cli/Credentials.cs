@@ -1,0 +1,106 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using MySqlHa.ApiClient;
+using MySqlHa.Configuration;
+using MySqlHa.Model;
+using MySqlHa.Sandbox;
+using MySqlHa.Transport;
+
+namespace MySqlHa.Cli;
+
+/// <summary>Finds the token, the ring key and the certificate authorities of a command.</summary>
+internal static class Credentials
+{
+    public const string Variable = "MYSQLHA_TOKEN";
+    private const int LongestToken = 256;
+
+    /// <summary>Throws <see cref="ClientException"/> if a given file cannot be used.</summary>
+    public static ClientAccess Find(
+        string? tokenFile, string? authorityFile, string? keyFile, bool plain, IReadOnlyList<PeerAddress> addresses)
+    {
+        var token = tokenFile is null ? Environment.GetEnvironmentVariable(Variable) : FirstLine(tokenFile);
+        if (token is not null && (token.Length is 0 or > LongestToken || !token.All(c => c is > ' ' and <= '~')))
+        {
+            var where = tokenFile is null ? Variable : $"--token-file {tokenFile}";
+            throw new ClientException(ExitCodes.Usage, $"{where} holds no token: use the line printed by 'mysqlha token new'");
+        }
+
+        return new ClientAccess(KeyOf(keyFile, addresses), token, authorityFile is null ? null : Authorities(authorityFile), plain);
+    }
+
+    /// <summary>
+    /// Uses the given key; otherwise the one in the configuration file; otherwise the one of the sandbox to which an address belongs.
+    /// </summary>
+    private static RingKeys? KeyOf(string? named, IReadOnlyList<PeerAddress> addresses)
+    {
+        try
+        {
+            if (named is not null)
+            {
+                return RingKeys.Load(named);
+            }
+        }
+        catch (RingKeyException e)
+        {
+            throw new ClientException(ExitCodes.Usage, $"--ring-key: {e.Message}");
+        }
+
+        // If this user may not read a key, it is skipped.
+        var path = NodeAddresses.File is { } file && KnownNodes.RingKeyOf(file) is { } configured && CanRead(configured) ? configured
+            : addresses.Select(a => SandboxPlace.KeyAt(a.Host, SandboxPlace.DefaultHome())).OfType<string>().FirstOrDefault(CanRead);
+        try
+        {
+            return path is null ? null : RingKeys.Load(path);
+        }
+        catch (RingKeyException)
+        {
+            return null;
+        }
+    }
+
+    private static bool CanRead(string path)
+    {
+        try
+        {
+            using var file = File.OpenRead(path);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private static string FirstLine(string path)
+    {
+        if (SecretText.IsSecret(path))
+        {
+            throw new ClientException(
+                ExitCodes.Usage,
+                $"--token-file: this is a token, not a path; allowed: a file with a token in its first line, or {Variable}");
+        }
+
+        try
+        {
+            return (File.ReadLines(path).FirstOrDefault() ?? "").Trim();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new ClientException(ExitCodes.Usage, $"--token-file: '{path}' cannot be read: {FileTrouble.Of(e)}");
+        }
+    }
+
+    private static X509Certificate2Collection Authorities(string path)
+    {
+        try
+        {
+            var all = new X509Certificate2Collection();
+            all.ImportFromPemFile(path);
+            return all.Count > 0 ? all : throw new CryptographicException("it holds no certificate");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new ClientException(ExitCodes.Usage, $"--ca: '{path}' cannot be used: {e.Message}");
+        }
+    }
+}
