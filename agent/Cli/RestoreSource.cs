@@ -73,9 +73,9 @@ internal sealed class RestoreSource : IAsyncDisposable
         {
             Check(result, From, text => WrongAddress(text) is { } wrong ? $"{wrong}; allowed: {BackupAddress.Allowed}" : null);
             Check(result, Endpoint, text =>
-                BackupSettings.TryEndpoint(text, out _) ? null : $"is not allowed; allowed: {BackupSettings.Endpoints}");
+                BackupSection.TryEndpoint(text, out _) ? null : $"is not allowed; allowed: {BackupSection.Endpoints}");
             Check(result, Region, text =>
-                BackupSettings.TryRegion(text, out _) ? null : $"is not allowed; allowed: {BackupSettings.Regions}");
+                BackupSection.TryRegion(text, out _) ? null : $"is not allowed; allowed: {BackupSection.Regions}");
             foreach (var file in (Option<string?>[])[Credentials, Mysqld])
             {
                 Check(result, file, text => File.Exists(text) ? null : "does not exist");

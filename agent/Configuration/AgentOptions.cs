@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Backups;
 using MySqlHa.Model;
 
 namespace MySqlHa.Configuration;

@@ -95,7 +95,7 @@ public static class AgentOptionsFile
             LogLevel = read.Optional("log-level", ValueText.TryLogLevel, ValueText.LogLevels, LogLevel.Information),
             Webhooks = WebhookSettings.Read(read),
             Telemetry = TelemetrySettings.Read(read, Environment.GetEnvironmentVariable, problems),
-            Backup = BackupSettings.Read(read),
+            Backup = BackupSection.Read(read),
         };
         CheckPaths(read, data, options);
         return options;

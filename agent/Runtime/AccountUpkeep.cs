@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using MySqlHa.Model;
 using MySqlHa.Core;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 
 namespace MySqlHa.Runtime;
@@ -25,7 +25,7 @@ internal sealed class AccountUpkeep(MysqldSetup setup, DeferredLoop loop)
         }
 
         return outcome is Outcome<ImmutableArray<Reason>>.Failed or Outcome<ImmutableArray<Reason>>.Refused
-            ? EffectResults.Sentence(outcome)
+            ? ServerCalls.Sentence(outcome)
             : "";
     }
 }

@@ -1,5 +1,5 @@
-using MySqlHa.Model;
 using MySqlHa.Core;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
@@ -42,7 +42,7 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
         else if (outcome is Outcome<bool>.Failed or Outcome<bool>.Refused)
         {
             _refused = (DateTimeOffset.UtcNow + RefusedPause,
-                $"mysqld does not accept the cluster's certificate: {EffectResults.Sentence(outcome)}");
+                $"mysqld does not accept the cluster's certificate: {ServerCalls.Sentence(outcome)}");
             return _refused.Why;
         }
 
@@ -58,6 +58,6 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
             files.CertificateFile,
             files.AuthorityFile,
             present => present is "" or ShownCertificate.Usual && !ShownCertificate.IsOwners(setup.Options),
-            EffectResults.Within(ShowTimeout, host.Life));
+            ServerCalls.Within(ShowTimeout, host.Life));
     }
 }

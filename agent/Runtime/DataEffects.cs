@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
-using MySqlHa.Model;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
@@ -172,7 +172,7 @@ internal sealed class DataEffects(
 
         if (outcome is not Outcome<Nothing>.Done || exit.ExitCode != 0)
         {
-            var why = outcome is Outcome<Nothing>.Done ? exit.Sentence : EffectResults.Sentence(outcome);
+            var why = outcome is Outcome<Nothing>.Done ? exit.Sentence : ServerCalls.Sentence(outcome);
             return EffectResults.Failed("adopt-refused", $"adopt: '{Directory}' cannot be taken over: {why}");
         }
 
@@ -199,7 +199,7 @@ internal sealed class DataEffects(
         if (outcome is not Outcome<Nothing>.Done)
         {
             _droppedData = server.CloneDroppedData;
-            return EffectResults.Sentence(outcome);
+            return ServerCalls.Sentence(outcome);
         }
 
         if (running is not null)

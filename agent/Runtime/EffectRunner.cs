@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging;
-using MySqlHa.Model;
+using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
@@ -34,7 +35,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         _host = new MysqldHost(options, _setup, look, loop, logger);
         _ownership = new DataOwnership(options, self);
         _data = new DataEffects(options, self, _setup, _host, _ownership, local, loop, logger);
-        Backups = new BackupKeeper(options, _setup, _host, loop, logger);
+        Backups = new BackupKeeper(new BackupNode(options, _setup, _host, loop), logger);
         _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
     }
@@ -189,7 +190,7 @@ internal sealed class EffectRunner : IAsyncDisposable
 
     private async Task<long> DeleteLogsAsync(GtidSet had)
     {
-        var needless = await Backups.ArchivedOfAsync(had, EffectResults.Within(PurgeTimeout, _host.AgentEnded));
+        var needless = await Backups.ArchivedOfAsync(had, ServerCalls.Within(PurgeTimeout, _host.AgentEnded));
         lock (_deleting) // a purge that the loop began may still run when the loop has ended
         {
             return needless.IsEmpty ? 0 : BinlogPurge.Run(_options.MysqldDirectory, needless);

@@ -60,7 +60,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         _justAdopted = server;
         Adopted = Task.Run(async () =>
         {
-            var lockTaken = await server.TakeLockAsync(EffectResults.Within(options.Timing.Hung, _ended.Token));
+            var lockTaken = await server.TakeLockAsync(ServerCalls.Within(options.Timing.Hung, _ended.Token));
             EffectLog.Adopted(logger, running.Pid, lockTaken is Outcome<Nothing>.Done ? "the effects lock is taken" : "it does not answer");
         });
     }
@@ -75,7 +75,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         if (seen.Status is { } status && Interlocked.Exchange(ref _justAdopted, null) == server
             && status is { Writable: false, OfflineMode: true, ApplierRunning: false })
         {
-            var removal = RemoveUnownedFoldersAsync(server, EffectResults.Within(StartTimeout, life));
+            var removal = RemoveUnownedFoldersAsync(server, ServerCalls.Within(StartTimeout, life));
             await probe.WaitAsync(removal, seen.MysqldPid, life);
             await removal;
         }
@@ -112,7 +112,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             {
                 running.Kill();
                 _ = await running.Exited;
-                return EffectResults.Failed("no-access", EffectResults.Sentence(lockTaken));
+                return EffectResults.Failed("no-access", ServerCalls.Sentence(lockTaken));
             }
 
             await RemoveUnownedFoldersAsync(server, timeout.Token);

@@ -1,8 +1,9 @@
 using System.Globalization;
-using MySqlHa.Model;
+using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using static MySqlHa.Runtime.EffectResults;

@@ -38,7 +38,7 @@ internal sealed class ServerUpkeep(
     {
         if (host.Server is { } server)
         {
-            _ = server.ReopenErrorLogAsync(EffectResults.Within(LogTimeout, host.Life));
+            _ = server.ReopenErrorLogAsync(ServerCalls.Within(LogTimeout, host.Life));
         }
     }
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using MySqlHa.Model;
 using MySqlHa.Core;
+using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
@@ -20,7 +20,7 @@ internal sealed class SettingsEffects(MysqldSetup setup)
                 ? SettingRules.NotTaken(v.Key, "only the agents set this")
                 : v.Value is null ? null : SettingRules.CheckLimits(v.Key, v.Value))).ToLookup(v => v.Against is null);
         var outcome = await server.ApplySettingsAsync(
-            values[true].ToDictionary(v => v.Key, v => v.Value), EffectResults.Within(SetTimeout, life));
+            values[true].ToDictionary(v => v.Key, v => v.Value), ServerCalls.Within(SetTimeout, life));
         return ResultOf(outcome, values[false].Select(v => v.Against!));
     }
 
@@ -42,7 +42,7 @@ internal sealed class SettingsEffects(MysqldSetup setup)
 
         var asked = good.Count == 0 && against.Count > 0
             ? new EffectResult()
-            : ResultOf(await server.CheckSettingsAsync(good, EffectResults.Within(CheckTimeout, life)), []);
+            : ResultOf(await server.CheckSettingsAsync(good, ServerCalls.Within(CheckTimeout, life)), []);
         var result = asked with { NotTaken = [.. against, .. asked.NotTaken.Select(r => WithValue(r, good))] };
         if (!result.Ok || !result.NotTaken.IsEmpty)
         {
@@ -50,7 +50,7 @@ internal sealed class SettingsEffects(MysqldSetup setup)
         }
 
         // mysqld's program checks what a running server cannot: settings that need a restart, and combinations.
-        var wrong = await SettingsCheck.RunAsync(setup.Options, check.All, EffectResults.Within(CheckTimeout, life));
+        var wrong = await SettingsCheck.RunAsync(setup.Options, check.All, ServerCalls.Within(CheckTimeout, life));
         return result with { NotTaken = [.. wrong.Select(w => new Reason("bad-value", w))] };
     }
 

@@ -62,7 +62,7 @@ public sealed class CopyingPartsTests : IDisposable
     [InlineData(BaseCopy.WithBrotli, "0.3.2", "")]
     [InlineData(BaseCopy.WithBrotli)]
     public void The_new_format_is_written_only_if_every_member_reads_it(int format, params string[] versions) =>
-        Assert.Equal(format, MySqlHa.Runtime.BaseCopying.FormatFor(versions));
+        Assert.Equal(format, BaseCopying.FormatFor(versions));
 
     [Theory]
     [InlineData(50, 6, 100, 50)]

@@ -35,7 +35,7 @@ public sealed partial class ReaderTableTests
         ["Backups/Objects/LogObjectFormat"] = ["objects of the archived log"],
         ["Backups/Restoring/ArchiveReader"] = [Carries + "objects to LogObjectFormat and CopyManifests", "objects of the archived log"],
         ["Backups/Retiring/Retirement"] = [Carries + "objects to LogObjectFormat", "objects of the archived log"],
-        ["Runtime/LogArchiving"] = [Carries + "rows of MySQL's driver"],
+        ["Backups/Keeping/LogArchiving"] = [Carries + "rows of MySQL's driver"],
         ["Backups/Copying/BrokenPage"] = [Carries + "pages to PageCheck, which compares numbers"],
         ["Backups/Copying/CopiedFiles"] = [Carries + "the first bytes of files to PageCheck, which compares numbers"],
         ["Backups/Copying/CopyScratch"] = [Carries + "an id that it wrote, held against a pattern"],

@@ -25,7 +25,7 @@ public sealed partial class EventCodesTests
         string[] taskFiles =
         [
             "agent/Replication/AccountKeeper.cs", "agent/Runtime/DataEffects.cs", "agent/Runtime/EngineUpkeep.cs",
-            "agent/Runtime/BaseCopying.cs", "agent/Runtime/BackupProving.cs", "agent/Replication/ChangeReaders.cs",
+            "agent/Backups/Keeping/BaseCopying.cs", "agent/Backups/Keeping/BackupProving.cs", "agent/Replication/ChangeReaders.cs",
             "agent/Replication/ReadLockWatch.cs", "agent/Replication/AccountGate.cs",
         ];
         var keeper = string.Join('\n', taskFiles.SelectMany(Repository.Lines));

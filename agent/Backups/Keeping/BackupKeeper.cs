@@ -1,11 +1,8 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using MySqlHa.Backups;
-using MySqlHa.Configuration;
-using MySqlHa.Core;
 using MySqlHa.Model;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>This node's part of the cluster's backups, and the answers to operators' requests about them.</summary>
 internal sealed class BackupKeeper : IAsyncDisposable
@@ -15,20 +12,20 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private readonly LogFilling? _filling;
     private readonly BaseCopying? _copies;
     private readonly BackupProving? _proofs;
-    private readonly DeferredLoop _loop;
+    private readonly IBackupNode _node;
 
-    public BackupKeeper(AgentOptions options, MysqldSetup setup, MysqldHost host, DeferredLoop loop, ILogger logger)
+    public BackupKeeper(IBackupNode node, ILogger logger)
     {
-        _loop = loop;
-        if (options.Backup is { } settings)
+        _node = node;
+        if (node.Backup is { } settings)
         {
-            _backups = new OpenBackups(settings, loop);
-            var conditions = new BackupConditions(loop);
-            _log = new LogArchiving(_backups, options.MysqldDirectory, setup, host, loop, conditions, logger);
-            _filling = new LogFilling(_backups, options.MysqldDirectory, loop, logger);
-            var turn = new BackupTurn(loop, options.Timing.Heartbeat);
-            _copies = new BaseCopying(settings, _backups, options, setup, host, turn, loop, conditions, logger);
-            _proofs = new BackupProving(_backups, options, setup, host, turn, loop, conditions, logger);
+            _backups = new OpenBackups(settings, node);
+            var conditions = new BackupConditions(node);
+            _log = new LogArchiving(_backups, node.MysqldDirectory, node, conditions, logger);
+            _filling = new LogFilling(_backups, node.MysqldDirectory, node, logger);
+            var turn = new BackupTurn(node, node.Heartbeat);
+            _copies = new BaseCopying(settings, _backups, turn, node, conditions, logger);
+            _proofs = new BackupProving(_backups, turn, node, conditions, logger);
         }
     }
 
@@ -69,7 +66,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
         try
         {
             return _backups is null || transactions.IsEmpty ? transactions
-                : _backups.Vault is { } vault && await ArchiveEnd.FindAsync(vault, _loop.View?.Epoch ?? 0, cancellation) is { } end
+                : _backups.Vault is { } vault && await ArchiveEnd.FindAsync(vault, _node.View?.Epoch ?? 0, cancellation) is { } end
                     ? transactions.Minus(transactions.Minus(end.Transactions))
                 : GtidSet.Empty;
         }
@@ -97,7 +94,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private async Task<OperatorAnswer> ListAsync(BackupVault vault, CancellationToken cancellation)
     {
         var copies = await BaseCopies.ListAsync(vault, cancellation);
-        var end = await ArchiveEnd.FindAsync(vault, _loop.View?.Epoch ?? 0, cancellation);
+        var end = await ArchiveEnd.FindAsync(vault, _node.View?.Epoch ?? 0, cancellation);
         var views = copies.Select(c => new BaseCopyView(
             c.Id, c.Copy.Node, c.Copy.Begun, c.Copy.Ended, c.Copy.Files.Sum(f => f.Length), c.Copy.Transactions))
             .Reverse().ToImmutableArray();

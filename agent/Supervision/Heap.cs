@@ -1,4 +1,4 @@
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Supervision;
 
 internal static class Heap
 {

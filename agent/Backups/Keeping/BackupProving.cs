@@ -1,17 +1,14 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using MySqlHa.Backups;
-using MySqlHa.Configuration;
-using MySqlHa.Core;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>Proves the backups on this node: every day if this node makes the base copies, and on an operator's request.</summary>
 internal sealed class BackupProving(
-    OpenBackups backups, AgentOptions options, MysqldSetup setup, MysqldHost host, BackupTurn turn, DeferredLoop loop,
+    OpenBackups backups, BackupTurn turn, IBackupNode node,
     BackupConditions conditions, ILogger logger)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
@@ -29,7 +26,7 @@ internal sealed class BackupProving(
     /// <summary>The last proof lacked disk space or memory. This is reported at once, because an operator has to fix it.</summary>
     private bool _lacksRoom;
 
-    private string Scratch => ScratchIn(options.Backup?.Scratch ?? options.Data);
+    private string Scratch => ScratchIn(node.Backup?.Scratch ?? node.Data);
 
     public static ProofView View(ProofRecord proof) => new(
         proof.Holds, proof.Node, proof.Moment, proof.Begun, proof.Ended, proof.Compared, proof.Bytes, proof.BytesCompared,
@@ -67,29 +64,29 @@ internal sealed class BackupProving(
     /// <summary>Begins a proof on an operator's request.</summary>
     public OperatorAnswer Begin()
     {
-        if (loop.View is not { Established: true, Standalone: false } view || view.Leader == view.Self)
+        if (node.View is not { Established: true, Standalone: false } view || view.Leader == view.Self)
         {
             return new OperatorAnswer(OperatorOutcome.Refused, new Reason(
                 "no-follower",
-                $"{options.Name} is not following a leader, and only a follower can pause for the comparison; name one with --node"));
+                $"{node.Name} is not following a leader, and only a follower can pause for the comparison; name one with --node"));
         }
 
         if (!Take())
         {
             return new OperatorAnswer(
-                OperatorOutcome.Refused, new Reason("backup-runs", $"{options.Name} is busy with backups already: {turn.Doing}"));
+                OperatorOutcome.Refused, new Reason("backup-runs", $"{node.Name} is busy with backups already: {turn.Doing}"));
         }
 
-        _ = Task.Run(() => ProveAsync(host.AgentEnded));
+        _ = Task.Run(() => ProveAsync(node.AgentEnded));
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(
             "proof-begun",
-            $"{options.Name} restores the newest backup and compares it with its own tables; 'mysqlha backup list' has the result"));
+            $"{node.Name} restores the newest backup and compares it with its own tables; 'mysqlha backup list' has the result"));
     }
 
     /// <summary>Whether the newest proof is a day old, or failed an hour ago, and this is the node that makes the next one.</summary>
     private async Task<bool> IsDueAsync(CancellationToken cancellation)
     {
-        if (loop.View is not { Established: true, Standalone: false } view || BaseCopying.Copier(view) != view.Self
+        if (node.View is not { Established: true, Standalone: false } view || BaseCopying.Copier(view) != view.Self
             || backups.Vault is not { } vault)
         {
             Report(""); // another node is responsible
@@ -117,12 +114,12 @@ internal sealed class BackupProving(
             && (_lacksRoom || newest is null || now - newest.Begun > Every || (!newest.Holds && now - newest.Ended > AfterFailure));
     }
 
-    private bool Take() => turn.Take($"comparing the backups with {options.Name}");
+    private bool Take() => turn.Take($"comparing the backups with {node.Name}");
 
     /// <summary>Runs after <see cref="Take"/>, and undoes it at the end.</summary>
     private async Task ProveAsync(CancellationToken cancellation)
     {
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation, host.Life);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation, node.Life);
         try
         {
             if (backups.Vault is not { } vault)
@@ -157,7 +154,7 @@ internal sealed class BackupProving(
     private void ReportShortage(string lack)
     {
         _lacksRoom = lack.Length > 0;
-        conditions.SetProblem("proof-room", _lacksRoom ? $"the backups cannot be proved on {options.Name}: {lack}" : "");
+        conditions.SetProblem("proof-room", _lacksRoom ? $"the backups cannot be proved on {node.Name}: {lack}" : "");
     }
 
     private static string ScratchIn(string folder) => Path.Combine(folder, "backup-proof");
@@ -183,9 +180,9 @@ internal sealed class BackupProving(
             Report($"the backups do not restore what the cluster held: {what}");
         }
 
-        loop.PostOrWait(new AccountsNoted(new Reason("backup-proved", proof.Holds
-            ? $"the newest backup was restored on {options.Name}, and matches the cluster: {what}"
-            : $"the newest backup was restored on {options.Name}, and does not match the cluster: {what}")));
+        node.ReportEvent(new Reason("backup-proved", proof.Holds
+            ? $"the newest backup was restored on {node.Name}, and matches the cluster: {what}"
+            : $"the newest backup was restored on {node.Name}, and does not match the cluster: {what}"));
     }
 
     private static string Why(ProofRecord proof) => proof.Problem.Length > 0 ? proof.Problem : string.Join("; ", proof.Differences.Take(3));
@@ -205,7 +202,7 @@ internal sealed class BackupProving(
     {
         try
         {
-            BackupProof.Clear(ScratchIn(options.Data)); // left from before a scratch folder was configured
+            BackupProof.Clear(ScratchIn(node.Data)); // left from before a scratch folder was configured
             BackupProof.Clear(Scratch);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -216,12 +213,12 @@ internal sealed class BackupProving(
 
     private ProofOrder Order() => new()
     {
-        Node = options.Name,
-        Mysqld = setup.Options.Command,
-        Agent = new LocalServerAccess(setup.Options.Socket, setup.Accounts.Agent.User, setup.Accounts.Agent.Password),
+        Node = node.Name,
+        Mysqld = node.Mysqld.Command,
+        Agent = node.Agent,
         Scratch = Scratch,
-        Rate = options.Backup?.Rate ?? BaseCopying.UsualRate,
-        Longest = options.Backup?.Rate is null ? Every / 4 : null,
+        Rate = node.Backup?.Rate ?? BaseCopying.UsualRate,
+        Longest = node.Backup?.Rate is null ? Every / 4 : null,
     };
 
     private static string Describe(ProofProgress progress)

@@ -1,11 +1,10 @@
 using Microsoft.Extensions.Logging;
-using MySqlHa.Backups;
 using MySqlHa.Model;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>While this node follows: archives transactions for the leader that the leader's own log lacks.</summary>
-internal sealed class LogFilling(OpenBackups backups, string dataDirectory, DeferredLoop loop, ILogger logger)
+internal sealed class LogFilling(OpenBackups backups, string dataDirectory, IBackupNode node, ILogger logger)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -41,7 +40,7 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, Defe
 
     private async Task SupplyAsync(CancellationToken cancellation)
     {
-        if (loop.View is not { Backups.Wanted: { } wanted } view || wanted.Epoch != view.Epoch || view.Leader == view.Self
+        if (node.View is not { Backups.Wanted: { } wanted } view || wanted.Epoch != view.Epoch || view.Leader == view.Self
             || wanted.Equals(_given)
             || view.Member(view.Self) is not { Executed: var executed } || executed.Common(wanted.Transactions).IsEmpty
             || backups.Vault is not { } vault)

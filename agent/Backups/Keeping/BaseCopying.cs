@@ -1,17 +1,14 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using MySqlHa.Backups;
-using MySqlHa.Configuration;
-using MySqlHa.Core;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>Makes base copies of this node's data: on an operator's request, and when one is due and this node has to make it.</summary>
 internal sealed class BaseCopying(
-    BackupSettings settings, OpenBackups backups, AgentOptions options, MysqldSetup setup, MysqldHost host, BackupTurn turn,
-    DeferredLoop loop, BackupConditions conditions, ILogger logger)
+    BackupSettings settings, OpenBackups backups, BackupTurn turn,
+    IBackupNode node, BackupConditions conditions, ILogger logger)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan AfterFailures = TimeSpan.FromMinutes(15);
@@ -30,7 +27,7 @@ internal sealed class BaseCopying(
     private string _madeFor = "";
     private DateTimeOffset _counted;
 
-    private string Scratch => ScratchIn(settings.Scratch ?? options.Data);
+    private string Scratch => ScratchIn(settings.Scratch ?? node.Data);
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
@@ -66,13 +63,13 @@ internal sealed class BaseCopying(
         if (!Take())
         {
             return new OperatorAnswer(
-                OperatorOutcome.Refused, new Reason("backup-runs", $"{options.Name} is busy with backups already: {turn.Doing}"));
+                OperatorOutcome.Refused, new Reason("backup-runs", $"{node.Name} is busy with backups already: {turn.Doing}"));
         }
 
         // The operator chose this node, so it is copied even if it leads, because perhaps no follower can be copied.
-        _ = Task.Run(() => CopyAsync(onLeader: true, host.AgentEnded));
+        _ = Task.Run(() => CopyAsync(onLeader: true, node.AgentEnded));
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(
-            "backup-begun", $"{options.Name} is making a base copy; 'mysqlha backup list' shows it when it is complete"));
+            "backup-begun", $"{node.Name} is making a base copy; 'mysqlha backup list' shows it when it is complete"));
     }
 
     private static string ScratchIn(string folder) => Path.Combine(folder, "base-copy");
@@ -82,8 +79,8 @@ internal sealed class BaseCopying(
     /// </summary>
     private async Task RemoveLeftoversAsync(CancellationToken cancellation)
     {
-        List<string> left = _cleared ? [] : [.. new[] { Scratch, ScratchIn(options.Data) }.Where(Directory.Exists)];
-        if (left.Count == 0 || loop.View is not { Established: true } || backups.Vault is not { } vault
+        List<string> left = _cleared ? [] : [.. new[] { Scratch, ScratchIn(node.Data) }.Where(Directory.Exists)];
+        if (left.Count == 0 || node.View is not { Established: true } || backups.Vault is not { } vault
             || !turn.Take("removing the files of an earlier base copy"))
         {
             return;
@@ -111,9 +108,9 @@ internal sealed class BaseCopying(
     /// <summary>Whether the newest copy is older than the interval, and this is the node that makes the next one.</summary>
     private async Task<bool> IsDueAsync(CancellationToken cancellation)
     {
-        if (loop.View is not { Established: true } view || Copier(view) != view.Self || backups.Vault is not { } vault)
+        if (node.View is not { Established: true } view || Copier(view) != view.Self || backups.Vault is not { } vault)
         {
-            if (loop.View is { Established: true } other && Copier(other) is { } copier && copier != other.Self)
+            if (node.View is { Established: true } other && Copier(other) is { } copier && copier != other.Self)
             {
                 ClearProblems(); // another node is responsible
             }
@@ -196,7 +193,7 @@ internal sealed class BaseCopying(
     /// <summary>Runs after <see cref="Take"/>, and undoes it at the end.</summary>
     private async Task CopyAsync(bool onLeader, CancellationToken cancellation)
     {
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation, host.Life);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation, node.Life);
         try
         {
             if (backups.Vault is not { } vault)
@@ -204,15 +201,15 @@ internal sealed class BaseCopying(
                 return;
             }
 
-            var gap = GapOf(loop.View);
-            _ = onLeader || loop.View is { Standalone: true } ? Task.CompletedTask : turn.EndWhenLeadingAsync(ends);
-            var order = Order() with { ArchivedFrom = await ArchiveEnd.RequiredAsync(vault, loop.View?.Epoch ?? 0, ends.Token) };
+            var gap = GapOf(node.View);
+            _ = onLeader || node.View is { Standalone: true } ? Task.CompletedTask : turn.EndWhenLeadingAsync(ends);
+            var order = Order() with { ArchivedFrom = await ArchiveEnd.RequiredAsync(vault, node.View?.Epoch ?? 0, ends.Token) };
             var copy = await BaseCopier.RunAsync(order, vault, new Progress<CopyProgress>(p => turn.Report(Describe(p))), ends.Token);
             var bytes = copy.Files.Sum(f => f.Length);
-            BackupLog.Copied(logger, options.Name, bytes, (long)(copy.Ended - copy.Begun).TotalSeconds);
-            loop.PostOrWait(new AccountsNoted(new Reason("backup-made", string.Create(
+            BackupLog.Copied(logger, node.Name, bytes, (long)(copy.Ended - copy.Begun).TotalSeconds);
+            node.ReportEvent(new Reason("backup-made", string.Create(
                 CultureInfo.InvariantCulture,
-                $"a base copy of {options.Name} is complete: {bytes >> 20} MiB in {(copy.Ended - copy.Begun).TotalSeconds:0} s"))));
+                $"a base copy of {node.Name} is complete: {bytes >> 20} MiB in {(copy.Ended - copy.Begun).TotalSeconds:0} s")));
             _madeFor = gap;
             ClearProblems();
             conditions.Update(known => known with { Copied = copy.Begun });
@@ -249,28 +246,28 @@ internal sealed class BaseCopying(
         }
         else
         {
-            loop.PostOrWait(new AccountsNoted(new Reason("backups", why)));
+            node.ReportEvent(new Reason("backups", why));
         }
     }
 
     private CopyOrder Order() => new()
     {
-        Node = options.Name,
-        Mysqld = setup.WithCluster(),
-        Agent = new LocalServerAccess(setup.Options.Socket, setup.Accounts.Agent.User, setup.Accounts.Agent.Password),
-        Cloning = setup.Accounts.Cloning,
+        Node = node.Name,
+        Mysqld = node.Mysqld,
+        Agent = node.Agent,
+        Cloning = node.Cloning,
         Scratch = Scratch,
         Rate = settings.Rate ?? UsualRate,
         Longest = settings.Rate is null ? settings.Every / 4 : null,
-        Format = FormatFor(loop.View?.Members.Select(m => m.AgentVersion) ?? []),
+        Format = FormatFor(node.View?.Members.Select(m => m.AgentVersion) ?? []),
         Acknowledged = _ => Task.FromResult(
-            loop.View is { Established: true, Leader: { } leader } view && view.Member(leader) is { Executed.IsEmpty: false } known
+            node.View is { Established: true, Leader: { } leader } view && view.Member(leader) is { Executed.IsEmpty: false } known
                 ? known.Executed
                 : null),
     };
 
     private string Describe(CopyProgress? progress) => progress is not { Total: > 0 } known
-        ? $"making a base copy of {options.Name}"
+        ? $"making a base copy of {node.Name}"
         : string.Create(
             CultureInfo.InvariantCulture,
             $"making a base copy: {known.Step.ToString().ToLowerInvariant()}, {known.Done * 100 / known.Total} %");

@@ -1,10 +1,7 @@
-using MySqlHa.Backups;
-using MySqlHa.Configuration;
-
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>Opens the cluster's backups when they are first needed, and again when the key file has changed.</summary>
-internal sealed class OpenBackups(BackupSettings settings, DeferredLoop loop) : IAsyncDisposable
+internal sealed class OpenBackups(BackupSettings settings, IBackupNode node) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private IBackupStorage? _storage;
@@ -21,7 +18,7 @@ internal sealed class OpenBackups(BackupSettings settings, DeferredLoop loop) : 
     {
         get
         {
-            if (loop.View?.ClusterId is not { Length: > 0 } cluster)
+            if (node.View?.ClusterId is not { Length: > 0 } cluster)
             {
                 return null;
             }

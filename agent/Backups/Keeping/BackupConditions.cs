@@ -1,17 +1,16 @@
-using MySqlHa.Core;
 using MySqlHa.Model;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>
 /// Collects what this node knows about the cluster's backups. The parts that handle backups report here from any thread, and the core gets
 /// each change.
 /// </summary>
-internal sealed class BackupConditions(DeferredLoop loop)
+internal sealed class BackupConditions(IBackupNode node)
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, string> _problems = [];
-    private BackupsNoted _reported = new("");
+    private (string Problem, string Gap, BackupsStatus? Status) _reported = ("", "", null);
 
     /// <summary>Sets the problem of one part of the backups; empty: none.</summary>
     public void SetProblem(string part, string problem)
@@ -41,12 +40,12 @@ internal sealed class BackupConditions(DeferredLoop loop)
         }
     }
 
-    private void Report(BackupsNoted noted)
+    private void Report((string Problem, string Gap, BackupsStatus? Status) noted)
     {
         if (noted != _reported)
         {
             _reported = noted;
-            loop.PostOrWait(noted);
+            node.ReportConditions(noted.Problem, noted.Gap, noted.Status);
         }
     }
 }

@@ -1,9 +1,9 @@
+using MySqlHa.Backups;
 using MySqlHa.Model;
-using MySqlHa.Runtime;
 using MySqlHa.Tests.Unit.Api;
 using Xunit;
 
-namespace MySqlHa.Tests.Unit.Runtime;
+namespace MySqlHa.Tests.Unit.Backups;
 
 public sealed class BaseCopyingTests
 {

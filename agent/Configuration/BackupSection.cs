@@ -5,10 +5,8 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Configuration;
 
-/// <summary>Where and how the cluster is backed up: the key <c>backup</c>, which has to be the same on every node.</summary>
-/// <param name="To">A bucket or a folder that every node can access.</param>
-/// <param name="Key">Absolute path of the file with the backup keys (<see cref="BackupKeyFile"/>).</param>
-public sealed record BackupSettings(BackupAddress To, string Key)
+/// <summary>Reads and checks the key <c>backup</c> of agent.yaml.</summary>
+internal static class BackupSection
 {
     private const string Keys = "the file that 'mysqlha backup key new --out FILE' wrote, the same on every node";
     private const string Intervals = "a duration from 1h to 30d, like 1d";
@@ -19,29 +17,6 @@ public sealed record BackupSettings(BackupAddress To, string Key)
     private const string Rates = "MiB per second, a number from 1 to 10000";
     private const string Periods = "a number from 0 to 520";
     private const string Folders = "a folder that only this node uses, and that its agent and mysqld may write to";
-
-    /// <summary>Time between two base copies. Default: a day.</summary>
-    public TimeSpan Every { get; init; } = TimeSpan.FromDays(1);
-
-    /// <summary>How far back the cluster can be restored to any moment. Default: 7 days.</summary>
-    public TimeSpan Keep { get; init; } = TimeSpan.FromDays(7);
-
-    /// <summary>How to access the bucket; not used for a folder.</summary>
-    public S3Options S3 { get; init; } = new();
-
-    /// <summary>Limit for base copies and for the restore of a proof, in MiB/s; null: the agent chooses.</summary>
-    public int? Rate { get; init; }
-
-    /// <summary>The base copies that are kept for longer than <see cref="Keep"/>. Default: none.</summary>
-    public KeepRule Rule { get; init; }
-
-    /// <summary>
-    /// Absolute path of the folder in which base copies and proofs work; null: the node's data directory. An agent starts without it,
-    /// because a lost scratch disk must not keep a node down.
-    /// </summary>
-    public string? Scratch { get; init; }
-
-    public IBackupStorage Open() => To.Open(S3);
 
     /// <summary>Null: the configuration has no key <c>backup</c>.</summary>
     internal static BackupSettings? Read(OptionsReader read)
@@ -83,24 +58,24 @@ public sealed record BackupSettings(BackupAddress To, string Key)
     }
 
     /// <summary>Checks what depends on the machine: whether the files can be used.</summary>
-    internal IEnumerable<ConfigurationProblem> Problems()
+    internal static IEnumerable<ConfigurationProblem> Problems(this BackupSettings settings)
     {
-        if (KeyProblem() is { } wrong)
+        if (KeyProblem(settings.Key) is { } wrong)
         {
             yield return new ConfigurationProblem("backup.key", "", wrong, Keys);
         }
 
-        if (S3.Credentials is { } file && !File.Exists(file))
+        if (settings.S3.Credentials is { } file && !File.Exists(file))
         {
             yield return new ConfigurationProblem("backup.credentials", file, "does not exist", Files);
         }
     }
 
-    private string? KeyProblem()
+    private static string? KeyProblem(string file)
     {
         try
         {
-            _ = BackupKeyFile.Read(Key);
+            _ = BackupKeyFile.Read(file);
             return null;
         }
         catch (BackupKeyException e)

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>Log messages about backups: 4120 to 4139.</summary>
 internal static partial class BackupLog
@@ -11,7 +11,7 @@ internal static partial class BackupLog
     [LoggerMessage(4121, LogLevel.Warning, "Committed transactions are not archived: {Why}")]
     public static partial void NotArchived(ILogger logger, string why);
 
-    [LoggerMessage(4122, LogLevel.Information, "Base copy {Copy} is complete: {Bytes} bytes of data, {Seconds} s")]
+    [LoggerMessage(4122, LogLevel.Information, "The base copy of {Copy} is complete: {Bytes} bytes of data, {Seconds} s")]
     public static partial void Copied(ILogger logger, string copy, long bytes, long seconds);
 
     [LoggerMessage(4123, LogLevel.Warning, "No base copy was made: {Why}")]

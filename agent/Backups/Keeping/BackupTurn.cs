@@ -1,12 +1,12 @@
-using MySqlHa.Core;
+using MySqlHa.Supervision;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>
 /// Ensures that a node does only one thing at a time that reads or writes all its data: a base copy, or a proof of the backups. The node's
 /// view shows the progress.
 /// </summary>
-internal sealed class BackupTurn(DeferredLoop loop, TimeSpan pollInterval)
+internal sealed class BackupTurn(IBackupNode node, TimeSpan pollInterval)
 {
     private readonly Lock _gate = new();
     private string? _doing;
@@ -34,7 +34,7 @@ internal sealed class BackupTurn(DeferredLoop loop, TimeSpan pollInterval)
             }
 
             _doing = what;
-            loop.Post(new ActivityNoted(what));
+            node.ReportActivity(what);
             return true;
         }
     }
@@ -47,7 +47,7 @@ internal sealed class BackupTurn(DeferredLoop loop, TimeSpan pollInterval)
             if (_doing is not null)
             {
                 _doing = what;
-                loop.Post(new ActivityNoted(what));
+                node.ReportActivity(what);
             }
         }
     }
@@ -58,7 +58,7 @@ internal sealed class BackupTurn(DeferredLoop loop, TimeSpan pollInterval)
         lock (_gate)
         {
             _doing = null;
-            loop.Post(new ActivityNoted(""));
+            node.ReportActivity("");
         }
 
         Heap.Trim();
@@ -71,7 +71,7 @@ internal sealed class BackupTurn(DeferredLoop loop, TimeSpan pollInterval)
         {
             while (!ends.IsCancellationRequested)
             {
-                if (loop.LeaseRuns())
+                if (node.LeaseRuns())
                 {
                     await ends.CancelAsync();
                 }

@@ -1,15 +1,13 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using MySqlHa.Backups;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Backups;
 
 /// <summary>While this node leads an established epoch: archives committed transactions within a second.</summary>
 internal sealed class LogArchiving(
-    OpenBackups backups, string dataDirectory, MysqldSetup setup, MysqldHost host, DeferredLoop loop, BackupConditions conditions,
-    ILogger logger)
+    OpenBackups backups, string dataDirectory, IBackupNode node, BackupConditions conditions, ILogger logger)
     : IAsyncDisposable
 {
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(700);
@@ -97,16 +95,15 @@ internal sealed class LogArchiving(
             // The connection of an earlier epoch may be to a server that has ended.
             await DisposeAsync();
             _executed = null;
-            var version = loop.View!.Member(loop.View.Self)?.MysqlVersion ?? "";
+            var version = node.View!.Member(node.View.Self)?.MysqlVersion ?? "";
             _archiver = new LogArchiver(vault, new LogCutter(dataDirectory), epoch, version, TimeProvider.System);
             (_vault, _epoch, _since) = (vault, epoch, DateTimeOffset.UtcNow);
             BackupLog.Archiving(logger, vault.Place, backups.Key);
         }
 
         var read = DateTimeOffset.UtcNow;
-        _executed ??= new ExecutedTransactions(
-            new LocalServerAccess(setup.Options.Socket, setup.Accounts.Agent.User, setup.Accounts.Agent.Password));
-        var executed = await _executed.ReadAsync(EffectResults.Within(Timeout, host.Life));
+        _executed ??= new ExecutedTransactions(node.Agent);
+        var executed = await _executed.ReadAsync(ServerCalls.Within(Timeout, node.Life));
         if (EpochNow() != _epoch)
         {
             return "";
@@ -114,7 +111,7 @@ internal sealed class LogArchiving(
 
         if (executed is not Outcome<Executed>.Done { Value: var transactions })
         {
-            return EffectResults.Sentence(executed);
+            return ServerCalls.Sentence(executed);
         }
 
         await _archiver.ArchiveAsync(transactions, read, cancellation);
@@ -191,8 +188,8 @@ internal sealed class LogArchiving(
     }
 
     /// <summary>The epoch that this node archives; 0: none.</summary>
-    private long EpochNow() => loop.View is { } view
-        ? ArchiveGate.EpochOf(view.Self, view.EpochOpen ? view.Leader : null, view.Epoch, view.Established, loop.LeaseRuns())
+    private long EpochNow() => node.View is { } view
+        ? ArchiveGate.EpochOf(view.Self, view.EpochOpen ? view.Leader : null, view.Epoch, view.Established, node.LeaseRuns())
         : 0;
 
     private void Report(string why)

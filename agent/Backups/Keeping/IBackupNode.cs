@@ -1,0 +1,45 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Backups;
+
+/// <summary>The running node, as the backup loops see it.</summary>
+internal interface IBackupNode
+{
+    string Name { get; }
+
+    /// <summary>Null: the cluster has no backups.</summary>
+    BackupSettings? Backup { get; }
+
+    /// <summary>The node's directory.</summary>
+    string Data { get; }
+
+    string MysqldDirectory { get; }
+
+    TimeSpan Heartbeat { get; }
+
+    /// <summary>Null: the node's loop has not started yet.</summary>
+    ClusterView? View { get; }
+
+    /// <summary>The server's options, with the cluster's settings.</summary>
+    MysqldOptions Mysqld { get; }
+
+    LocalServerAccess Agent { get; }
+
+    MysqlAccount Cloning { get; }
+
+    /// <summary>Cancelled when the running mysqld ends.</summary>
+    CancellationToken Life { get; }
+
+    CancellationToken AgentEnded { get; }
+
+    bool LeaseRuns();
+
+    void ReportEvent(Reason happened);
+
+    /// <summary>Sets the work that the census shows; empty: none.</summary>
+    void ReportActivity(string activity);
+
+    void ReportConditions(string problem, string gap, BackupsStatus? status);
+}
