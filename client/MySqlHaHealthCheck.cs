@@ -32,7 +32,7 @@ internal sealed class MySqlHaHealthCheck(MySqlHaDataSource leader, MySqlHaDataSo
             await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
             using var command = new MySqlCommand("SELECT @@GLOBAL.super_read_only", connection);
             var readOnly = Convert.ToBoolean(await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false), null);
-            return writes && readOnly ? $"the server behind port {connection.DataSource} is read-only." : null;
+            return writes && readOnly ? $"the server at {connection.DataSource} is read-only." : null;
         }
         catch (Exception e) when (e is DbException or IOException or InvalidOperationException)
         {

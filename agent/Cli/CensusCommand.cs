@@ -49,7 +49,7 @@ internal static class CensusCommand
         output.WriteLine($"service group  {view.ServiceGroup}");
         output.WriteLine($"election       {ViewText.Word(view.Election)}, term {view.Term}, epoch {view.Epoch}");
         output.WriteLine($"leader         {(ViewText.Leader(view) is { } leader ? $"{leader.Id.Hex} ({leader.Name})" : "none")}");
-        output.WriteLine($"seen by        {view.Self.Hex} ({ViewText.NameOf(view, view.Self)})");
+        output.WriteLine($"seen by        {view.Self.Hex} ({view.NameOf(view.Self)})");
         ViewText.WriteReasons(view, output);
         output.WriteLine();
         var table = new TextTable("MEMBER ID", "NAME", "STATE", "PERSISTENT", "ROLE", "GOSSIP", "HTTP", "MYSQL", "PACKAGE")

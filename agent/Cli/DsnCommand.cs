@@ -66,7 +66,7 @@ internal static class DsnCommand
         var view = await client.ViewAsync(cancellation);
         if (view.Proxy is not { } proxy)
         {
-            var node = ViewText.NameOf(view, view.Self);
+            var node = view.NameOf(view.Self);
             throw new ClientException(ExitCodes.Error, $"{node} runs no proxy: remove 'proxy: false', or upgrade its agent");
         }
 

@@ -46,8 +46,8 @@ internal static class FailoverCommand
 
         if (request is { AcceptDataLoss: true, To: { } chosen })
         {
-            what.Add($"Acknowledged commits that {ViewText.NameOf(view, chosen)} does not have are lost for good.");
-            return Confirmation.IsAgreed(parse, what, "the next leader's name", ViewText.NameOf(view, chosen));
+            what.Add($"Acknowledged commits that {view.NameOf(chosen)} does not have are lost for good.");
+            return Confirmation.IsAgreed(parse, what, "the next leader's name", view.NameOf(chosen));
         }
 
         return Confirmation.IsAgreed(parse, what, "the leader's name", leader!.Name);

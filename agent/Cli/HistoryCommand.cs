@@ -97,7 +97,7 @@ internal static class HistoryCommand
         {
             table.Add(
                 e.Number.ToString(CultureInfo.InvariantCulture),
-                ViewText.NameOf(view, e.Leader),
+                view.NameOf(e.Leader),
                 e.LeaderAddress,
                 ViewText.Time(e.OpenedAt),
                 e.ClosedAt is { } closed ? ViewText.Time(closed) : e.Open ? "open" : "-",
@@ -116,7 +116,7 @@ internal static class HistoryCommand
             foreach (var tail in e.Archived)
             {
                 var count = tail.Transactions.Count;
-                var what = $"archived: {count} transaction{(count == 1 ? "" : "s")} of {ViewText.NameOf(view, tail.Node)} in {tail.Path}";
+                var what = $"archived: {count} transaction{(count == 1 ? "" : "s")} of {view.NameOf(tail.Node)} in {tail.Path}";
                 table.Add("", "", "", ViewText.Time(tail.At), "", what);
             }
         }

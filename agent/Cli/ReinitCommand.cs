@@ -20,6 +20,6 @@ internal static class ReinitCommand
                     parse,
                     ["This deletes all data of that node, and clones it from another one. Until then the cluster has one copy fewer."],
                     "the node's name",
-                    ViewText.NameOf(view, ((ReinitRequest)request).Node)));
+                    view.NameOf(((ReinitRequest)request).Node)));
     }
 }

@@ -17,6 +17,6 @@ internal static class RemoveCommand
                     parse,
                     ["This takes that node out of the cluster for good. Its mysqld stops; it can rejoin only with an empty directory."],
                     "the node's name",
-                    ViewText.NameOf(view, ((RemoveRequest)request).Node)));
+                    view.NameOf(((RemoveRequest)request).Node)));
     }
 }

@@ -53,8 +53,8 @@ internal static class TopFrame
 
     /// <summary>Adds the node's name if the event's text does not contain it, because "suspected" alone says nothing here.</summary>
     private static string EventText(ClusterView view, ClusterEvent e) =>
-        e.Node is { } node && !e.Text.Contains(ViewText.NameOf(view, node), StringComparison.Ordinal)
-            ? $"{ViewText.NameOf(view, node)}: {e.Text}"
+        e.Node is { } node && !e.Text.Contains(view.NameOf(node), StringComparison.Ordinal)
+            ? $"{view.NameOf(node)}: {e.Text}"
             : e.Text;
 
     private static TopStyle Verdict(ClusterView view) =>
@@ -67,7 +67,7 @@ internal static class TopFrame
         null => "",
         { Obstacles: [var first, ..] } explained => $"if the leader were lost now: no automatic failover: {first.Text}"
             + (explained.Obstacles.Length > 1 ? $" (and {explained.Obstacles.Length - 1} more: mysqlha explain)" : ""),
-        { Next: { } next } => $"if the leader were lost now: {ViewText.NameOf(view, next)} would lead",
+        { Next: { } next } => $"if the leader were lost now: {view.NameOf(next)} would lead",
         _ => "",
     };
 

@@ -21,7 +21,7 @@ internal static class ViewText
             ? $"{leader.Name} at {leader.Address.Host} leads{(view.LeaderWritable ? "" : ", not writable")}"
             : view.Election switch
             {
-                ElectionStatus.NoQuorum => "no quorum" + (view.Leader is { } last ? $"; {NameOf(view, last)} led last" : ""),
+                ElectionStatus.NoQuorum => "no quorum" + (view.Leader is { } last ? $"; {view.NameOf(last)} led last" : ""),
                 ElectionStatus.Running => "finding a leader",
                 _ => "not founded yet",
             };
@@ -39,8 +39,6 @@ internal static class ViewText
         view is { EpochOpen: true, Leader: { } id } && (view.LeaderWritable || view.Election != ElectionStatus.NoQuorum)
             ? view.Member(id)
             : null;
-
-    public static string NameOf(ClusterView view, NodeId id) => view.Member(id)?.Name ?? id.Short;
 
     public static string Word<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());

@@ -328,4 +328,7 @@ public sealed record ClusterView
     public RollingView? Rolling { get; init; }
 
     public MemberView? Member(NodeId id) => Members.FirstOrDefault(m => m.Id == id);
+
+    /// <summary>The member's name, or the beginning of its id if it is unknown.</summary>
+    public string NameOf(NodeId id) => Member(id)?.Name ?? id.Short;
 }

@@ -127,7 +127,8 @@ public static class AgentRunner
         var core = new NodeCore(coreOptions, restored, new Random(BitConverter.ToInt32(RandomNumberGenerator.GetBytes(4))), BootClock.Now);
         var loop = new NodeLoop(core, log, localFile, lease, guard, announced, logger) { Effects = effects };
         late.Attach(loop, core);
-        await using var ring = RingTransport.Start(new RingOptions(self, options.Listen, options.Ports.Ring, keys), loop, logger);
+        await using var ring = RingTransport.Start(
+            new RingOptions(self, options.Listen, options.Ports.Ring, keys) { NameOf = node => loop.View.NameOf(node) }, loop, logger);
         loop.Ring = ring;
         using var proxy = options.Proxy is { } settings
             ? ClientProxy.Start(
@@ -154,7 +155,7 @@ public static class AgentRunner
             watching = Task.WhenAll(watching, WatchKeysAsync(options, keys, ring, api, certificate, loop, logger, ends.Token));
             await using var publisher = EventPublisher.Start(loop.Events, () => loop.View, WebhooksOf(options), TracesOf(options), logger);
             loop.Publisher = publisher;
-            NodeLog.Started(logger, Version, self.Hex, options.Listen, Environment.ProcessId, server);
+            NodeLog.Started(logger, Version, options.Name, self.Hex, options.Listen, Environment.ProcessId, server);
             var code = await living;
             if (loop.EndedByFullDisk)
             {

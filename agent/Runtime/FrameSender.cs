@@ -12,7 +12,7 @@ namespace MySqlHa.Runtime;
 /// Serialises messages for other nodes and passes them to the transport. If a message cannot be sent to one of them, that is logged and
 /// ignored, as if the network had lost it: problems with a peer never stop this node.
 /// </summary>
-internal sealed class FrameSender(ILogger logger)
+internal sealed class FrameSender(ILogger logger, Func<NodeId, string> nameOf)
 {
     private const int QuietMinutes = 10;
 
@@ -60,7 +60,7 @@ internal sealed class FrameSender(ILogger logger)
         if (!_loggedAt.TryGetValue(to, out var at) || now - at > TimeSpan.FromMinutes(QuietMinutes))
         {
             _loggedAt[to] = now;
-            NodeLog.FrameNotSent(logger, to.Short, why, QuietMinutes);
+            NodeLog.FrameNotSent(logger, nameOf(to), why, QuietMinutes);
         }
     }
 }

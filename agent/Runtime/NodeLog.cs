@@ -5,8 +5,8 @@ namespace MySqlHa.Runtime;
 /// <summary>Log messages of the loop: 4000 to 4099.</summary>
 internal static partial class NodeLog
 {
-    [LoggerMessage(4000, LogLevel.Information, "Agent {Version} of node {Node} at {Address} started (pid {Pid}, mysqld {Mysqld})")]
-    public static partial void Started(ILogger logger, string version, string node, string address, int pid, string mysqld);
+    [LoggerMessage(4000, LogLevel.Information, "Agent {Version} of {Name} ({Node}) at {Address} started (pid {Pid}, mysqld {Mysqld})")]
+    public static partial void Started(ILogger logger, string version, string name, string node, string address, int pid, string mysqld);
 
     /// <summary>An event. Details that are not in its sentence are added as fields.</summary>
     /// <param name="node">The node's id; empty: none.</param>

@@ -50,7 +50,7 @@ internal sealed class NodeLoop : IRingReceiver
         NodeCore core, RaftLogFile log, string localFile, LeaseFile lease, GuardClient guard, AnnouncedFile announced, ILogger logger)
     {
         (_core, _log, _localFile, _lease, _guard, _announced, _logger) = (core, log, localFile, lease, guard, announced, logger);
-        _frames = new FrameSender(logger);
+        _frames = new FrameSender(logger, node => View.NameOf(node));
         (_view, _viewAt) = (core.View(BootClock.Now), BootClock.Now);
     }
 
@@ -174,7 +174,7 @@ internal sealed class NodeLoop : IRingReceiver
         }
         catch (FormatException e)
         {
-            NodeLog.FrameDropped(_logger, from.Short, e.Message);
+            NodeLog.FrameDropped(_logger, View.NameOf(from), e.Message);
         }
     }
 

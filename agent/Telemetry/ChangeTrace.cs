@@ -75,7 +75,7 @@ internal static class ChangeTrace
 
     private static IEnumerable<KeyValuePair<string, object?>> Leader(string which, NodeId id, string address, ClusterView view) =>
     [
-        new($"mysqlha.leader.{which}", view.Member(id)?.Name ?? id.Short),
+        new($"mysqlha.leader.{which}", view.NameOf(id)),
         new($"mysqlha.leader.{which}.id", id.Hex),
         new($"mysqlha.leader.{which}.address", address),
     ];

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Model;
 
 namespace MySqlHa.Transport;
 
@@ -13,4 +14,5 @@ internal sealed record LinkContext(
     IRingReceiver Receiver,
     RingCounters Counters,
     RejectionLog Refusals,
-    ILogger Logger);
+    ILogger Logger,
+    Func<NodeId, string> NameOf);

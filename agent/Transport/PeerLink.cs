@@ -120,7 +120,7 @@ internal sealed class PeerLink : IAsyncDisposable
             _context.Counters.Connected();
             if (!_wasQuiet)
             {
-                RingLog.LinkMade(_context.Logger, _peer, address);
+                RingLog.LinkMade(_context.Logger, _context.NameOf(_peer), address);
             }
 
             (_lossLogged, _wasQuiet) = (false, false);
@@ -272,7 +272,7 @@ internal sealed class PeerLink : IAsyncDisposable
         if (!_lossLogged && !_stop.IsCancellationRequested)
         {
             _lossLogged = true;
-            RingLog.LinkLost(_context.Logger, _peer, address, reason);
+            RingLog.LinkLost(_context.Logger, _context.NameOf(_peer), address, reason);
         }
     }
 

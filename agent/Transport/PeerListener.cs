@@ -159,7 +159,7 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
         }
 
         context.Counters.Accepted();
-        RingLog.LinkAccepted(context.Logger, proven.Peer, from);
+        RingLog.LinkAccepted(context.Logger, context.NameOf(proven.Peer), from);
         string reason;
         await using (proven.Stream)
         {
@@ -175,7 +175,7 @@ internal sealed class PeerListener(Socket listener, LinkContext context)
         }
 
         mine.HasEnded();
-        RingLog.LinkEnded(context.Logger, proven.Peer, from, reason);
+        RingLog.LinkEnded(context.Logger, context.NameOf(proven.Peer), from, reason);
     }
 
     private async Task<string> ReadFramesAsync(NodeId peer, SslStream stream, IPEndPoint from, CancellationToken cancellation)

@@ -18,16 +18,16 @@ internal static partial class RingLog
     public static partial void Listening(ILogger logger, IPEndPoint address, string key);
 
     [LoggerMessage(2001, LogLevel.Information, "Link to {Peer} at {Address} was established")]
-    public static partial void LinkMade(ILogger logger, NodeId peer, IPEndPoint address);
+    public static partial void LinkMade(ILogger logger, string peer, IPEndPoint address);
 
     [LoggerMessage(2002, LogLevel.Information, "Link to {Peer} at {Address} was lost: {Reason}")]
-    public static partial void LinkLost(ILogger logger, NodeId peer, IPEndPoint address, string reason);
+    public static partial void LinkLost(ILogger logger, string peer, IPEndPoint address, string reason);
 
     [LoggerMessage(2003, LogLevel.Debug, "Link from {Peer} at {Address} was accepted")]
-    public static partial void LinkAccepted(ILogger logger, NodeId peer, IPEndPoint address);
+    public static partial void LinkAccepted(ILogger logger, string peer, IPEndPoint address);
 
     [LoggerMessage(2004, LogLevel.Debug, "Link from {Peer} at {Address} ended: {Reason}")]
-    public static partial void LinkEnded(ILogger logger, NodeId peer, IPEndPoint address, string reason);
+    public static partial void LinkEnded(ILogger logger, string peer, IPEndPoint address, string reason);
 
     [LoggerMessage(2005, LogLevel.Information, "Ring uses key {Keys} from now on")]
     public static partial void KeysTaken(ILogger logger, RingKeys keys);

@@ -17,4 +17,7 @@ public sealed record RingOptions(NodeId Self, string BindHost, int Port, RingKey
     /// cluster communicate all the time. With other members of a large ring they only compare tables now and then.
     /// </summary>
     public TimeSpan Quiet { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Names a node in the log.</summary>
+    public Func<NodeId, string> NameOf { get; init; } = node => node.Short;
 }

@@ -36,7 +36,8 @@ public sealed class RingTransport : IAsyncDisposable
         Port = bound.Port;
         var refusals = new RejectionLog(Counters, logger, TimeProvider.System);
         var handshake = new RingHandshake(new RingIdentity(options.Keys, _self));
-        _context = new LinkContext(bound.Address, options.Quiet, handshake, receiver, Counters, refusals, logger);
+        _context = new LinkContext(
+            bound.Address, options.Quiet, handshake, receiver, Counters, refusals, logger, options.NameOf);
         _names = new HostNames(bound.AddressFamily, logger);
         _listener = listener;
         _datagrams = new DatagramPort(datagrams, options, receiver, Counters, refusals, logger);
@@ -120,7 +121,7 @@ public sealed class RingTransport : IAsyncDisposable
             throw new ArgumentException($"a frame of {payload.Length} bytes; at most {Frames.MaxPayload} are allowed", nameof(payload));
         }
 
-        if (_stop.IsCancellationRequested || AddressOf(host, port, to.Short) is not { } address)
+        if (_stop.IsCancellationRequested || AddressOf(host, port, "a member") is not { } address)
         {
             Counters.FrameDropped(1);
             return;

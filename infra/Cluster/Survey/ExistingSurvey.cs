@@ -13,11 +13,11 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
     public static async Task<ExistingSurvey> OfAsync(Settings settings, Found found, Questions questions)
     {
         var problems = new List<string>();
-        var key = KeyAsync(settings, questions, problems);
+        var key = await KeyAsync(settings, questions, problems);
         var role = RoleAsync(settings, questions);
         var subnets = await GivenSubnets.OfAsync(settings, found, questions, problems);
         var vpc = settings.Existing.VpcId ?? (subnets.Count > 0 ? subnets[0].VpcId : null);
-        var existing = settings.Existing with { KmsKeyId = await key, InstanceRole = await role, VpcId = vpc };
+        var existing = settings.Existing with { KmsKeyId = key, InstanceRole = await role, VpcId = vpc };
         settings = settings with { Existing = existing };
         if (subnets.Count > 0)
         {

@@ -2,18 +2,18 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
-/// <summary>Checks the verdicts on targets, without measuring anything.</summary>
+/// <summary>Checks the tables of ratios, without measuring anything.</summary>
 public sealed class ComparisonTests
 {
-    private const string Heads = "|  | MySqlHaStack | compared with | ratio | aim | result |\n| --- | --- | --- | --- | --- | --- |";
+    private const string Heads = "|  | MySqlHaStack | compared with | ratio |\n| --- | --- | --- | --- |";
 
     [Theory]
-    [InlineData(new[] { 0.02, 0.02, 0.03 }, new[] { 0.04, 0.03, 0.04 }, "0.500 (0.500–0.750) | at most 1 | met")]
-    [InlineData(new[] { 0.08, 0.06 }, new[] { 0.04, 0.04 }, "1.75 (1.50–2.00) | at most 1 | missed")]
-    [InlineData(new[] { 0.05, 0.03, 0.05 }, new[] { 0.04, 0.04, 0.04 }, "1.25 (0.750–1.25) | at most 1 | too noisy to tell")]
-    [InlineData(new[] { 0.06 }, new[] { 0.04 }, "1.50 | at most 1 | missed (one run)")]
-    [InlineData(new[] { 0.04, 0.01 }, new[] { 0.04 }, "0.625 | at most 1 | met (one run)")]
-    public void An_aim_is_judged_by_the_ratio_of_each_run_that_measured_both(double[] ours, double[] others, string cells) =>
+    [InlineData(new[] { 0.02, 0.02, 0.03 }, new[] { 0.04, 0.03, 0.04 }, "0.500 (0.500–0.750)")]
+    [InlineData(new[] { 0.08, 0.06 }, new[] { 0.04, 0.04 }, "1.75 (1.50–2.00)")]
+    [InlineData(new[] { 0.05, 0.03, 0.05 }, new[] { 0.04, 0.04, 0.04 }, "1.25 (0.750–1.25)")]
+    [InlineData(new[] { 0.06 }, new[] { 0.04 }, "1.50")]
+    [InlineData(new[] { 0.04, 0.01 }, new[] { 0.04 }, "0.625")]
+    public void The_range_has_the_ratio_of_each_run_that_measured_both(double[] ours, double[] others, string cells) =>
         Assert.EndsWith(
             $" | {cells} |",
             Table([.. Runs("ours-lan", "gap", "switchover", ours), .. Runs("gr-default", "gap", "switchover", others)]),
@@ -23,9 +23,9 @@ public sealed class ComparisonTests
     public void The_comparison_uses_the_other_systems_better_configuration() => Assert.Equal(
         $"""
         {Heads}
-        | switchover, clients reconnect | 0.030 s | Group Replication, defaults: 0.015 s | 2.00 | at most 1 | missed (one run) |
-        | writes per second, 32 writers | 1200 | Group Replication, tuned: 1000 | 1.20 | at least 1.2 | met (one run) |
-        | writes per second, 32 writers | 1200 | one server, no replication: 6000 | 0.200 | at least 1/3 | missed (one run) |
+        | switchover, clients reconnect | 0.030 s | Group Replication, defaults: 0.015 s | 2.00 |
+        | writes per second, 32 writers | 1200 | Group Replication, tuned: 1000 | 1.20 |
+        | writes per second, 32 writers | 1200 | one server, no replication: 6000 | 0.200 |
         """,
         Table(
         [
@@ -35,14 +35,9 @@ public sealed class ComparisonTests
         ]));
 
     [Fact]
-    public void A_killed_mysqld_is_judged_by_the_absolute_outage() => Assert.Equal(
-        $"{Heads}\n| mysqld killed | 0.140 s | Group Replication, tuned: 7.00 s | 0.020 (0.019–0.021) | at most 150 ms | met |",
+    public void A_killed_mysqld_is_compared_by_its_outage() => Assert.Equal(
+        $"{Heads}\n| mysqld killed | 0.140 s | Group Replication, tuned: 7.00 s | 0.020 (0.019–0.021) |",
         Table([.. Runs("ours-lan", "gap", "mysqld killed", 0.13, 0.15), .. Runs("gr-tuned", "gap", "mysqld killed", 7, 7)]));
-
-    [Fact]
-    public void Seconds_can_be_judged_without_another_system() => Assert.Equal(
-        $"{Heads}\n| mysqld killed | 0.150 s | – | – | at most 150 ms | too noisy to tell |",
-        Table([.. Runs("ours-lan", "gap", "mysqld killed", 0.13, 0.17)]));
 
     [Fact]
     public void Values_never_measured_in_the_same_run_are_left_out() => Assert.Equal(
@@ -52,8 +47,8 @@ public sealed class ComparisonTests
     public void Backups_are_compared_with_CLONE_and_with_a_cluster_that_makes_none() => Assert.Equal(
         $"""
         {Heads}
-        | base copy restored | 150 MB/s | CLONE: 200 MB/s | 0.750 | at least 0.7 | met (one run) |
-        | median commit during a base copy | 3.00 ms | without: 2.00 ms | 1.50 | at most 1.1 | missed (one run) |
+        | base copy restored | 150 MB/s | CLONE: 200 MB/s | 0.750 |
+        | median commit during a base copy | 3.00 ms | without: 2.00 ms | 1.50 |
         """,
         BenchmarkReport.Fill(
             "{backup-table}",

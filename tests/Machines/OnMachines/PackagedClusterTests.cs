@@ -33,7 +33,7 @@ public sealed class PackagedClusterTests : IAsyncLifetime
         DbConnection Connect() => MysqlDriver.Remote(leader.Record.Address, 3306, "app", password);
 
         var before = await Task.WhenAll(machines.Select(machine => _room.ExecAsync(machine, Mysqld)));
-        await using (var writer = await SteadyWriter.StartAsync(Connect, PerSecond))
+        await using (var writer = await RowWriter.StartAsync(Connect, PerSecond))
         {
             foreach (var machine in machines.OrderBy(machine => machine == leader))
             {
@@ -43,7 +43,7 @@ public sealed class PackagedClusterTests : IAsyncLifetime
                 Assert.NotEqual(agent, await _room.ExecAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard"));
             }
 
-            await writer.NothingFailedAsync(Connect(), PerSecond);
+            await writer.NothingFailedAsync(PerSecond);
         }
 
         Assert.Equal(before, await Task.WhenAll(machines.Select(machine => _room.ExecAsync(machine, Mysqld))));

@@ -1,63 +1,57 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
-using System.Globalization;
+using System.Diagnostics;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Clusters.Acceptance;
 using Xunit;
 
 namespace MySqlHa.Tests.Machines.OnMachines;
 
-/// <summary>An application that writes a row at a time, on whichever node takes it, and remembers those that were acknowledged.</summary>
-internal sealed class RowWriter : IAsyncDisposable
+/// <summary>An application that inserts rows at a steady rate, reconnects after errors, and records acknowledgements and errors.</summary>
+internal sealed class RowWriter(Func<Task<DbConnection>> leader) : IAsyncDisposable
 {
-    private readonly StackFixture _room;
-    private readonly string[] _addresses;
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentQueue<long> _acknowledged = [];
+    private readonly ConcurrentQueue<string> _failures = [];
+    private readonly Stopwatch _clock = new();
     private Task _writing = Task.CompletedTask;
     private long _last;
 
-    private RowWriter(StackFixture room)
-    {
-        _room = room;
-        _addresses = [.. room.Machines.Select(m => m.Record.Address)];
-    }
-
     public int Count => _acknowledged.Count;
 
-    public static async Task<RowWriter> StartAsync(StackFixture room)
+    /// <summary>Starts one client that tries the stack's machines in turn.</summary>
+    public static Task<RowWriter> StartAsync(StackFixture stack)
     {
-        await using (var leader = await room.ConnectToLiveLeaderAsync())
-        {
-            await DoAsync(leader, "CREATE DATABASE IF NOT EXISTS story");
-            await DoAsync(leader, "CREATE TABLE IF NOT EXISTS story.line (id BIGINT PRIMARY KEY)");
-            await DoAsync(leader, "TRUNCATE story.line");
-        }
-
-        var writer = new RowWriter(room);
-        writer._writing = Task.Run(writer.WriteAsync);
-        return writer;
+        var (addresses, turn) = (stack.Machines.Select(m => m.Record.Address).ToList(), 0);
+        return new RowWriter(() => stack.ConnectToLiveLeaderAsync())
+            .StartAsync(() => stack.ConnectAsync(addresses[turn++ % addresses.Count], within: 3), clients: 1, perSecond: 50, within: 3);
     }
 
-    /// <summary>Stops; every acknowledged row is on the leader of now.</summary>
+    /// <summary>Starts 30 clients of one server.</summary>
+    public static Task<RowWriter> StartAsync(Func<DbConnection> server, int perSecond)
+    {
+        return new RowWriter(ConnectAsync).StartAsync(ConnectAsync, clients: 30, perSecond, within: 60);
+
+        Task<DbConnection> ConnectAsync() => SandboxCluster.OpenAsync(server(), within: 60);
+    }
+
+    /// <summary>Stops, and asserts that the current leader has every acknowledged row.</summary>
     public async Task NothingIsLostAsync(int atLeast)
     {
-        await _stop.CancelAsync();
-        await _writing;
-        await using var connection = await _room.ConnectToLiveLeaderAsync();
-        await using var command = connection.CreateCommand();
-        command.CommandText = "SELECT id FROM story.line";
-        var there = new HashSet<long>();
-        await using (var reader = await command.ExecuteReaderAsync())
-        {
-            while (await reader.ReadAsync())
-            {
-                _ = there.Add(reader.GetInt64(0));
-            }
-        }
+        var rows = await StopAndReadAsync();
+        var lost = _acknowledged.Except(rows).ToList();
+        Assert.True(lost.Count == 0, $"{lost.Count} of {Count} acknowledged rows are lost: {string.Join(", ", lost.Take(10))}");
+        Assert.True(Count >= atLeast, $"only {Count} rows were acknowledged, {atLeast} were expected");
+    }
 
-        var lost = _acknowledged.Where(id => !there.Contains(id)).ToList();
-        var some = string.Join(", ", lost.Take(10));
-        Assert.True(lost.Count == 0, $"{lost.Count} of {_acknowledged.Count} acknowledged rows are lost: {some}");
-        Assert.True(_acknowledged.Count >= atLeast, $"only {_acknowledged.Count} rows were acknowledged, {atLeast} were expected");
+    /// <summary>Stops, and asserts that no write failed, that the rate was kept, and that exactly the written rows exist.</summary>
+    public async Task NothingFailedAsync(int perSecond)
+    {
+        var rows = await StopAndReadAsync();
+        Assert.Empty(_failures);
+        var rate = Count / _clock.Elapsed.TotalSeconds;
+        Assert.True(rate > perSecond * 0.9, $"only {rate:0} of {perSecond} writes a second were made");
+        Assert.Equal(_acknowledged.Order(), rows.Order());
     }
 
     public async ValueTask DisposeAsync()
@@ -67,42 +61,54 @@ internal sealed class RowWriter : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private static async Task DoAsync(DbConnection connection, string sql)
+    private async Task<List<long>> StopAndReadAsync()
     {
-        await using var command = connection.CreateCommand();
-#pragma warning disable CA2100 // the test's own statements
-        command.CommandText = sql;
-#pragma warning restore CA2100
-        // On a thread of its own: a driver's asynchronous call may block.
-        _ = await Task.Run(command.ExecuteNonQuery).WaitAsync(TimeSpan.FromSeconds(3));
+        await _stop.CancelAsync();
+        await _writing;
+        _clock.Stop();
+        await using var connection = await leader();
+        return await Column.ReadAsync(connection, "SELECT id FROM story.line", id => (long)id);
     }
 
-    private async Task WriteAsync()
+    private async Task<RowWriter> StartAsync(Func<Task<DbConnection>> connect, int clients, double perSecond, int within)
     {
-        DbConnection? connection = null;
-        for (var turn = 0; !_stop.IsCancellationRequested;)
+        await using var connection = await leader();
+        await connection.ExecuteAsync(
+            "CREATE DATABASE IF NOT EXISTS story; CREATE TABLE IF NOT EXISTS story.line (id BIGINT PRIMARY KEY); TRUNCATE story.line");
+        _clock.Start();
+        var interval = TimeSpan.FromSeconds(clients / perSecond);
+        _writing = Task.WhenAll(Enumerable.Range(0, clients).Select(_ => Task.Run(() => WriteAsync(connect, interval, within))));
+        return this;
+    }
+
+    private async Task WriteAsync(Func<Task<DbConnection>> connect, TimeSpan interval, int within)
+    {
+        while (!_stop.IsCancellationRequested)
         {
+            DbConnection? connection = null;
             try
             {
-                connection ??= await _room.ConnectAsync(_addresses[turn % _addresses.Length], within: 3);
-                var id = ++_last;
-                await DoAsync(connection, string.Create(CultureInfo.InvariantCulture, $"INSERT INTO story.line VALUES ({id})"));
-                _acknowledged.Enqueue(id);
+                var due = _clock.Elapsed; // late writes are made up for
+                connection = await connect();
+                while (!_stop.IsCancellationRequested)
+                {
+                    var id = Interlocked.Increment(ref _last);
+                    _ = await SandboxCluster.DoAsync(connection, $"INSERT INTO story.line VALUES ({id})", within);
+                    _acknowledged.Enqueue(id);
+                    due += interval;
+                    await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (due - _clock.Elapsed).Ticks)));
+                }
             }
-            catch (Exception e)
-                when (e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException)
+            catch (Exception e) when (e is DbException or TimeoutException or IOException or InvalidOperationException)
             {
-                // Whatever it is: the row is not ours, and another node may know better.
-                connection = null;
-                turn++;
+                _failures.Enqueue($"{_clock.Elapsed}: {e.Message}");
+                await Task.Delay(interval);
             }
 
-            await Task.Delay(20);
-        }
-
-        if (connection is not null)
-        {
-            await connection.DisposeAsync();
+            if (connection is not null)
+            {
+                SandboxCluster.Abandon(connection);
+            }
         }
     }
 }

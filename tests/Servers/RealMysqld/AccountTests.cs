@@ -35,6 +35,8 @@ public sealed class AccountTests(MysqldTemplate template)
         var own = await Assert.ThrowsAnyAsync<DbException>(() => ann.ExecuteAsync("DROP TABLE mysqlha.marker"));
         Assert.Equal(TableAccessDenied, MysqlDriver.ErrorNumber(own));
 
+        var written = (await leader.StatusAsync()).Executed;
+        _ = await follower.UntilAsync("the row is applied", s => s.Executed.Contains(written));
         await using var same = MysqlDriver.Remote(follower.Options.Host, follower.Options.Port, "ann", "ann's");
         await MysqlDriver.OpenAsync(same).WaitAsync(TestNode.Within(10));
         Assert.Equal(1, (await same.QueryAsync("SELECT COUNT(*) AS n FROM shop.orders"))[0].Number("n"));

@@ -73,7 +73,7 @@ public sealed class ForeignDataTests : IAsyncLifetime
             }
         }
 
-        Assert.DoesNotContain("in order", Refused(_server), StringComparison.Ordinal);
+        Assert.DoesNotContain("shut down cleanly", Refused(_server), StringComparison.Ordinal);
         File.Move(Path.Combine(Data, "binlog.index"), Path.Combine(_home, "binlog.index"));
         Assert.Contains("it was not shut down cleanly", Refused(_server), StringComparison.Ordinal);
         File.Move(Path.Combine(_home, "binlog.index"), Path.Combine(Data, "binlog.index"));

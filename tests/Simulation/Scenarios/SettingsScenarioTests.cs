@@ -204,7 +204,7 @@ public sealed class SettingsScenarioTests
     public void A_node_without_the_clusters_settings_is_last_in_line_only_with_the_rule(bool rule)
     {
         var s = WithRefusedSettings(new Mutation { Controller = new ControllerRules { RequireClusterSettings = rule } });
-        var dryRun = Ask(s, new PlanSwitchoverRequest(s[0].Core!.State.Current!.Number, s[1].Id, null, null, DryRun: true));
+        var dryRun = Ask(s, new SwitchoverCheckRequest(s[0].Core!.State.Current!.Number, s[1].Id));
         Assert.Equal(rule, dryRun.Reason.Code == "configuration-refused");
         Assert.Equal(rule, dryRun.Outcome == OperatorOutcome.Refused);
         if (rule)

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Unit.Cli;
 
+[Collection(CommandLineRun.Collection)]
 public sealed class DsnCommandTests
 {
     [Theory]

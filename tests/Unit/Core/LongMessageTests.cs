@@ -78,7 +78,7 @@ public sealed class LongMessageTests(ITestOutputHelper output)
         await using var two = new RingPeer(key, "127.0.31.22");
         await one.ReachAsync(two);
         var log = new RecordedLog();
-        var sender = new FrameSender(log);
+        var sender = new FrameSender(log, node => node.Short);
         var address = new NodeAddress(two.Host, two.Port);
         // Random bytes cannot be compressed.
         var tooLong = new JoinAccepted(Convert.ToBase64String(RandomNumberGenerator.GetBytes(PeerCodec.MaxBytes * 2)), "");

@@ -59,7 +59,7 @@ public sealed class UrgencyTests
         await one.ReachAsync(two);
         var address = new NodeAddress(two.Host, two.Port);
 
-        new FrameSender(new RecordedLog()).Send(
+        new FrameSender(new RecordedLog(), node => node.Short).Send(
             one.Transport, [(two.Id, address, new LeaseRequest(3, 17), true), (two.Id, address, new LeaseRequest(3, 18), false)]);
 
         await Eventually.HoldsAsync("both frames and the datagram arrive", () => two.Frames.Count == 2 && two.Datagrams.Count == 1);

@@ -8,6 +8,7 @@ using Xunit;
 namespace MySqlHa.Tests.Unit.Infra;
 
 /// <summary>The stack's script removes unknown members from the cluster, so it must read all member names.</summary>
+[Collection(CommandLineRun.Collection)]
 public sealed class MembersScriptTests
 {
     [Theory]
