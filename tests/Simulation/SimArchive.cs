@@ -1,6 +1,4 @@
-using MySqlHa.Backups;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Tests.Simulation;
 

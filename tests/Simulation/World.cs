@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using MySqlHa.Model;
 using MySqlHa.Core;
 using MySqlHa.Gossip;
-using MySqlHa.Runtime;
+using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulation;
 

@@ -10,10 +10,10 @@ namespace MySqlHa.Infra.Build;
 /// </summary>
 public sealed class AgentSources
 {
-    private static readonly string[] ProjectFiles = ["Directory.Build.props", "Directory.Packages.props", "agent/agent.csproj"];
+    private static readonly string[] ProjectFiles = ["Directory.Build.props", "Directory.Packages.props"];
 
     // Other files in agent/ do not affect the build: notes, editor and file manager leftovers, analyzer lists.
-    private static readonly string[] Extensions = [".cs", ".css", ".html", ".js", ".pl", ".sh", ".sql"];
+    private static readonly string[] Extensions = [".cs", ".csproj", ".css", ".html", ".js", ".pl", ".props", ".sh", ".sql"];
 
     private AgentSources(string root) => Root = root;
 
@@ -25,7 +25,7 @@ public sealed class AgentSources
         ?? throw new InvalidDataException("agent/agent.csproj does not name its RuntimeFrameworkVersion");
 
     /// <summary>The agent's release version.</summary>
-    public string Release => Value(Path.Combine(Root, "agent", "agent.csproj"), "VersionPrefix") ?? "0.0.0";
+    public string Release => Value(Path.Combine(Root, "agent", "Directory.Build.props"), "VersionPrefix") ?? "0.0.0";
 
     /// <summary>Searches upwards from the working directory and the program's directory. Null if not found.</summary>
     public static AgentSources? Find()
@@ -86,7 +86,7 @@ public sealed class AgentSources
             var name = $"{path}/{entry.Name}";
             if (entry is DirectoryInfo below)
             {
-                foreach (var file in name is "agent/bin" or "agent/obj" ? [] : Below(below, name))
+                foreach (var file in entry.Name is "bin" or "obj" ? [] : Below(below, name))
                 {
                     yield return file;
                 }

@@ -30,7 +30,7 @@ internal sealed class Publisher : IDisposable
             "publish", Path.Combine(copy, "agent", "agent.csproj"), "--configuration", "Release", "--runtime", runtime, "--self-contained",
             "--artifacts-path", Path.Combine(work, "a"), "--output", _output, "--nologo", "--verbosity", "minimal",
             "-p:PublishReadyToRun=true", "-p:DebugType=none", "-p:IncludeSourceRevisionInInformationalVersion=false",
-            $"-p:VersionSuffix=g{version}", "-p:UseSharedCompilation=false",
+            $"-p:VersionSuffix=g{version}",
             // Analyzers are for developers. New warnings from a newer SDK must not fail a deployment.
             "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false",
         ];
@@ -92,7 +92,7 @@ internal sealed class Publisher : IDisposable
             }
 
             // agent -> …/mysqlha.dll
-            _phase = line.Contains(" -> ", StringComparison.Ordinal) ? "generating machine code"
+            _phase = line.Contains("agent -> ", StringComparison.Ordinal) ? "generating machine code"
                 : line.Contains("Restored", StringComparison.Ordinal) ? "compiling"
                 : _phase;
         }

@@ -80,7 +80,7 @@ public sealed partial class ReasonCodeTests
     private static IEnumerable<string> UsedCodes() =>
         from file in Repository.Sources
         where Folders.Any(r => file.StartsWith(r, StringComparison.Ordinal))
-            || file is "agent/Api/HealthChecks.cs" or "agent/Api/OperatorGateway.cs"
+            || file is "agent/Api/Status/HealthChecks.cs" or "agent/Api/Operators/OperatorGateway.cs"
         from code in Codes(string.Join('\n', Repository.Lines(file)))
         select code;
 

@@ -118,7 +118,7 @@ public sealed partial class ReferenceTests
     [Fact]
     public void Paths_of_a_node() => Repository.None(Document.Diff(
         "Other paths",
-        Repository.Lines("agent/Api/IndexEndpoint.cs").SelectMany(l => Entry().Matches(l)).Select(m => m.Groups[1].Value)
+        Repository.Lines("agent/Api/Status/IndexEndpoint.cs").SelectMany(l => Entry().Matches(l)).Select(m => m.Groups[1].Value)
             .Where(p => !p.StartsWith("/v1", StringComparison.Ordinal)).Select(p => Reference.Row($"`{p}`", "WHAT IT ANSWERS")),
         First));
 

@@ -18,13 +18,13 @@ public sealed partial class ReaderTableTests
 
     private static readonly Dictionary<string, string[]> Readers = new()
     {
-        ["Api/CensusPage"] = [Trusted + "a part of the program"],
-        ["Api/OperatorBody"] = ["bodies of operators"],
-        ["Api/FilePiece"] = [Carries + "files of people, to TokenFile and to the runtime's PEM reader", "files of tokens", "certificates"],
-        ["Api/OperatorGateway"] = [nameof(HttpFuzzTests)],
-        ["Api/PipeStream"] = [Carries + "a connection's bytes to TLS"],
-        ["Api/RequestBody"] = ["bodies of operators", nameof(HttpFuzzTests)],
-        ["Api/TlsOrPlain"] = [nameof(HttpFuzzTests)],
+        ["Api/Status/CensusPage"] = [Trusted + "a part of the program"],
+        ["Api/Operators/OperatorBody"] = ["bodies of operators"],
+        ["Api/Security/FilePiece"] = [Carries + "files of people, to TokenFile and to the runtime's PEM reader", "files of tokens", "certificates"],
+        ["Api/Operators/OperatorGateway"] = [nameof(HttpFuzzTests)],
+        ["Api/Security/PipeStream"] = [Carries + "a connection's bytes to TLS"],
+        ["Api/Operators/RequestBody"] = ["bodies of operators", nameof(HttpFuzzTests)],
+        ["Api/Security/TlsOrPlain"] = [nameof(HttpFuzzTests)],
         ["Backups/Archiving/ArchiveEnd"] = [Carries + "objects to LogObjectFormat", "objects of the archived log"],
         ["Backups/Archiving/LogArchiver"] = [Carries + "what other members wrote to LogObjectFormat", "objects of the archived log"],
         ["Backups/Archiving/LogFill"] = [Carries + "objects to LogObjectFormat", "objects of the archived log"],
@@ -53,17 +53,17 @@ public sealed partial class ReaderTableTests
         ["Backups/Sealing/KeptKey"] = [Carries + "objects to SealedObject; what is in them is only hashed", "sealed objects"],
         ["Backups/Storage/FolderStorage"] = [Carries + "objects to SealedObject", "sealed objects"],
         ["Backups/Storage/S3Storage"] = [Carries + "objects to SealedObject; the rest is the SDK's", "sealed objects"],
-        ["Cli/Credentials"] = [Carries + "the first line of a file, to be a token; PEM to the runtime's reader"],
-        ["Cli/HistoryCommand"] = ["audits"],
-        ["Cli/CensusCommand"] = [Carries + "what ClusterClient read"],
-        ["Cli/ServicesCommand"] = ["groups of a ring"],
+        ["Cli/Access/Credentials"] = [Carries + "the first line of a file, to be a token; PEM to the runtime's reader"],
+        ["Cli/Status/HistoryCommand"] = ["audits"],
+        ["Cli/Status/CensusCommand"] = [Carries + "what ClusterClient read"],
+        ["Cli/Status/ServicesCommand"] = ["groups of a ring"],
         ["Cli/ClientOptions"] = [Carries + "what ClusterClient read"],
         ["ApiClient/ClusterClient"] = [nameof(ClientFuzzTests)],
-        ["Cli/Confirmation"] = [Carries + "a line that is typed, held against a name"],
-        ["Cli/ConfigEdit"] = [Carries + "what a person wrote in an editor to SettingsFile", "files of settings"],
-        ["Cli/StopCommand"] = [Trusted + "/proc, and a number that systemctl prints"],
-        ["Cli/ConfigCommand"] = [Carries + "a file of people to SettingsFile", "files of settings"],
-        ["Cli/TopCommand"] = [Carries + "keys; what a node says is ClusterClient's and ViewReader's"],
+        ["Cli/Terminal/Confirmation"] = [Carries + "a line that is typed, held against a name"],
+        ["Cli/Settings/ConfigEdit"] = [Carries + "what a person wrote in an editor to SettingsFile", "files of settings"],
+        ["Cli/Node/StopCommand"] = [Trusted + "/proc, and a number that systemctl prints"],
+        ["Cli/Settings/ConfigCommand"] = [Carries + "a file of people to SettingsFile", "files of settings"],
+        ["Cli/Status/TopCommand"] = [Carries + "keys; what a node says is ClusterClient's and ViewReader's"],
         ["Model/ViewReader"] = ["views", "events", "answers to operators", "problems", "audits", "groups of a ring"],
         ["Configuration/AgentOptionsFile"] = ["configuration"],
         ["Configuration/ClientNames"] = ["names of clients"],
@@ -72,8 +72,8 @@ public sealed partial class ReaderTableTests
         ["Core/Controller/KeptLog"] = ["commands in the log"],
         ["Core/Controller/ReplicatedLog"] = ["commands in the log", nameof(FuzzTests)],
         ["Core/Messages/PeerCodec"] = ["frames between agents"],
-        ["Cli/ElectionAccount"] = [Carries + "client.cnf to ClientAccount, a password's line to MySQL's driver", "client.cnf"],
-        ["Cli/AdoptCheckCommand"] = [Carries + "a password's line to MySQL's driver"],
+        ["Cli/Applications/ElectionAccount"] = [Carries + "client.cnf to ClientAccount, a password's line to MySQL's driver", "client.cnf"],
+        ["Cli/Node/AdoptCheckCommand"] = [Carries + "a password's line to MySQL's driver"],
         ["ApplicationLeases/ElectionSql"] = [Trusted + "a part of the program"],
         ["Installation/DebianFile"] = [Carries + "two lines of a package that the user names, to be compared with known words"],
         ["Installation/RemoteScript"] = [Trusted + "a part of the program"],
@@ -85,12 +85,12 @@ public sealed partial class ReaderTableTests
         ["Gossip/GossipJson"] = ["gossip"],
         ["Proxy/Relay"] = [Carries + "bytes between a client and its server"],
         ["Runtime/AgentRunner"] = ["checked records"],
-        ["Runtime/AnnouncedFile"] = ["what was told"],
-        ["Runtime/ClientFile"] = [Carries + "its own text, only to see whether it is there"],
-        ["Runtime/LeaseFile"] = ["leases"],
-        ["Replication/DrillClients"] = [Carries + "rows of MySQL's driver"],
-        ["Replication/Greeting"] = [nameof(ClientFuzzTests)],
-        ["Replication/Rows"] = [Carries + "rows of MySQL's driver", "GTID sets"],
+        ["Runtime/Loop/AnnouncedFile"] = ["what was told"],
+        ["Runtime/Mysqld/ClientFile"] = [Carries + "its own text, only to see whether it is there"],
+        ["Runtime/Loop/LeaseFile"] = ["leases"],
+        ["Replication/Clients/DrillClients"] = [Carries + "rows of MySQL's driver"],
+        ["Replication/Connections/Greeting"] = [nameof(ClientFuzzTests)],
+        ["Replication/Connections/Rows"] = [Carries + "rows of MySQL's driver", "GTID sets"],
         ["Transport/BlockingStream"] = [Carries + "bytes to TLS"],
         ["Transport/DatagramPort"] = [Carries + "datagrams to DatagramOpener", "sealed datagrams"],
         ["Transport/Frames"] = [Carries + "8 MiB at most, from who holds the ring's key, to PeerCodec", "frames between agents"],
@@ -141,8 +141,8 @@ public sealed partial class ReaderTableTests
         Assert.Contains("agent/Runtime/NewFile.cs reads, and has no row", Mismatches(
             [.. Repository.Sources, "agent/Runtime/NewFile.cs"],
             file => file == "agent/Runtime/NewFile.cs" ? "var text = File.ReadAllText(path);" : Text(file)));
-        Assert.Contains("agent/Runtime/LeaseFile.cs has a row, and reads nothing", Mismatches(
-            Repository.Sources, file => file == "agent/Runtime/LeaseFile.cs" ? "" : Text(file)));
+        Assert.Contains("agent/Runtime/Loop/LeaseFile.cs has a row, and reads nothing", Mismatches(
+            Repository.Sources, file => file == "agent/Runtime/Loop/LeaseFile.cs" ? "" : Text(file)));
     }
 
     [Fact]

@@ -73,7 +73,7 @@ public sealed partial class ReleaseWorkflowTests : IDisposable
     {
         var (code, said) = Run($"'{Repository.Root}/tools/package' --release v99.0.0");
         Assert.Equal(1, code);
-        Assert.StartsWith("package: tag 'v99.0.0': agent/agent.csproj has VersionPrefix ", said, StringComparison.Ordinal);
+        Assert.StartsWith("package: tag 'v99.0.0': agent/Directory.Build.props has VersionPrefix ", said, StringComparison.Ordinal);
         Assert.EndsWith("; CHANGELOG.md has no section '## 99.0.0'\n", said, StringComparison.Ordinal);
     }
 

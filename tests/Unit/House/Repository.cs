@@ -12,7 +12,7 @@ internal static class Repository
     private static readonly Lazy<string> LazyRoot = new(Find);
     private static readonly Lazy<IReadOnlyList<string>> LazyTracked = new(List);
     private static readonly Lazy<string> LazyVersion = new(
-        () => XDocument.Load(Path.Combine(Root, "agent", "agent.csproj")).Descendants("VersionPrefix").Single().Value);
+        () => XDocument.Load(Path.Combine(Root, "agent", "Directory.Build.props")).Descendants("VersionPrefix").Single().Value);
 
     public static string Root => LazyRoot.Value;
 

@@ -24,9 +24,9 @@ public sealed partial class EventCodesTests
         // Maintenance tasks on the leader's server define their own event codes.
         string[] taskFiles =
         [
-            "agent/Replication/AccountKeeper.cs", "agent/Runtime/DataEffects.cs", "agent/Runtime/EngineUpkeep.cs",
-            "agent/Backups/Keeping/BaseCopying.cs", "agent/Backups/Keeping/BackupProving.cs", "agent/Replication/ChangeReaders.cs",
-            "agent/Replication/ReadLockWatch.cs", "agent/Replication/AccountGate.cs",
+            "agent/Replication/Accounts/AccountKeeper.cs", "agent/Runtime/Effects/DataEffects.cs", "agent/Runtime/Upkeep/EngineUpkeep.cs",
+            "agent/Backups/Keeping/BaseCopying.cs", "agent/Backups/Keeping/BackupProving.cs", "agent/Replication/Accounts/ChangeReaders.cs",
+            "agent/Replication/Clients/ReadLockWatch.cs", "agent/Replication/Accounts/AccountGate.cs",
         ];
         var keeper = string.Join('\n', taskFiles.SelectMany(Repository.Lines));
         var accounts = EventReason().Matches(keeper).Select(m => m.Groups[1].Value);

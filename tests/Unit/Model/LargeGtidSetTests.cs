@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 using Xunit;
 
 namespace MySqlHa.Tests.Unit.Model;

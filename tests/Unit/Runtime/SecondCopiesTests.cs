@@ -1,5 +1,5 @@
+using MySqlHa.Core;
 using MySqlHa.Model;
-using MySqlHa.Runtime;
 using Xunit;
 
 namespace MySqlHa.Tests.Unit.Runtime;

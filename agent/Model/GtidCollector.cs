@@ -1,6 +1,4 @@
-using MySqlHa.Model;
-
-namespace MySqlHa.Supervision;
+namespace MySqlHa.Model;
 
 /// <summary>Collects GTIDs in log order. There are many, and nearly always each is the next number of the same source.</summary>
 internal sealed class GtidCollector

@@ -56,7 +56,7 @@ internal sealed class OperatorGateway(IClusterPort port, ConnectionLimiter limit
 
         var answer = await limiter.KeepOpenAsync(context, () => AskAsync(request, caller, context.RequestAborted));
         var who = caller.Name.Length > 0 ? caller.Name : "somebody";
-        var asked = PlainText.OneLine(RequestText.Of(request, cluster.View.NameOf));
+        var asked = PlainText.OneLine(RequestText.Of(request, port.View.NameOf));
         ApiLog.Answered(logger, who, caller.From, asked, answer.Outcome.ToString(), answer.Reason.Text);
         await context.OutcomeAsync(answer);
     }

@@ -1,6 +1,4 @@
-using MySqlHa.Model;
-
-namespace MySqlHa.Backups;
+namespace MySqlHa.Model;
 
 /// <summary>
 /// Decides whether a node may archive what its server reports as executed. The caller asks before and after it reads that set, and archives

@@ -1,6 +1,6 @@
 using MySqlHa.Model;
 
-namespace MySqlHa.Runtime;
+namespace MySqlHa.Core;
 
 /// <summary>
 /// Recognises the second copy of a message that was sent both as a datagram and on the stream. If both were handled, each would be

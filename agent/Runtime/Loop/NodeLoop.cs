@@ -3,15 +3,15 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Api;
-using MySqlHa.Model;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Gossip;
+using MySqlHa.Model;
 using MySqlHa.Proxy;
-using MySqlHa.Transport;
 using MySqlHa.Storage;
 using MySqlHa.Supervision;
 using MySqlHa.Telemetry;
+using MySqlHa.Transport;
 
 namespace MySqlHa.Runtime;
 
