@@ -49,7 +49,8 @@ public sealed partial class MySqlHaDataSource : DbDataSource
         _options = options;
         _loggers = loggerFactory ?? NullLoggerFactory.Instance;
         _logger = _loggers.CreateLogger("MySqlHa.Client");
-        _nodes = [.. _address.Nodes.Select((_, index) => new Lazy<Node>(() => new Node(_address.Nodes[index], Connect(index), SwitchFrom)))];
+        _nodes = [.. _address.Nodes.Select(
+            (_, index) => new Lazy<Node>(() => new Node(_address.Nodes[index], Connect(index), SwitchFrom)))];
         _current = _address.FirstNode;
     }
 

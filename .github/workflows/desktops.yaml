@@ -28,7 +28,7 @@ jobs:
         with:
           global-json-file: global.json
       - run: dotnet build infra/infra.csproj
-      - run: dotnet test tests/Desktops/Desktops.csproj
+      - run: dotnet test tests/Infra --filter FullyQualifiedName~Tests.Infra.Stacks
       # The command line as a tool: a ring key is made and read, and a node that is not there is told in one sentence.
       - shell: bash
         run: |

@@ -1,5 +1,5 @@
 # What users install, for a tag like v0.2.0: built, listed in SHA256SUMS, signed, and attached to the release. tests/README.md has the steps
-# before the tag. Tried by tests/Unit/House/ReleaseWorkflowTests.cs.
+# before the tag. Tried by tests/Contracts/Conventions/ReleaseWorkflowTests.cs.
 name: release
 on:
   push:

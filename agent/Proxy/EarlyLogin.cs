@@ -164,7 +164,8 @@ internal sealed class EarlyLogin(bool announced)
             _stage = bytes[at] switch
             {
                 ApplicationData when _stage == TlsStage.Finished => TlsStage.AccountSent,
-                ApplicationData when _stage < TlsStage.Finished => length is ShortFinished or LongFinished ? TlsStage.Finished : TlsStage.Sealed,
+                ApplicationData when _stage < TlsStage.Finished => length is ShortFinished or LongFinished ? TlsStage.Finished
+                    : TlsStage.Sealed,
 
                 // TLS 1.2 does not mark the encrypted end of its handshake as data, and in TLS 1.3 a second ClientHello may follow there.
                 Handshake when _before == ChangeCipher && !IsHello(bytes[(at + RecordHead)..], length) => TlsStage.Finished,

@@ -190,7 +190,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
         var good = !leaves && (ready & Readiness.Error) == 0 && ((ready & Readiness.Output) == 0 || _relay.Flush(end));
         if (good && !holds && (ready & (Readiness.Input | Readiness.Over)) != 0)
         {
-            good = end == server && session.Early is { MayCompleteLogin: true } early ? RelayLogin(session, early) : Carry(session, end, other);
+            good = end == server && session.Early is { MayCompleteLogin: true } early ? RelayLogin(session, early)
+                : Carry(session, end, other);
         }
 
         var answered = session is { Stage: SessionStage.Ending or SessionStage.Leaving, IsQuiet: true };
@@ -303,7 +304,8 @@ internal sealed partial class ProxyLoop(ProxyCrew crew, Poller poller, ProxyList
                 break;
             case SessionStage.Waiting or SessionStage.Early:
                 _counters.Add(ProxyCount.WaitedInVain);
-                CloseWithError(session, $"no {(session.ReadWrite ? "writable leader" : "server")} for {_options.Timeout.TotalSeconds:0.#} s");
+                CloseWithError(
+                    session, $"no {(session.ReadWrite ? "writable leader" : "server")} for {_options.Timeout.TotalSeconds:0.#} s");
                 break;
             default:
                 _counters.Add(ProxyCount.ClosedByEpoch);

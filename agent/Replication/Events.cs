@@ -17,7 +17,8 @@ internal static class Events
     private const string DefinitionWarnings =
         """
         SELECT COALESCE(SUM(SUM_WARNINGS), 0) AS warnings FROM performance_schema.events_statements_summary_global_by_event_name
-          WHERE EVENT_NAME IN ('statement/sql/create_table', 'statement/sql/alter_table', 'statement/sql/execute_sql', 'statement/com/Execute',
+          WHERE EVENT_NAME IN ('statement/sql/create_table', 'statement/sql/alter_table', 'statement/sql/execute_sql',
+            'statement/com/Execute',
             'statement/sql/call_procedure')
         """;
 

@@ -75,7 +75,8 @@ internal static class Statements
         SELECT c.HOST AS host, c.PORT AS port, c.USER AS user, CONCAT(s.SOURCE_UUID, ' ') AS source_uuid, s.SERVICE_STATE AS state,
           s.LAST_ERROR_NUMBER AS error_number, s.LAST_ERROR_MESSAGE AS error_text,
           TIMESTAMPDIFF(SECOND, '2000-01-01', s.LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP) AS queued_at, TIMESTAMPDIFF(
-            MICROSECOND, s.LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP, s.LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP) AS queued_after
+            MICROSECOND, s.LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP,
+              s.LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP) AS queued_after
           FROM performance_schema.replication_connection_configuration c
           JOIN performance_schema.replication_connection_status s USING (CHANNEL_NAME) WHERE CHANNEL_NAME = '';
         SELECT a.SERVICE_STATE AS state, COALESCE(NULLIF(w.error_number, 0), c.LAST_ERROR_NUMBER, 0) AS error_number,
@@ -166,7 +167,8 @@ internal static class Statements
         """
         t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, COALESCE(t.PROCESSLIST_HOST, '') AS host, t.PROCESSLIST_COMMAND AS command,
           LEFT(s.DIGEST_TEXT, 80) AS digest, COALESCE((CAST(me.TIMER_START AS SIGNED)
-            - CAST(IF(t.PROCESSLIST_COMMAND = 'Sleep', s.TIMER_END, s.TIMER_START) AS SIGNED)) DIV 1000000000, t.PROCESSLIST_TIME * 1000, 0) AS age
+            - CAST(IF(t.PROCESSLIST_COMMAND = 'Sleep', s.TIMER_END, s.TIMER_START) AS SIGNED)) DIV 1000000000, t.PROCESSLIST_TIME * 1000,
+              0) AS age
         """;
 
     internal const string OfAll =
@@ -193,7 +195,8 @@ internal static class Statements
             t.PROCESSLIST_ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX
               WHERE trx_rows_modified + trx_rows_locked > 0) AS in_transaction
           {OfClients}) c
-          WHERE (keeps_writable OR locks OR in_transaction) AND state NOT LIKE 'Waiting for semi-sync%' AND state <> 'waiting for handler commit'
+          WHERE (keeps_writable OR locks OR in_transaction) AND state NOT LIKE 'Waiting for semi-sync%'
+            AND state <> 'waiting for handler commit'
         """;
 
     /// <summary>
@@ -242,7 +245,8 @@ internal static class Statements
         {(count > 0 ? $"{RequireAcknowledgements(count)};" : "")}
         SELECT @@global.read_only AS was_read_only;
         SET GLOBAL read_only = IF(IS_USED_LOCK('{LockName}') = CONNECTION_ID()
-          AND ({count} = 0 OR (@@global.rpl_semi_sync_source_enabled AND @@global.rpl_semi_sync_source_wait_for_replica_count = {count})), 0, 1);
+          AND ({count} = 0 OR (@@global.rpl_semi_sync_source_enabled AND @@global.rpl_semi_sync_source_wait_for_replica_count = {count})),
+            0, 1);
         {SemiSync}
         """);
 
@@ -285,7 +289,8 @@ internal static class Statements
     /// <summary>Sessions in the middle of an XA transaction: super_read_only refuses COMMIT, but not XA PREPARE.</summary>
     public const string WithinXa =
         """
-        SELECT t.PROCESSLIST_ID AS id FROM performance_schema.events_transactions_current e JOIN performance_schema.threads t USING (THREAD_ID)
+        SELECT t.PROCESSLIST_ID AS id FROM performance_schema.events_transactions_current e
+          JOIN performance_schema.threads t USING (THREAD_ID)
           WHERE e.STATE = 'ACTIVE' AND e.XA_STATE IN ('ACTIVE', 'IDLE') AND t.PROCESSLIST_ID IS NOT NULL
         """;
 

@@ -209,7 +209,8 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
         return "it does not answer yet";
     }
 
-    private static async Task WaitForExitAsync(IReadOnlyCollection<LiveProcess> processes, TimeSpan deadline, CancellationToken cancellation)
+    private static async Task WaitForExitAsync(
+        IReadOnlyCollection<LiveProcess> processes, TimeSpan deadline, CancellationToken cancellation)
     {
         var until = DateTime.UtcNow + deadline;
         while (processes.Any(p => p.Alive) && DateTime.UtcNow < until)

@@ -1,8 +1,8 @@
 using System.Globalization;
-using MySqlHa.Model;
 using MySqlHa.Failover;
+using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -47,7 +47,7 @@ public sealed class AloneTests(ITestOutputHelper output)
         MutantHunt.Catch(mutant, checker, seed => Run(seed, Mutants[mutant]), output);
 
     /// <summary>Runs a single node, without partitions and without faults that need other nodes.</summary>
-    private static World Run(int seed, Mutation? mutation = null, bool verbose = false) => Simulation.Run(
+    private static World Run(int seed, Mutation? mutation = null, bool verbose = false) => RandomRun.Run(
         seed,
         mutation,
         Weights.Draw(seed) with

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.Tests.Simulator;
+using Xunit;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -26,6 +28,9 @@ internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<stri
 
     public Tally Tally { get; } = new();
 
+    /// <summary>Receives each finished run with its seed, from any thread.</summary>
+    public Action<int, World>? Played { get; init; }
+
     /// <summary>Each failing seed, with the command to replay it.</summary>
     public IReadOnlyList<string> Failures => [.. _failures.OrderBy(f => f.Key).Select(f => f.Value)];
 
@@ -47,6 +52,15 @@ internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<stri
         return string.Join('\n', [head, .. Tally.Lines(), .. Failures]);
     }
 
+    /// <summary>Asserts that no seed failed, and that the runs had failovers and writes.</summary>
+    public void AssertPassed()
+    {
+        var failures = Failures;
+        Assert.True(failures.Count == 0, string.Join('\n', failures.Take(20)) + $"\n{failures.Count} of {Ran} seeds");
+        var idle = Tally["promotions"] <= Ran || Tally["rows acknowledged"] <= Ran * 20L;
+        Assert.False(idle, "the runs had too few promotions or commits to test anything");
+    }
+
     private void Work()
     {
         while (_watch.Elapsed < limit && Interlocked.Increment(ref _next) is var index && index < seeds)
@@ -55,7 +69,8 @@ internal sealed class Campaign(int first, int seeds, TimeSpan limit, Action<stri
             World? world = null;
             try
             {
-                world = Simulation.Run(seed);
+                world = RandomRun.Run(seed);
+                Played?.Invoke(seed, world);
                 if (world.Checkers.Violation is { } violation)
                 {
                     Fail(seed, violation);

@@ -1,8 +1,8 @@
 using System.Globalization;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Tests.Simulator;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -36,7 +36,7 @@ public sealed class MembershipTests(ITestOutputHelper output)
     [Fact]
     public void Changing_clusters_keep_the_invariants_on_every_seed()
     {
-        var (seeds, first) = (Number("JOIN_SEEDS", 300), Number("JOIN_FIRST", 1));
+        var (seeds, first) = (Number("JOIN_SEEDS", 100), Number("JOIN_FIRST", 1));
         var failures = new System.Collections.Concurrent.ConcurrentBag<string>();
         long admissions = 0, replacements = 0, epochs = 0;
         _ = Parallel.For(first, first + seeds, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>

@@ -1,5 +1,5 @@
+using MySqlHa.Tests.Simulator;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -8,12 +8,26 @@ internal static class MutantHunt
 {
     private const int MaxSeeds = 1500;
 
+    /// <summary>Seeds that are known to catch rare mutants. They are played first; if one misses, the search finds another.</summary>
+    private static readonly Dictionary<string, int> KnownSeeds = new()
+    {
+        ["a commit that keeps its ackers out is waited for"] = 80,
+        ["a leader archives before its epoch is established"] = 236,
+        ["a lease is granted without a quorum round"] = 9,
+        ["a reboot shuts mysqld down"] = 255,
+        ["folders of undone schemas stay"] = 195,
+        ["followers archive what they have applied"] = 24,
+        ["surplus is thrown away without an archive"] = 29,
+        ["surplus transactions are kept"] = 51,
+        ["what is unset stays as it was"] = 10,
+    };
+
     /// <param name="run">Runs the mutant with one seed.</param>
     /// <param name="step">Only the multiples of this number are played.</param>
     public static void Catch(string mutant, string checker, Func<int, World> run, ITestOutputHelper output, int step = 1)
     {
         var caughtBy = new SortedDictionary<string, int>();
-        for (var seed = step; seed <= MaxSeeds * step; seed += step)
+        foreach (var seed in Enumerable.Range(1, MaxSeeds).Select(n => n * step).OrderBy(n => n != KnownSeeds.GetValueOrDefault(mutant)))
         {
             var world = run(seed);
             if (world.Checkers.Checker is { } found)

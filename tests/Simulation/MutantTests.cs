@@ -1,7 +1,7 @@
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Tests.Simulator;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -57,5 +57,5 @@ public sealed class MutantTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(Cases))]
     public void A_mutant_is_caught_by_its_checker(string mutant, string checker) =>
-        MutantHunt.Catch(mutant, checker, seed => Simulation.Run(seed, Mutants[mutant]), output);
+        MutantHunt.Catch(mutant, checker, seed => RandomRun.Run(seed, Mutants[mutant]), output);
 }

@@ -1,7 +1,8 @@
 using System.Globalization;
 using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -13,7 +14,7 @@ public sealed class PacketLossTests(ITestOutputHelper output)
     public void Ten_percent_loss_changes_no_leader() => Lose(0.1, seeds: 2, TimeSpan.FromMinutes(3), changes: 0, written: 0.95);
 
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public void Ten_percent_loss_changes_no_leader_for_half_an_hour() =>
         Lose(0.1, seeds: 50, TimeSpan.FromMinutes(30), changes: 0, written: 0.95);
 

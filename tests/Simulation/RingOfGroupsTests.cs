@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using MySqlHa.Model;
 using MySqlHa.Core;
+using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 

@@ -1,6 +1,6 @@
 using MySqlHa.Failover;
+using MySqlHa.Tests.Simulator;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -24,5 +24,5 @@ public sealed class RoutineTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(Cases))]
     public void A_mutant_is_caught_by_its_checker(string mutant, string checker) =>
-        MutantHunt.Catch(mutant, checker, seed => Simulation.Run(seed, Mutants[mutant]), output, RoutineWeights.Every);
+        MutantHunt.Catch(mutant, checker, seed => RandomRun.Run(seed, Mutants[mutant]), output, RoutineWeights.Every);
 }

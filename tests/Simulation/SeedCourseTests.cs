@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation;
@@ -10,40 +10,34 @@ namespace MySqlHa.Tests.Simulation;
 /// </summary>
 public sealed class SeedCourseTests
 {
-    private const int All = 2000;
-    private const int Few = 200;
-    private static readonly string File = Path.Combine(Repository.Root, "tests/Simulation/courses.txt");
+    private static readonly string Approved = Path.Combine(Repository.Root, "tests/Simulation/courses.txt");
 
     [Fact]
-    public void The_first_200_seeds_take_the_approved_courses() => Compare(Few);
+    public void Seeds_1_to_100_keep_the_invariants_and_their_courses() => Play(1, 100);
 
     [Fact]
-    [Trait("Length", "long")]
-    public void All_2000_seeds_take_the_approved_courses()
+    [Trait(Tier.Name, Tier.Full)]
+    public void Seeds_101_to_1000_keep_the_invariants_and_their_courses() => Play(101, 1000);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public void Seeds_1001_to_2000_keep_the_invariants_and_their_courses() => Play(1001, 2000);
+
+    private static void Play(int first, int last)
     {
+        var courses = File.ReadAllLines(Approved);
+        Assert.Equal(2000, courses.Length);
+        var campaign = new Campaign(first, last - first + 1, TimeSpan.MaxValue, _ => { })
+        {
+            Played = (seed, world) => courses[seed - 1] = $"{seed} {world.Course.Hash}",
+        };
+        campaign.Run();
+        campaign.AssertPassed();
         if (Environment.GetEnvironmentVariable("SIM_APPROVE") == "yes")
         {
-            System.IO.File.WriteAllLines(File, Run(All));
+            File.WriteAllLines(Approved, courses);
         }
 
-        Compare(All);
-    }
-
-    private static void Compare(int seeds)
-    {
-        var approved = System.IO.File.ReadAllLines(File);
-        Assert.Equal(All, approved.Length);
-        Repository.None(Run(seeds).Zip(approved)
-            .Where(pair => pair.First != pair.Second)
-            .Select(pair => $"seed {pair.First.Split(' ')[0]} has a new hash; if intended, run SIM_APPROVE=yes ./test SeedCourseTests"));
-    }
-
-    private static IEnumerable<string> Run(int seeds)
-    {
-        var courses = new ConcurrentDictionary<int, string>();
-        var cores = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
-        _ = Parallel.ForEach(Partitioner.Create(Enumerable.Range(1, seeds), EnumerablePartitionerOptions.NoBuffering), cores, seed =>
-            courses[seed] = Simulation.Run(seed).Course.Hash);
-        return courses.OrderBy(c => c.Key).Select(c => $"{c.Key} {c.Value}");
+        Repository.None(courses.Except(File.ReadLines(Approved)).Select(line => $"seed {line.Split(' ')[0]} left its approved course"));
     }
 }

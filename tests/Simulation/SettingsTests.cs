@@ -1,8 +1,8 @@
 using System.Globalization;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Tests.Simulator;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -78,8 +78,8 @@ public sealed class SettingsTests(ITestOutputHelper output)
         var world = new World(seed, mutation: mutation, verbose: verbose);
         var plan = new SettingsPlan(world, seed);
         plan.DrawOwn();
-        Simulation.RunFaults(world, plan.Start);
-        Simulation.Settle(world);
+        RandomRun.RunFaults(world, plan.Start);
+        RandomRun.Settle(world);
         return world;
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
+using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation;
 
@@ -14,6 +15,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     /// <summary>Runs as many seeds as fit in SIM_SECONDS (all, if it is unset), and reports the count.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Script)]
     public void The_invariants_hold_on_every_seed()
     {
         var (seeds, seconds) = (Number("SIM_SEEDS", 10_000), Number("SIM_SECONDS", int.MaxValue));
@@ -25,18 +27,15 @@ public sealed class SimulationTests(ITestOutputHelper output)
         var summary = campaign.Summary();
         output.WriteLine($"simulated: {summary}");
         Append("SIM_SUMMARY", summary);
-        var failures = campaign.Failures;
-        Assert.True(failures.Count == 0, string.Join('\n', failures.Take(20)) + $"\n{failures.Count} of {campaign.Ran} seeds");
-        var idle = campaign.Tally["promotions"] <= campaign.Ran || campaign.Tally["rows acknowledged"] <= campaign.Ran * 20L;
-        Assert.False(idle, "the runs had too few promotions or commits to test anything");
+        campaign.AssertPassed();
     }
 
     [Fact]
     public void A_seed_can_be_replayed()
     {
         var seed = Number("SIM_SEED", 1);
-        var first = Simulation.Run(seed, verbose: true);
-        var second = Simulation.Run(seed, verbose: true);
+        var first = RandomRun.Run(seed, verbose: true);
+        var second = RandomRun.Run(seed, verbose: true);
         output.WriteLine(first.Weights.ToString());
         output.WriteLine(first.Transcript);
         Assert.Equal(first.Transcript, second.Transcript);
@@ -49,7 +48,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(14104)] // after a clone that failed, the next donor was a leader whose commits waited for the recipient
     [InlineData(15534)] // a node waited to read an errant transaction that had come with a clone, and so was in none of its logs
     public void A_seed_that_once_never_converged_converges(int seed) =>
-        Assert.Null(Simulation.Run(seed, verbose: false).Checkers.Violation);
+        Assert.Null(RandomRun.Run(seed, verbose: false).Checkers.Violation);
 
     private static int Number(string name, int otherwise) =>
         int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;

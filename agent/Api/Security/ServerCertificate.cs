@@ -65,7 +65,9 @@ internal sealed class ServerCertificate(AccessOptions options)
     internal static bool IsCertificateError(Exception e) =>
         e is CryptographicException or ArgumentException or NotSupportedException or InvalidOperationException;
 
-    /// <summary>Throws (see <see cref="IsCertificateError"/>) if the text is not valid PEM, or if key and certificate do not match.</summary>
+    /// <summary>
+    /// Throws (see <see cref="IsCertificateError"/>) if the text is not valid PEM, or if key and certificate do not match.
+    /// </summary>
     internal static SslStreamCertificateContext Parse(string chain, string key)
     {
         var certificate = X509Certificate2.CreateFromPem(chain, key);

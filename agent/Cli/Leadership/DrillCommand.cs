@@ -74,12 +74,14 @@ internal static class DrillCommand
 
         // A driver may block one thread for each server that hangs.
         _ = ThreadPool.SetMinThreads(32, 32);
-        var ends = view.Members.Where(m => m.Standing is MemberStanding.Voter or MemberStanding.Learner).Select(DrillRun.EndpointOf).ToList();
+        var ends =
+            view.Members.Where(m => m.Standing is MemberStanding.Voter or MemberStanding.Learner).Select(DrillRun.EndpointOf).ToList();
         await using var clients = new DrillClients(ends, account.User, account.Password);
         try
         {
             await clients.PrepareAsync(DrillRun.EndpointOf(leader));
-            OperatorRequest request = kind == Mysqld ? new DrillRequest(view.Epoch, DryRun: false) : new SwitchoverRequest(view.Epoch, null);
+            OperatorRequest request = kind == Mysqld ? new DrillRequest(view.Epoch, DryRun: false)
+                : new SwitchoverRequest(view.Epoch, null);
             var (report, answer) = await new DrillRun(cluster, view, leader, clients).RunAsync(kind, request, cancellation);
             return report is null ? await OperatorCall.PrintAsync(parse, answer) : await PrintAsync(parse, report);
         }

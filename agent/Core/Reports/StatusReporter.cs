@@ -29,7 +29,8 @@ internal sealed class StatusReporter(NodeContext node)
         }
 
         var known = node.Reports.Of(from);
-        if (node.Options.Rules.RefuseOldDisks && !node.Identities.Accepts(node.Now, known, report, raft.Configuration.Voters.Contains(from)))
+        if (node.Options.Rules.RefuseOldDisks
+            && !node.Identities.Accepts(node.Now, known, report, raft.Configuration.Voters.Contains(from)))
         {
             node.Removal.NotifyIfDistrusted(from);
         }

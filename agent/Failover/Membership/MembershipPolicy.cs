@@ -22,7 +22,8 @@ internal static class MembershipPolicy
             return ControllerDecision.Wait(refused);
         }
 
-        var next = Retarget(seen) ?? Admit(seen) ?? AddLearner(seen) ?? Leave(seen, open) ?? GrowToThree(seen, open) ?? ChangeAckers(seen, open)
+        var next = Retarget(seen) ?? Admit(seen) ?? AddLearner(seen) ?? Leave(seen, open) ?? GrowToThree(seen, open)
+            ?? ChangeAckers(seen, open)
             ?? Replace(seen, open) ?? VotePreferences.Swap(seen, open) ?? Shrink(seen, open) ?? Grow(seen, open);
         return next is null ? ControllerDecision.Wait(refused) : next with { Reasons = [.. next.Reasons, .. refused] };
     }

@@ -189,7 +189,8 @@ public static class RollingPolicy
     private static RollingAct WatchRestart(ControllerInput seen, RollingRestart rolling, RollingStep step, RollingInput sight)
     {
         var (name, report) = (Short(seen.State, step.Node), seen.Reports.GetValueOrDefault(step.Node));
-        if (step.Token != 0 && (Follows(seen, step.Node) || SettingsPolicy.IsLeading(seen.State.Current, report)) && HasRestarted(report!, step))
+        if (step.Token != 0 && (Follows(seen, step.Node) || SettingsPolicy.IsLeading(seen.State.Current, report))
+            && HasRestarted(report!, step))
         {
             var ended = rolling.With(step with { EndedAt = seen.WallClock });
             return report!.Settings switch

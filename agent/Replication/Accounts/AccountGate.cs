@@ -28,7 +28,8 @@ internal sealed class AccountGate(LocalServerAccess access) : IAsyncDisposable
         $"""
         SELECT ID AS id, USER = SUBSTRING_INDEX(USER(), '@', 1) AS own, ID <> {holder} AS waits, CONCAT_WS('@', USER, HOST) AS account
           FROM information_schema.PROCESSLIST WHERE ID = {holder} OR (STATE = 'Waiting for table metadata lock' AND REGEXP_LIKE(INFO,
-            '^([[:space:]]|/[*]![0-9]*|/[*].*?[*]/)*(GRANT|REVOKE|(CREATE|ALTER|DROP|RENAME|SET)[[:space:]]+(USER|ROLE|PASSWORD|DEFAULT))', 'in'))
+            '^([[:space:]]|/[*]![0-9]*|/[*].*?[*]/)*'
+            '(GRANT|REVOKE|(CREATE|ALTER|DROP|RENAME|SET)[[:space:]]+(USER|ROLE|PASSWORD|DEFAULT))', 'in'))
         """);
 
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(50);

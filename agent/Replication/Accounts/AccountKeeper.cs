@@ -75,7 +75,8 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
         }
         else if (!able)
         {
-            return ReportOnce("the accounts of this cluster keep the rights of an earlier version until each mysqld has been restarted once:"
+            return ReportOnce(
+                "the accounts of this cluster keep the rights of an earlier version until each mysqld has been restarted once:"
                 + " mysqlha restart --rolling --all");
         }
 

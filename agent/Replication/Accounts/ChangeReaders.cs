@@ -69,7 +69,8 @@ internal sealed class ChangeReaders
         var did = named || readers.Length == 1 ? "acknowledged" : "may be the reader that acknowledged";
         foreach (var who in readers.Select(r => $"{PlainText.OneLine(r.Text("user"))}@{r.Text("host")}"))
         {
-            _notices.Enqueue(new Reason("reader-ended", $"{who} read the binary log and {did} commits as if it were a member: its connection"
+            _notices.Enqueue(
+                new Reason("reader-ended", $"{who} read the binary log and {did} commits as if it were a member: its connection"
                 + " was ended, and its account lost REPLICATION SLAVE. Switch its semi-sync off, and give it a new account with"
                 + " 'mysqlha user add'"));
         }

@@ -26,9 +26,11 @@ internal static class Loads
     private const string Waits =
         $"""
         SELECT REQUESTING_THREAD_ID AS waits, BLOCKING_THREAD_ID AS blocks, (SELECT CONCAT(OBJECT_SCHEMA, '.', OBJECT_NAME)
-            FROM performance_schema.data_locks l WHERE l.ENGINE_LOCK_ID = d.REQUESTING_ENGINE_LOCK_ID AND l.ENGINE = d.ENGINE LIMIT 1) AS locked
+            FROM performance_schema.data_locks l WHERE l.ENGINE_LOCK_ID = d.REQUESTING_ENGINE_LOCK_ID
+              AND l.ENGINE = d.ENGINE LIMIT 1) AS locked
           FROM performance_schema.data_lock_waits d
-        UNION SELECT w.OWNER_THREAD_ID, h.OWNER_THREAD_ID, COALESCE(NULLIF(CONCAT_WS('.', w.OBJECT_SCHEMA, w.OBJECT_NAME), ''), LOWER(w.OBJECT_TYPE))
+        UNION SELECT w.OWNER_THREAD_ID, h.OWNER_THREAD_ID,
+          COALESCE(NULLIF(CONCAT_WS('.', w.OBJECT_SCHEMA, w.OBJECT_NAME), ''), LOWER(w.OBJECT_TYPE))
           FROM {MetadataLocks.Conflicts} AND w.OWNER_THREAD_ID <> h.OWNER_THREAD_ID
         """;
 
@@ -66,12 +68,14 @@ internal static class Loads
 
     private static string Costs(string by, int most) => string.Create(CultureInfo.InvariantCulture,
         $"""
-        SELECT SCHEMA_NAME AS `schema`, DIGEST_TEXT AS text, COUNT_STAR AS count, SUM_TIMER_WAIT DIV 1000000 AS total, QUANTILE_95 DIV 1000000 AS slow,
+        SELECT SCHEMA_NAME AS `schema`, DIGEST_TEXT AS text, COUNT_STAR AS count, SUM_TIMER_WAIT DIV 1000000 AS total,
+          QUANTILE_95 DIV 1000000 AS slow,
             SUM_ROWS_EXAMINED AS examined, SUM_ROWS_SENT AS sent, SUM_ERRORS AS errors, SUM_NO_INDEX_USED AS unindexed,
             SUM(SUM_TIMER_WAIT) OVER () DIV 1000000 AS whole, FLOOR(UNIX_TIMESTAMP(MIN(FIRST_SEEN) OVER ())) AS since
           FROM performance_schema.events_statements_summary_by_digest
           WHERE {OfClients}
-          ORDER BY {by switch { "mean" => "AVG_TIMER_WAIT", "count" => "COUNT_STAR", "rows" => "SUM_ROWS_EXAMINED", _ => "SUM_TIMER_WAIT" }} DESC LIMIT {most}
+          ORDER BY {by switch { "mean" => "AVG_TIMER_WAIT", "count" => "COUNT_STAR", "rows" => "SUM_ROWS_EXAMINED", _ => "SUM_TIMER_WAIT" }}
+            DESC LIMIT {most}
         """);
 
     private static StatementCost CostOf(Row row) => new(

@@ -14,7 +14,8 @@ public sealed record ServerSession(long Id, string Account, string Doing, long M
     /// <summary>The largest commit. All others wait until the followers have received it.</summary>
     private const string LargestCommit =
         $"""
-        SELECT {Statements.Sessions}, (SELECT trx_rows_modified FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id = t.PROCESSLIST_ID) AS changed
+        SELECT {Statements.Sessions},
+          (SELECT trx_rows_modified FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id = t.PROCESSLIST_ID) AS changed
           {Statements.OfClients} AND t.PROCESSLIST_STATE IN ('Waiting for semi-sync ACK from replica', 'waiting for handler commit')
           HAVING changed >= 100000 ORDER BY changed DESC LIMIT 1
         """;

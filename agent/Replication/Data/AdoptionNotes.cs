@@ -61,13 +61,15 @@ internal static class AdoptionNotes
             """,
             "GRANT … for each schema by its name"),
         ("""
-            SELECT CONCAT('the event ', e.EVENT_SCHEMA, '.', e.EVENT_NAME, ' cannot run: its definer ', e.DEFINER, ' does not exist') AS note
+            SELECT CONCAT('the event ', e.EVENT_SCHEMA, '.', e.EVENT_NAME, ' cannot run: its definer ', e.DEFINER,
+              ' does not exist') AS note
               FROM information_schema.EVENTS e WHERE e.STATUS = 'ENABLED'
                 AND NOT EXISTS (SELECT 1 FROM mysql.user u WHERE CONCAT(u.User, '@', u.Host) = e.DEFINER)
             """,
             "ALTER DEFINER = … EVENT …"),
         ("""
-            SELECT CONCAT('the event ', EVENT_SCHEMA, '.', EVENT_NAME, ' does not run: it came here by replication, and is disabled for that') AS note
+            SELECT CONCAT('the event ', EVENT_SCHEMA, '.', EVENT_NAME,
+              ' does not run: it came here by replication, and is disabled for that') AS note
               FROM information_schema.EVENTS WHERE STATUS LIKE '%SIDE_DISABLED'
             """,
             "ALTER EVENT … ENABLE"),

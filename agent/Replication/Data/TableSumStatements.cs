@@ -20,7 +20,8 @@ internal sealed class TableSumStatements(TableShape table)
           CONCAT_WS(' ', COLUMN_TYPE, CHARACTER_SET_NAME) AS type, EXTRA LIKE '%VIRTUAL GENERATED%' AS is_virtual
           FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
           WHERE TABLE_TYPE = 'BASE TABLE' AND {InUserSchema} ORDER BY TABLE_SCHEMA, TABLE_NAME, ORDINAL_POSITION;
-        SELECT TABLE_SCHEMA AS table_schema, TABLE_NAME AS table_name, COLUMN_NAME AS name, SUB_PART AS part FROM information_schema.STATISTICS
+        SELECT TABLE_SCHEMA AS table_schema, TABLE_NAME AS table_name, COLUMN_NAME AS name, SUB_PART AS part
+          FROM information_schema.STATISTICS
           WHERE INDEX_NAME = 'PRIMARY' AND {InUserSchema} ORDER BY TABLE_SCHEMA, TABLE_NAME, SEQ_IN_INDEX
         """;
 

@@ -6,6 +6,7 @@ using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using static MySqlHa.Replication.ServerCalls;
 using static MySqlHa.Runtime.EffectResults;
 
 namespace MySqlHa.Runtime;

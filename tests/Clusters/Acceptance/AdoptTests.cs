@@ -1,11 +1,12 @@
 using MySqlHa.Replication;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Data that predates the cluster is either left untouched or adopted completely.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class AdoptTests : IAsyncLifetime
 {
@@ -13,17 +14,17 @@ public sealed class AdoptTests : IAsyncLifetime
     private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
     private readonly List<AgentNode> _nodes = [];
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         foreach (var last in (int[])[61, 62, 63])
         {
             _nodes.Add(new AgentNode(_home, last, ((int[])[61, 62, 63]).Where(n => n != last)));
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes)
         {

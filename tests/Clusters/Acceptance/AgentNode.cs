@@ -3,9 +3,10 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Replication;
-using MySqlHa.Transport;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Transport;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;

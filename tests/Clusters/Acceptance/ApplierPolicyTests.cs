@@ -1,9 +1,12 @@
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ApplierPolicyTests(SandboxCluster cluster)
 {
     [Fact]
@@ -14,6 +17,6 @@ public sealed class ApplierPolicyTests(SandboxCluster cluster)
         _ = await cluster.ExpectAsync(
             "both followers have batch threads",
             within: 20,
-            status => status.Nodes.Count(n => n.Role == "follower" && ApplierThreadsTests.BatchThreads(n.MysqldPid).Any()) == 2);
+            status => status.Nodes.Count(n => n.Role == "follower" && ServerThreads.BatchThreads(n.MysqldPid).Any()) == 2);
     }
 }

@@ -1,7 +1,8 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -11,6 +12,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// the failed node returns as a follower, and every node has every acknowledged row exactly once.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class AvailabilityTests(SandboxCluster cluster)
 {
     [Fact]
@@ -40,7 +42,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     [Fact]
     public Task The_leaders_node_freezes_and_thaws() => FailLeaderAsync("--freeze", startAgain: true);
 
-    [PartitionFact]
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
     public async Task The_leader_is_cut_off_and_comes_back()
     {
         var (leader, epoch, probe) = await BeginAsync();
@@ -56,7 +58,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
         Assert.NotEqual(leader, next);
     }
 
-    [PartitionFact]
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
     public async Task A_follower_is_cut_off_and_returns_without_affecting_the_leader_or_clients()
     {
         var (leader, epoch, probe) = await BeginAsync();

@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -30,20 +30,21 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// <summary>On a busy machine, <c>wan</c> prevents unintended failovers.</summary>
     private static string Timing => Environment.GetEnvironmentVariable("MYSQLHA_BACKUP_TIMING") ?? "balanced";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _ = await RunAsync(Source, "down");
         _ = await RunAsync(Source, "up", "--timing", Timing, "--backup", _backups);
         _client = (await StatusAsync(Source)).Client;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _ = await RunAsync(Source, "down");
         Directory.Delete(_backups, recursive: true);
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Restores_to_three_points_around_a_failover_contain_exactly_the_acknowledged_rows()
     {
         await BeginAsync();
@@ -67,7 +68,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// twenty points in time, chosen at random on each run.
     /// </summary>
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_restore_to_any_point_in_time_contains_exactly_the_acknowledged_rows()
     {
         var minutes = double.Parse(Environment.GetEnvironmentVariable("MYSQLHA_BACKUP_MINUTES") ?? "10", CultureInfo.InvariantCulture);
@@ -115,7 +116,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// also restores a dropped table.
     /// </summary>
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_cloned_leader_archives_what_only_others_have_in_their_logs()
     {
         await BeginAsync();
@@ -149,7 +150,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// immediate base copy covers it.
     /// </summary>
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_gap_in_all_logs_is_reported_and_covered_by_an_immediate_base_copy()
     {
         await BeginAsync();

@@ -1,13 +1,16 @@
 using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Backups;
-using MySqlHa.Tests.Unit.Cli;
+using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Work that blocks on a disk must not starve the agent's ring and API of threads.</summary>
 [Collection(AgentCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class BlockedThreadsTests : OwnAgents
 {
     private const double Timeout = 120; // on a busy machine
@@ -26,7 +29,7 @@ public sealed class BlockedThreadsTests : OwnAgents
         foreach (var last in Lasts)
         {
             var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
-            node.Configure(Servers.RealMysqld.MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), backup);
+            node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), backup);
             node.Program = [.. SmallMachine, .. node.Program];
             Nodes.Add(node);
         }

@@ -1,6 +1,9 @@
 using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Tests.Clusters.Applications;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -12,6 +15,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Forgotten_transactions_on_both_followers_do_not_block_a_failover()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -49,6 +53,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Stalled_runs_of_mysqldump_on_both_followers_do_not_block_a_failover()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -86,6 +91,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task An_account_statement_waits_for_followers_that_restart_and_the_leader_is_not_killed()
     {
         const string Held = "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_NAME = 'columns_priv'";
@@ -104,6 +110,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_switchover_leaves_a_long_statement_alone_unless_it_is_forced()
     {
         var began = Stopwatch.GetTimestamp();
@@ -139,7 +146,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_prepared_XA_transaction_is_named_and_waited_for_and_outlives_a_forced_switchover()
     {
         const string Named = "the prepared XA transaction ‹X'7431'";
@@ -165,7 +172,7 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Restart_and_reinit_report_a_dump_on_a_follower_and_spare_it_with_the_wait_option()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

@@ -2,21 +2,22 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.Cli;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Clones that are blocked, with real agents and servers under write load.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int[] Lasts = [184, 185, 186];
     private AgentNode _leader = null!;
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
         _leader = await AgentNode.StartAsync(Nodes);

@@ -1,9 +1,11 @@
+using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The tests that share the one cluster, and so run one after another.</summary>
 [CollectionDefinition(Name)]
+[RecordsFailures]
 public sealed class ClusterCollection : ICollectionFixture<SandboxCluster>
 {
     public const string Name = "sandbox cluster";

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -8,10 +10,10 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// A configuration change reaches every node of a real cluster, with a rolling restart if it needs one.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class ConfigurationTests(SandboxCluster cluster)
 {
     [Fact]
-    [Trait("Length", "long")]
     public async Task A_setting_reaches_every_node_live_or_by_a_rolling_restart_that_loses_no_acknowledged_write()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -6,22 +8,22 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// A crash of the leader's agent has no effect if the agent restarts within its lease. The lease is long enough for slow machines.
 /// </summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class CrashedAgentTests : OwnAgents
 {
     private static readonly int[] Lasts = [167, 168, 169];
 
-    public override Task InitializeAsync()
+    public override ValueTask InitializeAsync()
     {
         foreach (var last in Lasts)
         {
             var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
-            node.Configure(Servers.RealMysqld.MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), "timing: {lease: 8s}");
+            node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), "timing: {lease: 8s}");
             Nodes.Add(node);
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

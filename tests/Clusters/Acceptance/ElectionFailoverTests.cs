@@ -1,19 +1,20 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using MySqlHa.Tests.Servers.ApplicationLeases;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.ApplicationLeases;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Applications that elect a leader among themselves, by port 6446 of any node, while the cluster changes its own.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class ElectionFailoverTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private const int ReadWrite = 6446;
 
     [Fact]
-    [Trait("Length", "long")]
     public async Task At_most_one_candidate_leads_across_failovers_and_switchovers_and_one_soon_leads_again()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

@@ -1,21 +1,22 @@
 using System.Data.Common;
 using System.Globalization;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.Cli;
+using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Writes that MySQL allows on read-only nodes, as made by transaction managers and reporting jobs.</summary>
 [Collection(AgentCollection.Name)]
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class ErrantStoryTests : OwnAgents
 {
     private const double Timeout = 120; // on a busy machine
     private static readonly int[] Lasts = [181, 182, 183];
     private AgentNode _leader = null!;
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
         _leader = await AgentNode.StartAsync(Nodes);

@@ -3,8 +3,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -16,11 +16,6 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 public sealed class FaultCluster : SandboxCluster
 {
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(2) };
-    /// <summary>Where sandboxes are kept.</summary>
-    public static readonly string Home = Environment.GetEnvironmentVariable("MYSQLHA_SANDBOX_HOME") is { Length: > 0 } home
-        ? home
-        : Path.Combine(Repository.Root, ".sandbox");
-
     private readonly Dictionary<int, LoopDisk> _disks = [];
     private readonly Dictionary<int, NodeClock> _clocks = [];
     private readonly List<DbConnection> _holds = [];
@@ -31,7 +26,7 @@ public sealed class FaultCluster : SandboxCluster
 
     protected override bool CanBeRecreated => false; // its disks and clocks are repaired instead
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         LoopDisk.UnmountLeftovers(Path.Combine(Home, BaseIp));
         await BuildAsync();
@@ -59,7 +54,7 @@ public sealed class FaultCluster : SandboxCluster
         }
     }
 
-    public override async Task DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         await HealAsync();
         await RunAsync("down", "--keep-data");
@@ -101,7 +96,7 @@ public sealed class FaultCluster : SandboxCluster
             }
         }
 
-        if (PartitionFactAttribute.Refusal is null)
+        if (Has.Partitions)
         {
             await Packets.ClearAsync();
         }

@@ -1,3 +1,4 @@
+using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;

@@ -1,12 +1,14 @@
 using MySqlHa.Backups;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A full disk, before a start and while a node leads.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class FullDiskTests : IAsyncLifetime
 {
@@ -16,9 +18,9 @@ public sealed class FullDiskTests : IAsyncLifetime
     private readonly List<AgentNode> _nodes = [];
     private readonly List<SmallDisk> _disks = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes)
         {
@@ -29,7 +31,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         Directory.Delete(_home, recursive: true);
     }
 
-    [MountFact]
+    [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task A_start_on_a_full_disk_is_refused()
     {
         var node = Node(66, mebibytes: 8);
@@ -39,7 +41,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         Assert.False(Directory.Exists(node.MysqlDirectory));
     }
 
-    [MountFact]
+    [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task A_leader_whose_disk_fills_up_hands_over_and_rejoins_when_space_is_freed()
     {
         foreach (var last in Lasts)
@@ -69,7 +71,7 @@ public sealed class FullDiskTests : IAsyncLifetime
             within: 30);
     }
 
-    [MountFact]
+    [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task An_agent_that_cannot_persist_its_state_stays_out_and_restarts_when_space_is_freed()
     {
         var node = Node(66, mebibytes: 500);
@@ -91,7 +93,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         await node.UntilPrintedAsync("is founded with", within: 60);
     }
 
-    [MountFact]
+    [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task A_leader_without_a_byte_left_purges_its_old_logs_and_comes_back_by_itself()
     {
         var leader = await StartWithShortLogsAsync();
@@ -102,7 +104,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         await UntilAllHaveAsync(0);
     }
 
-    [MountFact]
+    [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task Nodes_that_all_start_on_full_disks_purge_what_is_archived_and_find_a_leader()
     {
         var (folder, key) = (Directory.CreateDirectory(Path.Combine(_home, "backups")).FullName, Path.Combine(_home, "backup.key"));

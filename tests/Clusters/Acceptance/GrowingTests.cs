@@ -3,22 +3,23 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.Cli;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Operator commands grow one node to three, then add and remove a fourth, while clients write.</summary>
 [Collection(AgentCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
 
 
     [Fact]
-    [Trait("Length", "long")]
     public async Task One_node_grows_to_three_and_adds_a_fourth_without_losing_a_row()
     {
         var one = Add();

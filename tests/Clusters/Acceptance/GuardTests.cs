@@ -2,6 +2,8 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -10,6 +12,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// The guard on real nodes: however a leader's agent fails, clients cannot read stale data there once another node leads.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class GuardTests(SandboxCluster cluster)
 {
     [Theory]

@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -14,6 +14,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// and readers reach its followers.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private const int WritePort = 6446;
@@ -24,7 +25,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
 
     private static readonly string Host = SandboxCluster.AddressOf(8);
 
-    [HaproxyFact]
+    [Fact(Skip = "needs haproxy", SkipUnless = nameof(Has.Haproxy), SkipType = typeof(Has))]
     public async Task Writes_go_to_the_leader_and_reads_to_the_followers_whoever_leads()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -101,7 +102,7 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
         text += $"\nlisten bare\n    bind {Host}:{BarePort}\n    option httpchk\n    http-check expect status 200\n"
             + "    default-server inter 1s fall 3 rise 2 on-marked-down shutdown-sessions\n" + string.Join('\n', servers) + '\n';
         await File.WriteAllTextAsync(file, text);
-        var start = new ProcessStartInfo(HaproxyFactAttribute.Program!, ["-db", "-q", "-f", file]) { RedirectStandardError = true };
+        var start = new ProcessStartInfo(Programs.Haproxy!, ["-db", "-q", "-f", file]) { RedirectStandardError = true };
         var process = Process.Start(start)!;
         _ = process.StandardError.ReadToEndAsync();
         return process;

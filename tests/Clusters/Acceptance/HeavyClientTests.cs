@@ -1,13 +1,12 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Clients give the servers more work than they can do at once. The cluster gets slower, and keeps all of its servers.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper output) : IClassFixture<SandboxCluster>
 {

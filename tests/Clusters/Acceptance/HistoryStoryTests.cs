@@ -4,9 +4,9 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Histories;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -14,6 +14,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Runs transactions under faults and checks the results that clients received. See tests/Clusters/Histories/README.md.
 /// </summary>
 [Collection(FaultCollection.Name)]
+[Trait(Tier.Name, Tier.Script)]
 public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputHelper output)
 {
     private const string Minutes = "MYSQLHA_HISTORIES_MINUTES";
@@ -22,10 +23,13 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
 
     /// <summary>The machine is heavily overloaded: a slow server must not be mistaken for a dead one.</summary>
     private static readonly bool Busy = GetEnv("MYSQLHA_HISTORIES_BUSY", "").Length > 0;
-    private static readonly string Folder = Path.Combine(FaultCluster.Home, "histories");
+    private static readonly string Folder = Path.Combine(SandboxCluster.Home, "histories");
 
-    [HistoriesFact]
-    [Trait("Length", "benchmark")]
+    public static bool IsRequested => Has.Partitions && GetEnv(Minutes, "") != "";
+
+    public static bool HasFile => GetEnv("HISTORY", "") != "";
+
+    [Fact(Skip = "run tests/histories as root", SkipUnless = nameof(IsRequested))]
     public async Task Histories()
     {
         var time = TimeSpan.FromMinutes(double.Parse(GetEnv(Minutes, "20"), CultureInfo.InvariantCulture));
@@ -54,9 +58,9 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         Assert.True(wrong.Count == 0, string.Join("\n", wrong));
     }
 
-    [KeptFact]
+    [Fact(Skip = "set HISTORY=FILE", SkipUnless = nameof(HasFile))]
     public void A_kept_history_is_judged_again() =>
-        Assert.Empty(HistoryCheck.Check(HistoryFile.Read(Environment.GetEnvironmentVariable(KeptFactAttribute.File)!)));
+        Assert.Empty(HistoryCheck.Check(HistoryFile.Read(Environment.GetEnvironmentVariable("HISTORY")!)));
 
     /// <summary>The kinds of anomaly that one server alone shows, by isolation level.</summary>
     private async Task<Dictionary<string, HashSet<string>>> RunBaselineAsync(TimeSpan time, int seed)
@@ -186,20 +190,4 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
 
     private static string GetEnv(string name, string otherwise) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : otherwise;
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class HistoriesFactAttribute : FactAttribute
-    {
-        public HistoriesFactAttribute() =>
-            Skip = PartitionFactAttribute.Refusal
-                ?? (GetEnv(Minutes, "") is "" ? "needs a duration: run tests/histories MINUTES" : null);
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class KeptFactAttribute : FactAttribute
-    {
-        public const string File = "HISTORY";
-
-        public KeptFactAttribute() => Skip = GetEnv(File, "") is "" ? "needs a history to check: set HISTORY=FILE" : null;
-    }
 }

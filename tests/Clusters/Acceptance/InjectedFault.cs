@@ -1,3 +1,5 @@
+using MySqlHa.Tests.Fixtures.Acceptance;
+
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A fault injected into a healthy cluster. Anything it kills, freezes, cuts off or breaks is repaired afterwards.</summary>

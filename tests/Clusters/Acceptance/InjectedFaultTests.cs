@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -17,19 +18,23 @@ public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper o
 
     public static TheoryData<string> Names => [.. InjectedFault.All.Where(b => b.SkipReason is null).Select(b => b.Name)];
 
+    public static bool CanInjectAll => InjectedFault.All.All(fault => fault.SkipReason is null);
+
+    public static bool IsRequested => Environment.GetEnvironmentVariable(Minutes) is { Length: > 0 };
+
     [Theory]
-    [Trait("Length", "long")]
     [MemberData(nameof(Names))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task A_fault_is_survived(string name) => SurviveAsync([InjectedFault.All.Single(b => b.Name == name)], new Random(1));
 
     /// <summary>Reported as skipped, with the reasons, if this machine cannot run part of the matrix.</summary>
-    [WholeMatrixFact]
-    [Trait("Length", "long")]
+    [Fact(Skip = "some faults need root, nft, cgroup v1 or a C compiler", SkipUnless = nameof(CanInjectAll))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public void Every_fault_can_be_injected_here() => Assert.True(InjectedFault.All.Count >= 80);
 
     /// <summary>Repeatedly injects one to three faults, together or in quick succession.</summary>
-    [StormFact]
-    [Trait("Length", "benchmark")]
+    [Fact(Skip = "run tests/storm", SkipUnless = nameof(IsRequested))]
+    [Trait(Tier.Name, Tier.Script)]
     public async Task Storm()
     {
         var minutes = double.Parse(Environment.GetEnvironmentVariable(Minutes)!, CultureInfo.InvariantCulture);
@@ -108,28 +113,5 @@ public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper o
         await probe.ProgressAsync(repaired, within: 20);
         await probe.EveryRowIsEverywhereAsync(cluster, within: 60);
         Assert.True(probe.Count > 0);
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class WholeMatrixFactAttribute : FactAttribute
-    {
-        public WholeMatrixFactAttribute()
-        {
-            var left = InjectedFault.All.Where(b => b.SkipReason is not null).GroupBy(b => b.SkipReason, b => b.Name);
-            var why = string.Join("; ", left.Select(g => $"{g.Key}, so these are left out: {string.Join(", ", g)}"));
-            Skip = why.Length > 0 ? why : null;
-        }
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class StormFactAttribute : FactAttribute
-    {
-        public StormFactAttribute()
-        {
-            if (Environment.GetEnvironmentVariable(Minutes) is null or "")
-            {
-                Skip = "needs a duration: run tests/storm MINUTES";
-            }
-        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 

@@ -2,12 +2,14 @@ using System.Data.Common;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The commands of docs/operations.md after which no other test could use the cluster.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class LastResortTests : IAsyncLifetime
 {
@@ -15,14 +17,14 @@ public sealed class LastResortTests : IAsyncLifetime
     private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
     private readonly List<AgentNode> _nodes = [];
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         int[] all = [61, 62, 63];
         _nodes.AddRange(all.Select(last => new AgentNode(_home, last, all.Where(n => n != last))));
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes)
         {

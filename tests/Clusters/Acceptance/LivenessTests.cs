@@ -1,15 +1,17 @@
 using System.Diagnostics;
 using System.Net;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>If an agent's loop hangs in a write, its API keeps responding and reports the hang.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(FaultCollection.Name)]
 public sealed class LivenessTests(FaultCluster cluster)
 {
-    [MountFact]
+    [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task Liveness_fails_while_the_loop_hangs_in_a_write_and_recovers_afterwards()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -17,19 +17,20 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
 
     private readonly PacketRules _packets = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => PartitionFactAttribute.Refusal is null ? _packets.ClearAsync() : Task.CompletedTask;
+    public ValueTask DisposeAsync() => new(Has.Partitions ? _packets.ClearAsync() : Task.CompletedTask);
 
-    [PartitionFact]
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Ten_percent_packet_loss_changes_no_leader() => LoseAsync(10, minutes: 0.5, written: 0.5);
 
-    [PartitionFact]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task Ten_percent_loss_changes_no_leader_for_half_an_hour() => LoseAsync(10, minutes: MinutesOr(30), written: 0.9);
 
-    [PartitionFact]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task Most_writes_succeed_at_25_percent_loss() => LoseAsync(25, minutes: MinutesOr(10), written: 0.5, mayChange: true);
 
     private static double MinutesOr(double otherwise) =>

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -8,7 +10,8 @@ internal static class NetworkFaults
 {
     private static readonly TimeSpan Flapping = TimeSpan.FromSeconds(6);
 
-    public static IEnumerable<InjectedFault> All => Faults.Select(b => b with { SkipReason = PartitionFactAttribute.Refusal });
+    public static IEnumerable<InjectedFault> All =>
+        Faults.Select(b => b with { SkipReason = Has.Partitions ? null : "a partition needs root and nft" });
 
     private static IEnumerable<InjectedFault> Faults =>
     [

@@ -3,20 +3,21 @@ using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A restarted agent adopts its mysqld at a bad moment.</summary>
 [Collection(AgentCollection.Name)]
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class NextAgentStoryTests : OwnAgents
 {
     private const double Timeout = 120; // on a busy machine
     private static readonly int[] Lasts = [181, 182, 183];
     private AgentNode _leader = null!;
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
         _leader = await AgentNode.StartAsync(Nodes);

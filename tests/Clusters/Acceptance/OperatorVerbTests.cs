@@ -1,11 +1,14 @@
 using System.Diagnostics;
 using System.Text.Json;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Operator commands against a real cluster: a scheduled switchover, its cancellation, and a drill.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class OperatorVerbTests(SandboxCluster cluster)
 {
     [Fact]

@@ -1,5 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -8,13 +10,14 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// The sandbox under a login with a soft limit of 1,024 open files (see <see cref="SandboxCluster"/>).
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class OrdinaryLoginTests(SandboxCluster cluster)
 {
     [Fact]
     public async Task Agents_guards_and_mysqlds_may_open_files_up_to_the_hard_limit()
     {
         _ = await cluster.ReadyAsync();
-        var home = FaultCluster.Home;
+        var home = SandboxCluster.Home;
         var processes = NodeProcesses.Of(SandboxPlace.At(SandboxCluster.BaseIp, home).Nodes);
         Assert.Equal(9, processes.Values.Sum(p => p.All.Count()));
         Assert.All(processes.Values.SelectMany(p => p.All), process =>

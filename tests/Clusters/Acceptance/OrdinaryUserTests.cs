@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -7,9 +7,10 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// Runs the README's commands as a non-root user, with this build, to find problems that root does not have.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class OrdinaryUserTests
 {
-    [RootFact]
+    [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
     public async Task The_sandbox_and_the_tests_run_without_root_from_an_unpacked_archive()
     {
         var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = Repository.Root };
@@ -21,11 +22,5 @@ public sealed class OrdinaryUserTests
         await run.WaitForExitAsync();
         Assert.True(run.ExitCode == 0, output);
         Assert.Matches(@"[1-9]\d* passed, 0 failed\n$", output);
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class RootFactAttribute : FactAttribute
-    {
-        public RootFactAttribute() => Skip = Environment.IsPrivilegedProcess ? null : "all tests already run without root";
     }
 }

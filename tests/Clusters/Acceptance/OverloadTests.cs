@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -7,7 +9,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// One fault of each kind, for tests/overload, which overloads the machine. The leader may change, but no row may be lost and no healthy
 /// mysqld killed.
 /// </summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(FaultCollection.Name)]
 public sealed class OverloadTests(FaultCluster cluster)
 {

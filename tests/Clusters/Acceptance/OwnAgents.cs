@@ -9,9 +9,9 @@ public abstract class OwnAgents : IAsyncLifetime
 
     private protected List<AgentNode> Nodes { get; } = [];
 
-    public virtual Task InitializeAsync() => Task.CompletedTask;
+    public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public virtual async Task DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         foreach (var node in Nodes)
         {

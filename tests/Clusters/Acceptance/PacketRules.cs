@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;

@@ -1,23 +1,25 @@
 using System.Text.Json;
-using MySqlHa.Transport;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Unit.Page;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Page;
+using MySqlHa.Tests.Support;
+using MySqlHa.Transport;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The page of a node of a real cluster, in a real browser, while the cluster changes its leader.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) : IAsyncLifetime
 {
     private readonly Chromium _browser = new();
 
-    public Task InitializeAsync() => _browser.InitializeAsync();
+    public ValueTask InitializeAsync() => _browser.InitializeAsync();
 
-    public Task DisposeAsync() => _browser.DisposeAsync();
+    public ValueTask DisposeAsync() => _browser.DisposeAsync();
 
-    [ChromiumFact]
+    [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
     public async Task The_page_shows_the_failover_and_then_the_duration_of_each_phase()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -56,7 +58,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         PageMeasures.AssertClean(tab, address);
     }
 
-    [ChromiumFact]
+    [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
     public async Task A_switchover_requested_in_the_dialog_runs_and_shows_its_result_there()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -72,7 +74,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         var (from, to) = (SandboxCluster.AddressOf(leader), SandboxCluster.AddressOf(next));
         await tab.ShowsAsync("#dialog", $"node{next} ({to}) will lead; node{leader} ({from}) becomes its follower.");
         await tab.ClickAsync("#token");
-        await tab.TypeAsync(RingKey.Load(SandboxPlace.At(SandboxCluster.BaseIp, FaultCluster.Home).RingKeyFile).ApiToken);
+        await tab.TypeAsync(RingKey.Load(SandboxPlace.At(SandboxCluster.BaseIp, SandboxCluster.Home).RingKeyFile).ApiToken);
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#dialog-answer", "Done", within: 40);
         output.WriteLine(await tab.TextAsync("#dialog-answer"));

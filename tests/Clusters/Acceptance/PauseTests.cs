@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -9,6 +11,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// the cluster must be healthy and have every row.
 /// </summary>
 [Collection(FaultCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class PauseTests(FaultCluster cluster)
 {
     /// <summary>Longer than a lease, and than any failover in a cluster that is not paused.</summary>
@@ -31,7 +34,6 @@ public sealed class PauseTests(FaultCluster cluster)
     public static TheoryData<string> Names => [.. Faults.Where(n => InjectedFault.All.Single(b => b.Name == n).SkipReason is null)];
 
     [Theory]
-    [Trait("Length", "long")]
     [MemberData(nameof(Names))]
     public async Task A_paused_cluster_keeps_its_leader_and_is_healthy_after_resuming(string name)
     {

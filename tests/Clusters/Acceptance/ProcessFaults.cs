@@ -1,5 +1,6 @@
 using System.Globalization;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 

@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Unit.Prometheus;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Prometheus;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -11,10 +12,10 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// interval and every alert's "for" are one second; the promtool test covers the real durations.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class PrometheusTests(SandboxCluster cluster, ITestOutputHelper output)
 {
-    [PrometheusFact]
+    [Fact(Skip = "needs prometheus", SkipUnless = nameof(Has.Prometheus), SkipType = typeof(Has))]
     public async Task Alerts_fire_when_nodes_are_lost_and_end_when_they_are_back_and_each_expression_finds_its_series()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

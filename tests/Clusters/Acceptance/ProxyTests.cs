@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -12,6 +13,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
     private const int ReadOnly = 6447;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Writers_on_one_port_continue_through_switchovers_and_a_failover_and_lose_nothing()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -36,6 +38,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Each_node_routes_writers_to_the_leader_and_readers_to_the_followers()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -52,7 +55,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task The_mysql_client_prints_an_error_if_there_is_no_leader()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

@@ -1,13 +1,15 @@
 using System.Data.Common;
 using System.Globalization;
 using System.Text.Json;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The commands that show a server's load and its blocking sessions, on a real cluster.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class QueriesStoryTests(SandboxCluster cluster)
 {
     [Fact]

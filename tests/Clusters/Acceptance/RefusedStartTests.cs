@@ -2,13 +2,14 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
-using MySqlHa.Model;
 using MySqlHa.Consensus;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 using MySqlHa.Storage;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Servers.RealMysqld;
-using MySqlHa.Tests.Servers.Supervision;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Supervision;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -17,9 +18,8 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Starts that must fail: the agent exits with one sentence that names the problem, and changes no file.
 /// </summary>
 [Collection(AgentCollection.Name)]
-#pragma warning disable CA1001 // xunit disposes of it by IAsyncLifetime
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RefusedStartTests : IAsyncLifetime
-#pragma warning restore CA1001
 {
     private const int Refused = 1;
     private const int Usage = 2;
@@ -30,9 +30,9 @@ public sealed class RefusedStartTests : IAsyncLifetime
 
     private string State => Path.Combine(_node.Data, "state");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         Directory.Delete(_home, recursive: true);

@@ -3,20 +3,22 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using MySqlHa.Model;
 using MySqlHa.Failover;
-using MySqlHa.Runtime;
+using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Runtime;
 using MySqlHa.Storage;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A leader crashes with an unacknowledged commit and rejoins, on real nodes under write load.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private readonly string _unacknowledged = $"never acknowledged {Guid.NewGuid():N}";

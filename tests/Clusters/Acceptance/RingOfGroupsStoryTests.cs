@@ -1,12 +1,12 @@
 using System.Text.Json;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Two groups of real nodes in one ring: each has its own leader and epochs, and sees the other's.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLifetime
 {
@@ -16,7 +16,7 @@ public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLif
     private readonly List<AgentNode> _production = [];
     private readonly List<AgentNode> _staging = [];
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         foreach (var last in ProductionLasts)
         {
@@ -30,10 +30,10 @@ public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLif
             Configure(_staging[^1], "staging");
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in _production.Concat(_staging))
         {

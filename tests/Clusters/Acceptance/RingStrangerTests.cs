@@ -2,14 +2,17 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Transport;
+using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
-using MySqlHa.Tests.Unit.Transport;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A peer without the ring key gets nothing from a running cluster; it is only counted.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RingStrangerTests(SandboxCluster cluster)
 {
     private const string StrangersHost = "127.0.0.49";

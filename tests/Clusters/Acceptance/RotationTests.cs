@@ -2,10 +2,12 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
-using MySqlHa.Tests.Unit.Cli;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -14,6 +16,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// unaffected, and a node that has only the old key is refused.
 /// </summary>
 [Collection(AgentCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
@@ -23,7 +26,7 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
 
     private string NewKey => Path.Combine(Home, "new.key");
 
-    public override Task InitializeAsync()
+    public override ValueTask InitializeAsync()
     {
         foreach (var last in Lasts)
         {
@@ -31,16 +34,15 @@ public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
             var own = Path.Combine(node.Directory, "ring.key");
             RingKey.Load(node.KeyFile).Save(own);
             node.KeyFile = own;
-            node.Configure(Servers.RealMysqld.MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last));
+            node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last));
             Nodes.Add(node);
         }
 
         RingKey.Create("rotated").Save(NewKey);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]
-    [Trait("Length", "long")]
     public async Task A_cluster_gets_another_key_and_no_client_notices()
     {
         Nodes.ForEach(n => n.Start());

@@ -1,11 +1,12 @@
 using System.Globalization;
-using MySqlHa.Tests.Unit.Documents;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The commands of docs/operations.md on a real cluster, one after the other.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(ClusterCollection.Name)]
 public sealed class RunbookTests(SandboxCluster cluster)
 {
@@ -14,7 +15,7 @@ public sealed class RunbookTests(SandboxCluster cluster)
     {
         try
         {
-            foreach (var (documented, other, said) in RunbookCommandTests.Steps)
+            foreach (var (documented, other, said) in RunbookSteps.All)
             {
                 var leader = (await cluster.ReadyAsync(within: 60)).LeaderNumber;
                 var typed = other.Length > 0 ? other : documented;

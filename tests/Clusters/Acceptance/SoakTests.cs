@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -11,6 +12,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <c>balanced</c>, none of this may change the leader.
 /// </summary>
 [Collection(FaultCollection.Name)]
+[Trait(Tier.Name, Tier.Script)]
 public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
 {
     private const string Minutes = "MYSQLHA_SOAK_MINUTES";
@@ -19,8 +21,9 @@ public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
     /// <summary>The timing preset of the soak test, or null if it does not run.</summary>
     internal static string? Timing { get; } = GetEnv(Minutes, "") is "" ? null : GetEnv("MYSQLHA_SOAK_TIMING", "balanced");
 
-    [SoakFact]
-    [Trait("Length", "benchmark")]
+    public static bool IsRequested => Has.Partitions && Timing is not null;
+
+    [Fact(Skip = "run tests/soak as root", SkipUnless = nameof(IsRequested))]
     public async Task Soak()
     {
         var minutes = double.Parse(GetEnv(Minutes, "10"), CultureInfo.InvariantCulture);
@@ -87,12 +90,4 @@ public sealed class SoakTests(FaultCluster cluster, ITestOutputHelper output)
 
     private static string GetEnv(string name, string otherwise) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : otherwise;
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class SoakFactAttribute : FactAttribute
-    {
-        public SoakFactAttribute() =>
-            Skip = PartitionFactAttribute.Refusal
-                ?? (Timing is null ? "needs a duration: run tests/soak MINUTES" : null);
-    }
 }

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Applications;
+using MySqlHa.Tests.Fixtures.Applications;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;

@@ -1,22 +1,22 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using MySqlHa.Tests.Unit.Telemetry;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Telemetry;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The webhooks and the trace that a real failover produces.</summary>
 [Collection(AgentCollection.Name)]
-#pragma warning disable CA1001 // xunit disposes of it by IAsyncLifetime
+[Trait(Tier.Name, Tier.Full)]
 public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
-#pragma warning restore CA1001
 {
     private const string Secret = "a-secret-of-this-test";
     private static readonly int[] Lasts = [84, 85, 86];
     private readonly Receiver _receiver = new($"{AgentNode.Address(87)}:9700");
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         var secret = Path.Combine(Home, "hook.secret");
         await File.WriteAllTextAsync(secret, Secret + "\n");
@@ -25,14 +25,14 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
         {
             var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
             node.Configure(
-                Servers.RealMysqld.MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last),
+                MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last),
                 $"webhooks: [{{url: 'http://{_receiver.Host}/hook?token=hidden', events: '*', secret-file: {secret}}}]",
                 $"telemetry: {{otlp: 'http://{_receiver.Host}', headers: {{x-key: hidden}}}}");
             Nodes.Add(node);
         }
     }
 
-    public override async Task DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
         await _receiver.DisposeAsync();
@@ -59,7 +59,7 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
             _ = Assert.Single(received.Select(b => b.Id).Distinct());
         }
 
-        Assert.All(_receiver.Requests.Where(r => r.Path == "/hook"), r => Assert.True(WebhookTests.IsSigned(r, Secret, within: 300)));
+        Assert.All(_receiver.Requests.Where(r => r.Path == "/hook"), r => Assert.True(WebhookSignature.IsSigned(r, Secret, within: 300)));
         var spans = Traces().First();
         output.WriteLine(string.Join('\n', spans.Select(s => s.ToString())));
         var root = Assert.Single(spans, s => s.Name == "change of leader");

@@ -1,4 +1,5 @@
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 

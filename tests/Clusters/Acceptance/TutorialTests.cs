@@ -1,15 +1,14 @@
 using System.Diagnostics;
 using System.Text.Json;
-using MySqlHa.Tests.Clusters.Applications;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Types the commands of docs/tutorial.md, in a folder that looks like a checkout and has a sandbox of its own.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
 {

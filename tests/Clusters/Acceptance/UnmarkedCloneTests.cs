@@ -1,18 +1,19 @@
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A complete clone cannot be marked as complete, for example because the disk is full at that moment.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class UnmarkedCloneTests : OwnAgents
 {
     private static readonly int[] Lasts = [171, 172, 173];
 
-    public override Task InitializeAsync()
+    public override ValueTask InitializeAsync()
     {
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, Lasts.Where(l => l != last))));
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

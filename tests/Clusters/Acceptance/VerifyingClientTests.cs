@@ -1,11 +1,12 @@
 using System.Data.Common;
 using System.Globalization;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
-using MySqlHa.Tests.Unit.Cli;
-using MySqlHa.Tests.Servers.RealMysqld;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -14,6 +15,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// across a switchover, a new member and a ring key rotation.
 /// </summary>
 [Collection(AgentCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
@@ -114,7 +116,7 @@ public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
             {
                 var refused = await Record.ExceptionAsync(() => HostAsync(text, node.Host, 6446, authority));
                 output.WriteLine($"{refused?.GetType().Name}: {refused?.Message} {refused?.InnerException?.Message}");
-                return refused is DbException && CertificateTests.IsAboutCertificate(refused);
+                return refused is DbException && TlsErrors.IsAboutCertificate(refused);
             },
             within: 20);
         var words = await Assert.ThrowsAsync<IOException>(

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;

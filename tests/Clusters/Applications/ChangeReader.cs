@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
+using MySqlHa.Tests.Fixtures.Applications;
 
 namespace MySqlHa.Tests.Clusters.Applications;
 

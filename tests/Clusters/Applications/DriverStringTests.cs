@@ -1,12 +1,16 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>Drivers accept the output of <c>mysqlha dsn</c> unchanged, and encrypt the connection.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class DriverStringTests(SandboxCluster cluster)
 {
     /// <summary>For each driver, a program that connects, runs the query in <c>ASKED</c> and prints the result.</summary>
@@ -23,13 +27,12 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         ["mysql"] = "sh -c \"$DSN -e \\\"\\$ASKED\\\"\"",
     };
 
-    [ProgramFact("php")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
     public async Task Each_string_of_mysqlha_dsn_opens_an_encrypted_connection()
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
-        foreach (var driver in Code.Keys.Where(d => d != "node" || Programs.SkipReason(Programs.NodePackages) is null))
+        foreach (var driver in Code.Keys.Where(d => d != "node" || Has.NodeDriver))
         {
             await SetAsync(terminal, driver);
             Assert.Contains("TLS_", await terminal.RunAsync(Code[driver]), StringComparison.Ordinal);
@@ -37,8 +40,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
     }
 
     /// <summary>Excludes the Node.js driver, which verifies host names but not IP addresses.</summary>
-    [ProgramFact("php")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
     public async Task Each_string_with_a_CA_file_rejects_a_server_signed_by_another_CA()
     {
         _ = await cluster.ReadyAsync();
@@ -76,8 +78,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
     }
 
     /// <summary>The first error that most users get. docs/clients.md lists it by number.</summary>
-    [ProgramFact("php")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
     public async Task Drivers_that_do_not_encrypt_by_default_get_error_3159()
     {
         _ = await cluster.ReadyAsync();

@@ -1,6 +1,7 @@
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
@@ -17,6 +18,7 @@ public sealed class DumpTests(SandboxCluster cluster)
     private const string OldEngines = "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'shop' AND engine <> 'InnoDB'";
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task The_application_account_loads_a_mysqldump_of_another_server()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -46,7 +48,7 @@ public sealed class DumpTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_loaded_dump_still_works_after_a_switchover_and_a_killed_leader()
     {
         _ = await cluster.ReadyAsync();
@@ -69,7 +71,7 @@ public sealed class DumpTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_dump_that_keeps_the_leader_locked_is_ended_and_writes_go_on()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -83,8 +85,8 @@ public sealed class DumpTests(SandboxCluster cluster)
             async () => (await cluster.EventsAsync(leader, "session-ended")).Any(e => e.Contains("read lock", StringComparison.Ordinal)));
     }
 
-    [ProgramFact("myloader")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task The_application_account_loads_a_mydumper_dump_of_another_server()
     {
         _ = await cluster.ReadyAsync();
@@ -112,8 +114,8 @@ public sealed class DumpTests(SandboxCluster cluster)
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
     }
 
-    [ProgramFact("mydumper")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Dumps_made_with_a_backup_account_are_complete_and_load_into_a_plain_server()
     {
         _ = await cluster.ReadyAsync();

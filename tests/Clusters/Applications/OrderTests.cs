@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Applications;
 
@@ -14,20 +15,21 @@ namespace MySqlHa.Tests.Clusters.Applications;
 [Collection(ClusterCollection.Name)]
 public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
 {
-    [ProgramFact("php")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Python_and_PHP_lose_no_order_in_a_switchover_nor_when_the_leader_is_killed() => WriteThroughAsync("pymysql", "mysqli");
 
-    [ProgramFact("ruby")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task The_other_drivers_of_Python_and_PHP_and_that_of_Ruby_lose_no_order() =>
         WriteThroughAsync("MySQLdb", "mysql.connector", "pdo", "ruby");
 
-    [NodeFact]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs node and npm", SkipUnless = nameof(Has.NodeDriver), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task Node_loses_no_order() => WriteThroughAsync("node");
 
-    [DotnetFact]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.DotnetApplication), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task MySqlConnector_and_EF_Core_after_a_migration_lose_no_order() => WriteThroughAsync("dotnet", "efcore");
 
     private async Task WriteThroughAsync(params string[] shops)
@@ -85,17 +87,5 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
                 output.WriteLine($"  {error.Count()} times {error.Key.Number}: {error.Key.Text}");
             }
         }
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class NodeFactAttribute : FactAttribute
-    {
-        public NodeFactAttribute() => Skip = Programs.SkipReason(Path.Combine(Programs.NodePackages, "mysql2"));
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class DotnetFactAttribute : FactAttribute
-    {
-        public DotnetFactAttribute() => Skip = Programs.SkipReason(Programs.Dotnet);
     }
 }

@@ -1,5 +1,6 @@
-using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Applications;
 

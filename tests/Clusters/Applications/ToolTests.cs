@@ -1,8 +1,9 @@
 using System.Globalization;
 using MySqlHa.Model;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
@@ -17,12 +18,13 @@ public sealed class ToolTests(SandboxCluster cluster)
     private const string Sums = "CHECKSUM TABLE sbtest.sbtest1, sbtest.sbtest2";
 
     /// <summary>sysbench can encrypt, but then needs a certificate with the host's name. See docs/accounts.md.</summary>
-    [ProgramFact("sysbench")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Sysbench_prepares_and_runs_if_the_cluster_allows_unencrypted_clients() => WithSysbenchAsync(
         async terminal => Assert.Matches(@"transactions: +20\d ", await terminal.RunAsync($"{Sysbench} --events=200 run")));
 
-    [ProgramFact("sysbench")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task Sysbench_leaves_whole_transactions_at_each_change_of_leader_and_runs_again() => WithSysbenchAsync(async terminal =>
     {
         foreach (var change in ClusterTerminal.ChangesOfLeader(cluster))
@@ -74,8 +76,8 @@ public sealed class ToolTests(SandboxCluster cluster)
         }
     }
 
-    [ProgramFact("prometheus-mysqld-exporter")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task The_exporter_reads_all_that_it_collects_by_default_from_each_node_whichever_leads()
     {
         _ = await cluster.ReadyAsync();
@@ -128,8 +130,8 @@ public sealed class ToolTests(SandboxCluster cluster)
         }
     }
 
-    [ProgramFact("pt-online-schema-change")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_table_is_changed_by_pt_online_schema_change_while_an_application_writes_to_it()
     {
         _ = await cluster.ReadyAsync();
@@ -160,8 +162,8 @@ public sealed class ToolTests(SandboxCluster cluster)
         }
     }
 
-    [ProgramFact("pt-online-schema-change")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task An_interrupted_pt_online_schema_change_loses_no_row_and_is_cleaned_up_as_documented()
     {
         _ = await cluster.ReadyAsync();
@@ -216,8 +218,8 @@ public sealed class ToolTests(SandboxCluster cluster)
         }
     }
 
-    [ProgramFact("python3")]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Mysqlbinlog_resumes_by_GTID_on_another_node_and_reads_each_row_once()
     {
         var first = (await cluster.ReadyAsync()).LeaderNumber;

@@ -2,6 +2,9 @@ using System.Globalization;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
@@ -11,13 +14,13 @@ namespace MySqlHa.Tests.Clusters.Applications;
 /// every confirmed order is on every node, and none is written twice, which would be a duplicate key error.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class WebShopTests(SandboxCluster cluster)
 {
     // As web servers do, each customer sends one order after the other.
     private const int Customers = 4;
 
     [Fact]
-    [Trait("Length", "long")]
     public async Task Customers_of_a_web_application_notice_neither_a_switchover_nor_a_killed_leader()
     {
         var first = (await cluster.ReadyAsync()).LeaderNumber;

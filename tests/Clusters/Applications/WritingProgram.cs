@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.Tests.Fixtures.Applications;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;

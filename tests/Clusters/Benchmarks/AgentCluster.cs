@@ -5,10 +5,11 @@ using System.Text.Json;
 using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Transport;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Transport;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;

@@ -3,7 +3,7 @@ using System.Globalization;
 using MySqlHa.Backups;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 

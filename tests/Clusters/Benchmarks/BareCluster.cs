@@ -3,8 +3,8 @@ using System.Diagnostics;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
@@ -26,7 +27,7 @@ internal static class BenchmarkPlan
     /// <exception cref="FileNotFoundException">The program is missing, so its measurements cannot run.</exception>
     public static string Program(string variable, string name)
     {
-        var own = Path.Combine(Unit.House.Repository.Root, ".tools", name, "bin", name.Replace("-", "", StringComparison.Ordinal));
+        var own = Path.Combine(Repository.Root, ".tools", name, "bin", name.Replace("-", "", StringComparison.Ordinal));
         return Environment.GetEnvironmentVariable(variable) is { Length: > 0 } named ? named
             : File.Exists(own) ? own
             : throw new FileNotFoundException($"there is no {name} here: tools/fetch-balancer {name} says why");

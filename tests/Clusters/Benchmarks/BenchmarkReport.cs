@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 

@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
@@ -190,5 +191,5 @@ public sealed class BenchmarkReportTests
             [.. Raw, .. ((string[])["flush", "lag", "backup"]).Select(kind => new RawNumber(1, "ours-lan", kind, "", 1))]),
         StringComparison.Ordinal);
 
-    private static string Template => File.ReadAllText(Path.Combine(Unit.House.Repository.Root, "tests/Clusters/Benchmarks/report.md"));
+    private static string Template => File.ReadAllText(Path.Combine(Repository.Root, "tests/Clusters/Benchmarks/report.md"));
 }

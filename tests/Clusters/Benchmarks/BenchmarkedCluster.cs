@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;

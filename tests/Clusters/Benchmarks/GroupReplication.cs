@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 

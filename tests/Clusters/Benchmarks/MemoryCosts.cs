@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;

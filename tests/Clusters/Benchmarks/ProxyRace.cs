@@ -1,5 +1,5 @@
 using System.Globalization;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 

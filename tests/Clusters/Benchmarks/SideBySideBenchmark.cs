@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
@@ -9,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 /// Measures MySqlHaStack and Group Replication with the same hosts, mysqld, settings and client. They alternate within each run, so that a
 /// slowdown of the machine affects all equally. Each number is stored at once, and not measured again.
 /// </summary>
-[Trait("Length", "benchmark")]
+[Trait(Tier.Name, Tier.Script)]
 public sealed class SideBySideBenchmark
 {
     private static readonly int[] Writers = [1, 8, 32];
@@ -22,7 +23,9 @@ public sealed class SideBySideBenchmark
     /// <summary>Returns the results for one contender or for several routes.</summary>
     private delegate Task<IEnumerable<(string System, string Kind, string Of, double Value)>> Measurement();
 
-    [BenchmarkFact]
+    public static bool IsRequested => BenchmarkPlan.Folder is not null;
+
+    [Fact(Skip = "run tests/benchmark", SkipUnless = nameof(IsRequested))]
     public async Task Side_by_side()
     {
         var folder = BenchmarkPlan.Folder!;
@@ -115,7 +118,7 @@ public sealed class SideBySideBenchmark
 
     /// <summary>Removes local paths, because notes are published with the numbers.</summary>
     private static string WithoutPaths(string message, string home) =>
-        ((string[])[Path.GetDirectoryName(BenchmarkPlan.Agent)!, home, Unit.House.Repository.Root])
+        ((string[])[Path.GetDirectoryName(BenchmarkPlan.Agent)!, home, Repository.Root])
             .Aggregate(
                 message.Split(["\n", "; the last errors"], StringSplitOptions.None)[0],
                 (text, place) => text.Replace(place + "/", "", StringComparison.Ordinal));

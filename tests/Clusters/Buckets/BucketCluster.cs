@@ -5,10 +5,10 @@ using System.Text.Json.Nodes;
 using MySqlHa.Backups;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Servers.Backups;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Buckets;
 

@@ -1,19 +1,19 @@
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Servers.Backups;
+using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Buckets;
 
 /// <summary>A bucket fails under writes. The cluster reports the failure, catches up afterwards, and restores exactly.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output) : IClassFixture<S3Server>
 {
     /// <summary>The bucket is gone for one minute, or for MYSQLHA_BUCKET_GONE_MINUTES.</summary>
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task A_bucket_that_is_gone_is_reported_throughout_and_gets_everything_when_it_is_back()
     {
         var minutes = double.Parse(Environment.GetEnvironmentVariable("MYSQLHA_BUCKET_GONE_MINUTES") ?? "1", CultureInfo.InvariantCulture);
@@ -45,7 +45,7 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
         Assert.Equal(("done", 0), ((string?)alone["outcome"], (int)alone["replayed"]!));
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task Each_bucket_fault_is_reported_and_recovered_from_in_an_archive_of_more_than_a_thousand_objects()
     {
         await using var cluster = new BucketCluster(await S3Proxy.StartAsync(server.Address), output);

@@ -1,8 +1,8 @@
 using System.Data.Common;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Containers;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Containers;
@@ -14,9 +14,9 @@ public sealed class ContainerFixture : IAsyncLifetime
     private readonly List<string> _volumes = [];
     private string _image = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
-        if (new ContainersFactAttribute().Skip is not null)
+        if (!Has.Podman)
         {
             return;
         }
@@ -35,7 +35,7 @@ public sealed class ContainerFixture : IAsyncLifetime
         _ = await Container.PodmanAsync("network", "create", Prefix);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_image.Length > 0)
         {

@@ -2,21 +2,20 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Unit.Containers;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Containers;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Containers;
 
 /// <summary>The image as README.md and docs/compose.yaml start it, with podman in Docker's place. Clients come from outside.</summary>
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFixture<ContainerFixture>
 {
     // A lease of one second is too short on a machine that is busy with other tests.
     private const string Timing = "balanced";
 
-    [ContainersFact]
+    [Fact(Skip = "needs root and podman", SkipUnless = nameof(Has.Podman), SkipType = typeof(Has))]
     public async Task The_command_of_the_readme_starts_a_cluster_that_clients_reach_through_each_failover()
     {
         var line = Repository.Lines("README.md").Single(l => l.StartsWith("docker run ", StringComparison.Ordinal));
@@ -48,7 +47,7 @@ public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFix
         await fixture.RemoveContainersAsync();
     }
 
-    [ContainersFact]
+    [Fact(Skip = "needs root and podman", SkipUnless = nameof(Has.Podman), SkipType = typeof(Has))]
     public async Task The_compose_file_starts_a_cluster_that_survives_killed_stopped_and_moved_containers()
     {
         var services = ComposeService.All;

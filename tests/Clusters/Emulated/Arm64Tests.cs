@@ -5,10 +5,10 @@ using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Servers.RealMysqld;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Emulated;
 
@@ -17,7 +17,7 @@ namespace MySqlHa.Tests.Clusters.Emulated;
 /// differ from the kernel's by a tick, so an agent would consider an emulated guard dead.
 /// </summary>
 [Collection(AgentCollection.Name)]
-[Trait("Length", "long")]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output) : OwnAgents, IClassFixture<EmulatorFixture>
 {
     private const double Timeout = 300;
@@ -26,7 +26,7 @@ public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output
 
     private readonly List<Process> _processes = [];
 
-    public override async Task DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         foreach (var process in _processes)
         {
@@ -38,7 +38,7 @@ public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output
         await base.DisposeAsync();
     }
 
-    [EmulatorFact]
+    [Fact(Skip = "needs root, x64 and Linux 6.7", SkipUnless = nameof(Has.Emulator), SkipType = typeof(Has))]
     public async Task Three_agents_keep_every_row_through_a_switchover_and_a_killed_leader()
     {
         Nodes.AddRange(Lasts.Select(last => new AgentNode(Home, last, [])));
@@ -73,7 +73,7 @@ public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output
         output.WriteLine($"{writers.Count} acknowledged rows are on all nodes");
     }
 
-    [EmulatorFact]
+    [Fact(Skip = "needs root, x64 and Linux 6.7", SkipUnless = nameof(Has.Emulator), SkipType = typeof(Has))]
     public async Task A_guard_kills_at_its_deadline_and_not_before()
     {
         var run = Directory.CreateDirectory(Path.Combine(Home, "run")).FullName;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using MySqlHa.Machines.Hosts;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Emulated;
@@ -23,9 +23,9 @@ public sealed class EmulatorFixture : IAsyncLifetime
     /// <summary>The command that starts the package's <c>mysqlha</c>. The process keeps its id.</summary>
     internal IReadOnlyList<string> Program { get; private set; } = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
-        if (new EmulatorFactAttribute().Skip is not null)
+        if (!Has.Emulator)
         {
             return;
         }
@@ -54,7 +54,7 @@ public sealed class EmulatorFixture : IAsyncLifetime
         Program = ["nsenter", .. inside, "env", $"QEMU_LD_PREFIX={emulator}", "QEMU_CPU=neoverse-n1", $"{_files}/usr/bin/mysqlha"];
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_holder is not null)
         {

@@ -4,6 +4,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.Acceptance;
 
 namespace MySqlHa.Tests.Clusters.Histories;
 
@@ -90,7 +91,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
                 connection ??= await OpenAsync(level, follower);
                 if (!await TransactAsync(connection, client, level, follower, random))
                 {
-                    Acceptance.SandboxCluster.Abandon(connection);
+                    SandboxCluster.Abandon(connection);
                     connection = null;
                 }
             }
@@ -104,7 +105,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
 
         if (connection is not null)
         {
-            Acceptance.SandboxCluster.Abandon(connection);
+            SandboxCluster.Abandon(connection);
         }
     }
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Rolling;

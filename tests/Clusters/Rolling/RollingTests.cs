@@ -3,9 +3,9 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Clusters.Rolling;
 
@@ -26,9 +26,9 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
 
     public static TheoryData<Release> Releases => [.. Release.All];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes)
         {
@@ -38,8 +38,9 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         Directory.Delete(_home, recursive: true);
     }
 
-    [ReleasesTheory]
+    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [MemberData(nameof(Releases))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_cluster_is_upgraded_to_this_version_under_writes(Release release)
     {
         await CreateClusterAsync(release);
@@ -70,9 +71,9 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     }
 
     /// <summary>Changes the leader at every mix of versions. Uses no feature that the old version lacks.</summary>
-    [ReleasesTheory]
+    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [MemberData(nameof(Releases))]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task The_leader_can_be_upgraded_first_and_all_nodes_can_be_downgraded(Release release)
     {
         await CreateClusterAsync(release);

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using MySqlHa.Model;
 using MySqlHa.Consensus;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 using MySqlHa.Storage;
 
 namespace MySqlHa.Tests.Clusters.Rolling;

@@ -1,7 +1,6 @@
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Sandbox;
@@ -11,6 +10,7 @@ namespace MySqlHa.Tests.Clusters.Sandbox;
 /// runs.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class GitAddressTests : IAsyncLifetime
 {
     private const string BaseIp = "127.0.0.91";
@@ -19,16 +19,15 @@ public sealed class GitAddressTests : IAsyncLifetime
 
     private string Clone => Path.Combine(_home.FullName, "MySqlHaStack");
 
-    public async Task InitializeAsync() => _ = await Shell.MustAsync("git", "clone", "-q", $"file://{Repository.Root}", Clone);
+    public async ValueTask InitializeAsync() => _ = await Shell.MustAsync("git", "clone", "-q", $"file://{Repository.Root}", Clone);
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _ = await SandboxAsync("down");
         _home.Delete(recursive: true);
     }
 
-    [GitFact]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs a git clone", SkipUnless = nameof(Has.Git), SkipType = typeof(Has))]
     public async Task A_clone_makes_a_cluster_that_replaces_its_leader_and_keeps_its_rows()
     {
         Assert.Contains("to write:", await SandboxAsync("up"), StringComparison.Ordinal);
@@ -41,8 +40,7 @@ public sealed class GitAddressTests : IAsyncLifetime
         Assert.Equal("7", (await SqlAsync("INSERT shop.a VALUES (8); SELECT MIN(id) FROM shop.a")).Trim());
     }
 
-    [GitFact]
-    [Trait("Length", "long")]
+    [Fact(Skip = "needs a git clone", SkipUnless = nameof(Has.Git), SkipType = typeof(Has))]
     public async Task A_clone_serves_the_component_as_pulumi_starts_it()
     {
         _ = await MustAsync(Path.Combine(Clone, "tools", "packages"));
@@ -63,13 +61,5 @@ public sealed class GitAddressTests : IAsyncLifetime
         var result = await Shell.RunAsync(program, words, folder: Clone);
         Assert.True(result.Good, $"{program} {string.Join(' ', words)}: {result.Out}{result.Error}");
         return result.Out;
-    }
-
-    /// <summary>A test that needs a git repository. A downloaded archive cannot be cloned.</summary>
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class GitFactAttribute : FactAttribute
-    {
-        public GitFactAttribute() =>
-            Skip = Path.Exists(Path.Combine(Repository.Root, ".git")) ? null : "these sources are not a git repository";
     }
 }

@@ -1,3 +1,4 @@
+using MySqlHa.Tests.Fixtures.ApplicationLeases;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;

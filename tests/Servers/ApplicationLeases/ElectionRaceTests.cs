@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using MySqlHa.ApplicationLeases;
+using MySqlHa.Tests.Fixtures.ApplicationLeases;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.ApplicationLeases;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
@@ -17,18 +17,18 @@ public sealed class ElectionServer : IAsyncLifetime
     private TestNode? _node;
     private DbConnection? _client;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _ = ThreadPool.SetMinThreads(128, 64); // the driver may block a thread for each candidate that waits
         await _template.InitializeAsync();
-        _node = await TestNode.StartAsync(_template, number: 61); // no concurrent test uses this address
+        _node = await TestNode.StartAsync(_template, number: 1);
         await _node.LeadAsync(0);
         await using var session = await SessionAsync();
         Assert.True(await session.InstallAsync());
         _client = await ConnectAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_client is not null)
         {

@@ -3,15 +3,15 @@ using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Servers.RealMysqld;
-using MySqlHa.Tests.Unit.Backups;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
 /// <summary>Tests which commits of a real leader are archived.</summary>
-[Collection(RealMysqld.RealMysqld.Name)]
-public sealed class ArchivingTests(MysqldTemplate template)
+public sealed class ArchivingTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private readonly MemoryStorage _storage = MemoryStorage.Make();
     private readonly BackupKeys _keys = new([BackupKey.Make()]);

@@ -3,14 +3,14 @@ using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Servers.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
 /// <summary>Creates, restores and opens base copies of a real follower, and tests copies that fail.</summary>
-[Collection(RealMysqld.RealMysqld.Name)]
-public sealed class CopyingTests(MysqldTemplate template) : IDisposable
+public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassFixture<MysqldTemplate>
 {
     private readonly string _root = Directory.CreateTempSubdirectory("ha-copy").FullName;
     private readonly BackupKeys _keys = new([BackupKey.Make()]);

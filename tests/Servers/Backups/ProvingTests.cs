@@ -1,15 +1,14 @@
 using MySqlHa.Backups;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Servers.Backups.Restoring;
-using MySqlHa.Tests.Servers.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
 /// <summary>Runs proofs of real backups on a real follower, including proofs that must fail.</summary>
-[Collection(RealMysqld.RealMysqld.Name)]
-public sealed class ProvingTests(MysqldTemplate template) : IDisposable
+public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassFixture<MysqldTemplate>
 {
     private const string Orders = "CREATE TABLE shop.orders (id INT PRIMARY KEY AUTO_INCREMENT, text VARCHAR(200))";
 

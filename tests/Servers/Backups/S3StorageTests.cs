@@ -1,12 +1,14 @@
 using System.Diagnostics;
 using System.Text;
 using MySqlHa.Backups;
-using MySqlHa.Tests.Unit.Storage;
+using MySqlHa.Tests.Fixtures.Backups;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
 
 /// <summary>Tests backups in a real object store through a fault-injecting proxy. Both run on 127.0.0.1.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, IAsyncLifetime, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -17,17 +19,17 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
 
     private string CredentialsFile => _directory.File("credentials");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         WriteCredentials("AKIDEXAMPLE");
         _proxy = await S3Proxy.StartAsync(server.Address);
     }
 
-    public async Task DisposeAsync() => await Proxy.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Proxy.DisposeAsync();
 
     public void Dispose() => _directory.Dispose();
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task An_object_is_written_once_read_listed_and_deleted()
     {
         await using var storage = Open();
@@ -45,7 +47,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Empty(Proxy.BodyErrors);
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task Large_and_empty_objects_are_sent_as_one_signed_body()
     {
         await using var storage = Open();
@@ -59,7 +61,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Empty(Proxy.BodyErrors);
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task Paginated_listings_are_in_byte_order()
     {
         string[] names = ["a-b", "a.b", "a/b", "a/c", "a0", "b/0000000002", "b/0000000010", "b/0000000011", "c"];
@@ -76,7 +78,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Empty(await ListAsync(storage, "a/", "a/c"));
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task A_write_whose_response_was_lost_is_recognised_on_retry()
     {
         await using var storage = Open();
@@ -90,7 +92,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Equal([1, 2], await vault.ReadAsync("second", default));
     }
 
-    [S3Theory]
+    [Theory(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     [InlineData(503, "SlowDown")]
     [InlineData(500, "InternalError")]
     [InlineData(409, "ConditionalRequestConflict")]
@@ -103,7 +105,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Equal("one", await ReadAsync(storage, "c/1"));
     }
 
-    [S3Theory]
+    [Theory(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     [InlineData(503, "SlowDown", StorageProblem.Unavailable, "answered SlowDown")]
     [InlineData(403, "AccessDenied", StorageProblem.Denied, "credentials do not allow it (AccessDenied)")]
     [InlineData(403, "InvalidAccessKeyId", StorageProblem.Denied, "credentials do not allow it")]
@@ -132,7 +134,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         }
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task Credentials_that_were_refused_are_read_again()
     {
         await using var storage = Open();
@@ -150,7 +152,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Contains("AKIDOTHER", Proxy.LastAuthorization, StringComparison.Ordinal);
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task Expired_credentials_are_reloaded_without_an_error()
     {
         await using var storage = Open();
@@ -162,7 +164,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Equal("two", await ReadAsync(storage, "c/2"));
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task A_truncated_body_is_read_again_and_never_returned()
     {
         await using var storage = Open();
@@ -174,7 +176,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Equal(StorageProblem.Unavailable, error.Problem);
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task Calls_to_an_unresponsive_service_time_out()
     {
         await using (var first = Open())
@@ -201,7 +203,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.True(await PutAsync(storage, "c/1", "one"));
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task A_pending_call_can_be_cancelled()
     {
         await using var storage = Open();
@@ -213,7 +215,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         _ = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
     }
 
-    [S3Theory]
+    [Theory(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Nothing_is_overwritten_if_the_service_lacks_conditional_writes(bool refuses)
@@ -229,7 +231,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
         Assert.Equal(refuses ? 1 : 2, conditional);
     }
 
-    [S3Fact]
+    [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task A_refused_connection_is_reported_at_once()
     {
         var address = Proxy.Address;

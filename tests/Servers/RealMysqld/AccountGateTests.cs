@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Account statements on a leader that has no follower.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class AccountGateTests(MysqldTemplate template)
+public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const int Interrupted = 1317;
     private readonly ConcurrentQueue<string> _interrupted = new();

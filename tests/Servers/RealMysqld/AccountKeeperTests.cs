@@ -1,19 +1,19 @@
 using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The leader's agent ensures that no account locks a member out, and that no user takes over a member's account.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class AccountKeeperTests(MysqldTemplate template)
+public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private static readonly AccountOrder Order = TestNode.Order("for a moment");
 
     [Theory]
-    [InlineData("CREATE USER ''@'127.0.41.%'")]
-    [InlineData("CREATE USER 'mysqlha_repl'@'127.0.41.0/255.255.255.0' IDENTIFIED BY 'mine'")]
+    [InlineData("CREATE USER ''@'127.41.%'")]
+    [InlineData("CREATE USER 'mysqlha_repl'@'127.41.0.0/255.255.0.0' IDENTIFIED BY 'mine'")]
     public async Task An_account_that_locks_a_follower_out_is_dropped_and_commits_resume(string statement)
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);

@@ -2,13 +2,13 @@ using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The account for people and applications can create accounts, but cannot change the cluster's accounts.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class AccountTests(MysqldTemplate template)
+public sealed class AccountTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const int AccessDenied = 1227;
     private const int TableAccessDenied = 1142;

@@ -1,11 +1,10 @@
-using MySqlHa.Tests.Clusters.Acceptance;
-using MySqlHa.Tests.Clusters.Applications;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary><c>mysqlha adopt-check</c> against a user's running server.</summary>
-[Collection(RealMysqld.Name)]
 public sealed class AdoptCheckTests
 {
     [Fact]

@@ -1,15 +1,13 @@
 using System.Globalization;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
+using static MySqlHa.Tests.Fixtures.RealMysqld.ServerThreads;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-[Collection(RealMysqld.Name)]
-public sealed class ApplierThreadsTests(MysqldTemplate template)
+public sealed class ApplierThreadsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
-    private const int PolicyField = 38;
-    private const string Batch = "3";
-
     [Fact]
     public async Task The_threads_of_each_start_of_the_applier_run_as_batch_work_until_a_change_waits_for_them()
     {
@@ -37,7 +35,4 @@ public sealed class ApplierThreadsTests(MysqldTemplate template)
         await threads.Update(pid, applierRuns: true, awaited: true);
         Assert.Empty(BatchThreads(pid));
     }
-
-    internal static IEnumerable<int> BatchThreads(int pid) =>
-        LinuxThreads.Of(pid).Where(thread => LinuxThreads.Stat(pid, thread)?[PolicyField] == Batch);
 }

@@ -1,13 +1,13 @@
 using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The transactions of a stopped server are read from its binary log, without starting it.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class BinlogHeldTests(MysqldTemplate template)
+public sealed class BinlogHeldTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task The_binary_log_of_a_killed_leader_shows_what_its_next_start_commits()

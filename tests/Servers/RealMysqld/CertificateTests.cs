@@ -1,15 +1,16 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Replication;
-using MySqlHa.Transport;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Transport;
 using Xunit;
+using static MySqlHa.Tests.Fixtures.RealMysqld.TlsErrors;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The certificate that a real mysqld presents to clients: at start, while running, and if its owner supplied one.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class CertificateTests(MysqldTemplate template)
+public sealed class CertificateTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private static readonly RingKey ClusterKey = RingKey.Create("cluster");
     private static readonly RingKey OwnerKey = RingKey.Create("owner");
@@ -103,10 +104,6 @@ public sealed class CertificateTests(MysqldTemplate template)
         files.AuthorityFile,
         present => present is "" or ShownCertificate.Usual && !ShownCertificate.IsOwners(node.Options),
         TestNode.Within(10))).OrThrow();
-
-    /// <summary>Checks only exception messages, not the method names in stack traces.</summary>
-    internal static bool IsAboutCertificate(Exception? e) => e is not null
-        && (e.Message.Contains("certificate", StringComparison.OrdinalIgnoreCase) || IsAboutCertificate(e.InnerException));
 
     /// <summary>Whether a client that verifies the CA and the host name accepts the server.</summary>
     private static async Task<bool> VerifiesAsync(

@@ -1,12 +1,12 @@
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A user's replica with a change data capture account cannot acknowledge commits in place of a member.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class ChangeReadersTests(MysqldTemplate template)
+public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string MayRead = "Repl_slave_priv FROM mysql.user WHERE User = 'reader'";
     private static readonly AccountOrder Order = TestNode.Order("reader's");

@@ -1,10 +1,10 @@
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-[Collection(RealMysqld.Name)]
-public sealed class ClassicHashingTests(MysqldTemplate template)
+public sealed class ClassicHashingTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task MD5_and_SHA1_work_after_each_start_which_leaves_no_error_and_no_transaction()

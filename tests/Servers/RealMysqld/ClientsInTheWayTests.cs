@@ -1,5 +1,6 @@
 using System.Data.Common;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
@@ -7,8 +8,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 /// <summary>
 /// Clients whose locks block the agent's work: MySQL identifies them, reports omit the values in their statements, and they can be killed.
 /// </summary>
-[Collection(RealMysqld.Name)]
-public sealed class ClientsInTheWayTests(MysqldTemplate template)
+public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string Table = "CREATE TABLE shop.orders (id INT PRIMARY KEY, n INT)";
 

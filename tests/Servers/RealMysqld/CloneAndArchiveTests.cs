@@ -3,12 +3,12 @@ using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-[Collection(RealMysqld.Name)]
-public sealed class CloneAndArchiveTests(MysqldTemplate template)
+public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task A_diverged_node_archives_its_transactions_and_is_cloned_with_a_new_uuid()

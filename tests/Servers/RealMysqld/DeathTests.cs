@@ -1,18 +1,20 @@
 using System.Runtime.InteropServices;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The death of a mysqld is detected before its process has ended, and never while one of its threads can run.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class DeathTests(MysqldTemplate template)
+public sealed class DeathTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const int Seize = 0x4206;
     private const int AllChildren = 0x40000000;
 
+    public static bool CanWatchThreads => LinuxThreads.CanBeWatched;
+
     /// <summary>A traced thread exists until its tracer reaps it. This simulates a process whose memory takes long to free.</summary>
-    [ThreadsFact]
+    [Fact(Skip = "needs Linux 6.9", SkipUnless = nameof(CanWatchThreads))]
     public async Task A_killed_server_is_known_to_be_dead_while_its_process_still_exists()
     {
         await using var node = await TestNode.StartAsync(template, 1);
@@ -68,16 +70,4 @@ public sealed class DeathTests(MysqldTemplate template)
     [DllImport("libc", EntryPoint = "waitpid")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int WaitFor(int thread, out int status, int options);
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class ThreadsFactAttribute : FactAttribute
-    {
-        public ThreadsFactAttribute()
-        {
-            if (!LinuxThreads.CanBeWatched)
-            {
-                Skip = "this kernel has no pidfds for threads, which need Linux 6.9";
-            }
-        }
-    }
 }

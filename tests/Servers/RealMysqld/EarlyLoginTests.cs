@@ -2,14 +2,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MySqlHa.Model;
 using MySqlHa.Proxy;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A proxy client logs in to the next leader before that server is writable.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class EarlyLoginTests(MysqldTemplate template)
+public sealed class EarlyLoginTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
     /// The server has no cached hash for the account, so it requests the password and hashes it before the client is released. With an

@@ -1,7 +1,8 @@
 using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
@@ -9,8 +10,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 /// <summary>
 /// Only the holder of the effects lock may open a mysqld. An agent gets the lock whether it started or adopted the server.
 /// </summary>
-[Collection(RealMysqld.Name)]
-public sealed class EffectsLockTests(MysqldTemplate template)
+public sealed class EffectsLockTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>A restarted agent finds a mysqld that is still recovering: nothing listens on its socket yet.</summary>
     [Fact]

@@ -1,11 +1,11 @@
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Tables for which an application requests an engine other than InnoDB.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class EngineTests(MysqldTemplate template)
+public sealed class EngineTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task Tables_are_created_with_InnoDB_on_all_nodes_and_temporary_tables_work()

@@ -2,13 +2,13 @@ using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The writes that a read-only mysqld accepts, and how the resulting errant transactions are handled (R16).</summary>
-[Collection(RealMysqld.Name)]
-public sealed class ErrantTests(MysqldTemplate template)
+public sealed class ErrantTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task A_followers_errant_transactions_are_absorbed_with_their_GTIDs()

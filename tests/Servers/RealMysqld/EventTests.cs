@@ -1,11 +1,11 @@
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Scheduled events and named time zones across a change of leader.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class EventTests(MysqldTemplate template)
+public sealed class EventTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string States = "GROUP_CONCAT(EVENT_NAME, ' ', STATUS ORDER BY EVENT_NAME) FROM information_schema.EVENTS";
 

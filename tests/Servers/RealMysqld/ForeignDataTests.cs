@@ -1,12 +1,12 @@
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Checks of data that no agent created: first on its files alone, then through a private server.</summary>
-[Collection(RealMysqld.Name)]
 public sealed class ForeignDataTests : IAsyncLifetime
 {
     private static readonly ClusterAccounts Accounts = MysqldTemplate.Accounts;
@@ -26,13 +26,13 @@ public sealed class ForeignDataTests : IAsyncLifetime
         ServerId = 9,
     };
 
-    public async Task InitializeAsync() =>
+    public async ValueTask InitializeAsync() =>
         _server = (await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(20))).Version;
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(_home, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

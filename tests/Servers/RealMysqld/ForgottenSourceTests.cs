@@ -2,14 +2,13 @@ using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A new leader removes its replication channel to the previous leader.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHelper output)
+public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHelper output) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
     /// The previous leader dies after reporting its final set. The new leader's receiver tries to connect, and STOP REPLICA waits for it.

@@ -1,13 +1,13 @@
 using System.Data.Common;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A backup holds a global read lock on a leader, or on a follower that is promoted.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class GlobalReadLockTests(MysqldTemplate template)
+public sealed class GlobalReadLockTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task Promotion_kills_a_reader_that_holds_a_global_read_lock()

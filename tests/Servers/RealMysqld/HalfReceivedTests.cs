@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using System.Globalization;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A source that dies while it sends a transaction larger than the socket buffers.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper output)
+public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper output) : IClassFixture<MysqldTemplate>
 {
     private const int Length = 40_000_000;
 

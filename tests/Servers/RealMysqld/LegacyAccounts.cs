@@ -1,4 +1,5 @@
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 

@@ -1,14 +1,14 @@
 using MySqlHa.Model;
-using MySqlHa.Runtime;
 using MySqlHa.Replication;
+using MySqlHa.Runtime;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A leader and a read-only follower purge only binary logs whose transactions the other nodes have.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class LogPurgeTests(MysqldTemplate template)
+public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task Purging_stops_at_the_first_log_that_another_node_needs()

@@ -1,12 +1,12 @@
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>R6: a follower keeps received but unapplied transactions, and an unreadable relay log is dropped on purpose.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class RelayLogTests(MysqldTemplate template)
+public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
     /// According to MySQL's HELP, CHANGE REPLICATION SOURCE TO deletes the relay log if neither thread runs. No other live node has the

@@ -1,12 +1,12 @@
 using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-[Collection(RealMysqld.Name)]
-public sealed class ReplicationTests(MysqldTemplate template)
+public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task A_follower_acknowledges_applies_and_refuses_writes_of_the_application()

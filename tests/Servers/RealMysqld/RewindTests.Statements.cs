@@ -2,6 +2,7 @@ using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;

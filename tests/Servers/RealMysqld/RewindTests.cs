@@ -3,9 +3,9 @@ using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Unit.Fuzz;
+using MySqlHa.Tests.Fixtures.Fuzz;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
@@ -13,8 +13,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 /// How a real mysqld recovers after the unacknowledged tail of its binary log is cut, and what prevents a cut (R10). The tests create a
 /// tail by kill -9 while commits wait for an acknowledgement.
 /// </summary>
-[Collection(RealMysqld.Name)]
-public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelper output)
+public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelper output) : IClassFixture<MysqldTemplate>
 {
     private const long Epoch = 7;
 

@@ -3,15 +3,14 @@ using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Unit.Storage;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>For every kind of user account: the statements that must be denied, and those that its tool needs.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class RightsTests(MysqldTemplate template)
+public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string Application = "application";
     private const string OneSchema = "one application";

@@ -1,13 +1,13 @@
 using System.Data.Common;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Unit.Transport;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A leader rotates its binary log while the acknowledgement of a commit is lost.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class RotationTests(MysqldTemplate template)
+public sealed class RotationTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task No_marker_frees_a_commit_that_a_rotation_waits_for()

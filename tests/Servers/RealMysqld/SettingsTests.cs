@@ -1,12 +1,12 @@
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The cluster's settings on a real mysqld: validated, applied at run time, and applied at start.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class SettingsTests(MysqldTemplate template)
+public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]
     [InlineData("max_connections", "500", null)]
@@ -35,7 +35,8 @@ public sealed class SettingsTests(MysqldTemplate template)
             "SELECT CONCAT(VARIABLE_NAME, '=', VARIABLE_VALUE) AS one FROM performance_schema.global_variables WHERE VARIABLE_NAME NOT IN"
             + " ('gtid_executed', 'innodb_thread_sleep_delay') ORDER BY 1")).Select(r => r.Text("one")));
         var before = await AllAsync();
-        var check = (await node.Server.CheckSettingsAsync(new Dictionary<string, string> { [name] = value }, TestNode.Within(10))).OrThrow();
+        var check =
+            (await node.Server.CheckSettingsAsync(new Dictionary<string, string> { [name] = value }, TestNode.Within(10))).OrThrow();
         Assert.Equal(why is not null, check.NotTaken.ContainsKey(name));
         Assert.Contains(why ?? "", check.NotTaken.GetValueOrDefault(name, ""), StringComparison.Ordinal);
         Assert.Empty(check.AtStartOnly);

@@ -2,12 +2,12 @@ using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-[Collection(RealMysqld.Name)]
-public sealed class SupervisionTests(MysqldTemplate template)
+public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task A_first_start_has_every_account_no_transaction_and_is_closed_in_every_respect()
@@ -22,7 +22,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
         var arguments = await File.ReadAllTextAsync($"/proc/{node.Mysqld.Pid}/cmdline");
         Assert.DoesNotContain(MysqldTemplate.Accounts.Agent.Password, arguments);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(node.Options.ConfigFile));
-        Assert.Empty(Directory.EnumerateFiles(template.Root, "init.sql", SearchOption.AllDirectories));
+        Assert.Empty(Directory.EnumerateFiles($"{template.Options.DataDirectory}/..", "init.sql", SearchOption.AllDirectories));
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class SupervisionTests(MysqldTemplate template)
         Assert.Equal(SupervisionError.PortTaken, (await RefusedAsync(other)).Error);
 
         // If the agent's own checks miss a problem, the error quotes mysqld's message.
-        var broken = other with { Host = "127.0.41.2", Settings = other.Settings.Add("no_such_setting", "1") };
+        var broken = other with { Host = $"{template.Block}.2", Settings = other.Settings.Add("no_such_setting", "1") };
         var refused = await RefusedAsync(broken);
         Assert.Equal(SupervisionError.ExitedDuringStart, refused.Error);
         Assert.Contains("no_such_setting", refused.Message, StringComparison.Ordinal);

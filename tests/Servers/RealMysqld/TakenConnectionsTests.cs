@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A server whose clients have exhausted max_connections.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class TakenConnectionsTests(MysqldTemplate template)
+public sealed class TakenConnectionsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
     /// Readers hold all connections of a follower when it is promoted. Its own follower uses the one that MySQL reserves for

@@ -1,13 +1,13 @@
 using MySqlHa.Configuration;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A named default time zone on a server whose zone tables are still empty.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class TimeZoneTests(MysqldTemplate template)
+public sealed class TimeZoneTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]
     [InlineData("time_zone", "Europe/Berlin", "2026-01-15 13:00:00 2026-07-15 14:00:00")]

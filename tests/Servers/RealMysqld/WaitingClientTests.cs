@@ -1,12 +1,12 @@
 using System.Data.Common;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>What may and may not happen while a client's commit waits for an acknowledgement.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class WaitingClientTests(MysqldTemplate template)
+public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task A_probe_answers_while_a_commit_and_a_demotion_hang()

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Servers that expose little about their sessions, because performance_schema is off.</summary>
-[Collection(RealMysqld.Name)]
-public sealed class WithoutPerformanceSchemaTests(MysqldTemplate template)
+public sealed class WithoutPerformanceSchemaTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]
     [InlineData("performance_schema")]

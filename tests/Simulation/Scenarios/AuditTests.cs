@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MySqlHa.Model;
 using MySqlHa.Core;
 using MySqlHa.Failover;
-using MySqlHa.Tests.Unit.Failover;
+using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;

@@ -1,3 +1,4 @@
+using MySqlHa.Tests.Simulator;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;

@@ -1,6 +1,7 @@
-using MySqlHa.Model;
 using MySqlHa.Core;
 using MySqlHa.Gossip;
+using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;

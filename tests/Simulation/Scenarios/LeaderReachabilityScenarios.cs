@@ -1,3 +1,5 @@
+using MySqlHa.Tests.Simulator;
+
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>I4 if the agents reach each other but the mysqlds do not.</summary>

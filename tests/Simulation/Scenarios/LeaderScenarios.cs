@@ -1,4 +1,5 @@
 using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 

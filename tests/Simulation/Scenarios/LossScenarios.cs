@@ -1,3 +1,5 @@
+using MySqlHa.Tests.Simulator;
+
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>A degraded network that loses packets and thereby delays the following ones.</summary>

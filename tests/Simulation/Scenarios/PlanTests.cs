@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MySqlHa.Model;
 using MySqlHa.Failover;
-using MySqlHa.Tests.Unit.Failover;
+using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;

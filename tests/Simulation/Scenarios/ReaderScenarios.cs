@@ -1,3 +1,5 @@
+using MySqlHa.Tests.Simulator;
+
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>R14: received transactions are applied, despite client locks and applier errors.</summary>

@@ -1,3 +1,5 @@
+using MySqlHa.Tests.Simulator;
+
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>R10: a leader's unacknowledged commits. In each scenario, T is only in n0's binary log when n0 dies.</summary>

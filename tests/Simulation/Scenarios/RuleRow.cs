@@ -1,3 +1,5 @@
+using MySqlHa.Tests.Simulator;
+
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>A rule, a scenario that needs it, the mutant without it, and the checker that must catch the mutant.</summary>

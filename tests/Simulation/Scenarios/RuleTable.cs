@@ -1,5 +1,6 @@
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Tests.Simulator;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 

@@ -1,3 +1,5 @@
+using MySqlHa.Tests.Simulator;
+
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>A named sequence of steps on a newly founded cluster whose first leader is n0.</summary>

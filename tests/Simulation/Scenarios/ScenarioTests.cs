@@ -1,14 +1,14 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using MySqlHa.Tests.Unit.House;
+using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>
 /// Each scenario passes, and without its rule the checker named in <see cref="RuleTable"/> fails. To read a scenario's transcript:
-/// <c>dotnet test tests/tests.csproj --filter "DisplayName~WORDS OF ITS NAME" --logger "console;verbosity=detailed"</c>.
+/// <c>dotnet test tests/Simulation --filter "DisplayName~WORDS OF ITS NAME" --logger "console;verbosity=detailed"</c>.
 /// </summary>
 public sealed partial class ScenarioTests(ITestOutputHelper output)
 {
@@ -34,10 +34,10 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
         var scenario = All.Single(s => s.Name == name);
         for (var seed = 1; seed <= Seeds; seed++)
         {
-            var world = scenario.Play(seed, verbose: true);
+            var world = scenario.Play(seed);
             if (seed == 1 || world.Checkers.Violation is not null)
             {
-                output.WriteLine(world.Transcript);
+                output.WriteLine(scenario.Play(seed, verbose: true).Transcript);
             }
 
             Assert.True(world.Checkers.Violation is null, $"{name}, seed {seed}: {world.Checkers.Violation}");
@@ -118,12 +118,12 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
 
     /// <summary>The mutants of random runs: test classes hold them as <c>Mutants</c>, and their checkers as <c>Cases</c>.</summary>
     private static IEnumerable<(Mutation Mutation, string Checker)> Random =>
-        from type in typeof(World).Assembly.GetTypes()
-        where type.Namespace == typeof(World).Namespace
+        from type in typeof(MutantTests).Assembly.GetTypes()
+        where type.Namespace == typeof(MutantTests).Namespace
         let mutants = type.GetField("Mutants", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null) as Dictionary<string, Mutation>
         where mutants is not null
         from row in (TheoryData<string, string>)type.GetProperty("Cases")!.GetValue(null)!
-        select (mutants[(string)row[0]], (string)row[1]);
+        select (mutants[row.Data.Item1], row.Data.Item2);
 
     private static IEnumerable<(string Name, bool On)> SwitchesOf(Mutation mutation) =>
         from part in new object[] { mutation.Mysqld, mutation.Controller, mutation.Core, mutation.Effects }

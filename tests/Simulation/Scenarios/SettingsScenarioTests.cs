@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
-using MySqlHa.Model;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;

@@ -1,4 +1,5 @@
 using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation.Scenarios;

@@ -6,7 +6,7 @@ using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;

@@ -1,12 +1,11 @@
 using MySqlHa.Backups;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>The cluster is lost while its leader archives a backlog of several objects.</summary>
-[Collection(RealMysqld.RealMysqld.Name)]
-public sealed class BacklogTests(MysqldTemplate template)
+public sealed class BacklogTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task An_archive_that_ends_within_a_backlog_promises_only_the_commits_that_it_has()
@@ -17,7 +16,8 @@ public sealed class BacklogTests(MysqldTemplate template)
         var commits = new List<(DateTimeOffset At, MySqlHa.Model.GtidSet All)>();
         foreach (var share in (double[])[0.4, 0.4, 0.4, 1.2, 0.1]) // of an object; the fourth transaction is archived in parts
         {
-            await server.Node.ClientDoesAsync($"INSERT shop.large (bytes) VALUES (REPEAT('x', {(long)(LogObjectFormat.MaxBytes * share)}))");
+            await server.Node.ClientDoesAsync(
+                $"INSERT shop.large (bytes) VALUES (REPEAT('x', {(long)(LogObjectFormat.MaxBytes * share)}))");
             commits.Add((DateTimeOffset.UtcNow, (await server.Node.StatusAsync()).Executed));
         }
 

@@ -1,11 +1,10 @@
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>A replay enters the next leader's binary log in its middle, at lower sequence numbers than those of the log before.</summary>
-[Collection(RealMysqld.RealMysqld.Name)]
-public sealed class LogSeamTests(MysqldTemplate template)
+public sealed class LogSeamTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]
     [InlineData("AUTOMATIC")]

@@ -4,14 +4,13 @@ using MySqlHa.Backups;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>Point-in-time restores from a real server's archived log. The data must match, and a gap must never be skipped.</summary>
-[Collection(RealMysqld.RealMysqld.Name)]
-public sealed class RestoringTests(MysqldTemplate template)
+public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string Sums = "CHECKSUM TABLE shop.orders, shop.large";
     private const string Mebibytes60 = "62914560";

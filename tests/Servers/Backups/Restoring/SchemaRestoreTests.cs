@@ -1,12 +1,11 @@
 using MySqlHa.Backups;
-using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>Restores one schema or table from the backups into a running server.</summary>
-[Collection(RealMysqld.RealMysqld.Name)]
-public sealed class SchemaRestoreTests(MysqldTemplate template)
+public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
     public async Task A_dropped_schema_is_restored_under_a_new_name_with_every_kind_of_row_and_definition()

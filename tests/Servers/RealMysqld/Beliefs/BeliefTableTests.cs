@@ -1,6 +1,6 @@
 using System.Reflection;
-using MySqlHa.Tests.Unit.House;
-using MySqlHa.Tests.Simulation;
+using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;

@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
-using MySqlHa.Tests.Simulation;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 
@@ -10,8 +11,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 /// Compares the simulated MySQL with real MySQL: both run the same random sequence, and their states must match after each step.
 /// Repeat a seed: <c>BELIEF_SEED=17 ./test A_random_course</c>. Run more seeds: <c>BELIEF_SECONDS=1800 ./test A_random_course</c>.
 /// </summary>
-[Collection(RealMysqld.Name)]
-public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper output)
+public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper output) : IClassFixture<MysqldTemplate>
 {
     private const int Length = 24;
 
@@ -21,7 +21,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
         PlayAsync(seed: 0, TimeSpan.FromMinutes(1), one: false);
 
     [Fact]
-    [Trait("Length", "long")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task A_random_course_ends_the_same_on_real_servers_and_in_the_model()
     {
         var one = Environment.GetEnvironmentVariable("BELIEF_SEED") is not null;

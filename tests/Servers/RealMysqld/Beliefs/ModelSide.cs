@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using MySqlHa.Model;
 using MySqlHa.Core;
-using MySqlHa.Tests.Simulation;
+using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 

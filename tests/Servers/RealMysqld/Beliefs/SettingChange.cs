@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MySqlHa.Tests.Simulation;
+using MySqlHa.Tests.Simulator;
 
 namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 

@@ -1,0 +1,39 @@
+using MySqlHa.Backups;
+using MySqlHa.Model;
+using Xunit;
+
+namespace MySqlHa.Tests.Agent.Backups.Restoring;
+
+public sealed class RestoreFolderTests : IDisposable
+{
+    private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("mha-restore-");
+
+    public void Dispose() => _home.Delete(recursive: true);
+
+    /// <summary>An agent that runs as another user could not start a server on root's files.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Files_restored_by_root_belong_to_the_owner_of_the_enclosing_folder(bool exists)
+    {
+        var owner = FileOwner.Of(_home.FullName)!.Value;
+        var data = Path.Combine(_home.FullName, "lib", "mysql");
+        if (Environment.IsPrivilegedProcess)
+        {
+            owner = new FileOwner(65534, 65533);
+            owner.ApplyTo(exists ? Directory.CreateDirectory(data).FullName : _home.FullName);
+        }
+
+        using (var folder = RestoreFolder.Take(data))
+        {
+            _ = Directory.CreateDirectory(Path.Combine(folder.Data, "shop"));
+            File.WriteAllText(Path.Combine(folder.Data, "shop", "orders.ibd"), "rows");
+            File.WriteAllText(Path.Combine(folder.Data, "ibdata1"), "");
+            folder.Finish();
+        }
+
+        Assert.All(
+            [data, .. Directory.GetFileSystemEntries(data, "*", SearchOption.AllDirectories)],
+            path => Assert.Equal((path, owner), (path, FileOwner.Of(path)!.Value)));
+    }
+}

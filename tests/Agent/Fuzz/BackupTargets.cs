@@ -1,0 +1,96 @@
+using System.Text;
+using MySqlHa.Backups;
+using MySqlHa.Model;
+
+namespace MySqlHa.Tests.Agent.Fuzz;
+
+/// <summary>Fuzz targets for backup data that is read from storage or supplied by users.</summary>
+internal static class BackupTargets
+{
+    private const string Name = "cluster/log/0000000001/0000000001";
+
+    public static readonly IReadOnlyList<FuzzTarget> All = [Keys(), Objects(), Manifests(), Logs(), Proofs()];
+
+    /// <summary>Accepted keys must survive a round trip.</summary>
+    private static FuzzTarget Keys() => new(
+        "backup keys",
+        [Encoding.UTF8.GetBytes("# ours\n" + BackupKeyText.Of(new BackupKeys([BackupKey.Make(), BackupKey.Make()])))],
+        bytes =>
+        {
+            var taken = BackupKeyText.Parse(Encoding.UTF8.GetString(bytes));
+            if (!BackupKeyText.Parse(BackupKeyText.Of(taken)).All.Select(k => k.Id).SequenceEqual(taken.All.Select(k => k.Id)))
+            {
+                throw new InvalidOperationException("accepted keys did not survive a round trip");
+            }
+        },
+        e => e is FormatException);
+
+    private static FuzzTarget Objects()
+    {
+        var keys = new BackupKeys([BackupKey.Make()]);
+        byte[][] contents = [[], [1, 2, 3], [.. Enumerable.Repeat((byte)7, 500)]];
+        return new FuzzTarget("sealed objects", [.. contents.Select(c => SealedObject.Seal(keys, Name, c))], bytes =>
+        {
+            var opened = SealedObject.Open(keys, Name, bytes);
+            if (!contents.Any(c => c.AsSpan().SequenceEqual(opened)))
+            {
+                throw new InvalidOperationException("a changed object was opened");
+            }
+        }, e => e is BackupDamagedException);
+    }
+
+    private static FuzzTarget Logs()
+    {
+        var head = new LogHead
+        {
+            Epoch = 3, Number = 4, Previous = "00ff", Before = GtidSet.Parse("11111111-1111-1111-1111-111111111111:1-5"),
+            Holds = GtidSet.Parse("11111111-1111-1111-1111-111111111111:6"), Until = DateTimeOffset.UnixEpoch, Server = "8.4.2",
+        };
+        return new FuzzTarget(
+            "objects of the archived log",
+            [
+                LogObjectFormat.Write(new LogObject(head, [])),
+                LogObjectFormat.Write(new LogObject(head, [.. Enumerable.Repeat((byte)9, 300)])),
+            ],
+            bytes => _ = LogObjectFormat.Read(Name, bytes).Head.Before.Union(LogObjectFormat.ReadHead(Name, bytes).Holds),
+            e => e is BackupDamagedException);
+    }
+
+    private static FuzzTarget Proofs() => new(
+        "results of proofs",
+        [
+            Encoding.UTF8.GetBytes("""
+                {"format":1,"node":"db3","begun":"2026-03-01T00:00:00+00:00","ended":"2026-03-01T00:10:00+00:00",
+                "moment":"2026-03-01T00:00:01+00:00","transactions":"11111111-1111-1111-1111-111111111111:1-5","copy":"c","compared":2,
+                "bytes":5,"bytesCompared":4,
+                "notCompared":[{"table":"shop.a","why":"it was altered meanwhile"}],"differences":["shop.b differs"],"problem":""}
+                """),
+        ],
+        bytes =>
+        {
+            var read = ProofRecords.Parse(bytes, "p");
+            if (read.NotCompared.Any(t => t is null) || read.Differences.Any(d => d is null))
+            {
+                throw new InvalidOperationException("an accepted result cannot be displayed");
+            }
+        },
+        e => e is BackupDamagedException);
+
+    private static FuzzTarget Manifests() => new(
+        "manifests of base copies",
+        [
+            Encoding.UTF8.GetBytes("""
+                {"format":1,"transactions":"11111111-1111-1111-1111-111111111111:1-5","begun":"2026-03-01T00:00:00+00:00",
+                "ended":"2026-03-01T00:10:00+00:00","node":"db1","server":"8.4.2","settings":{"lower_case_table_names":"0"},
+                "files":[{"path":"ibdata1","length":12},{"path":"shop/orders.ibd","length":20}],"partLength":16,"parts":["00","01"]}
+                """),
+        ],
+        bytes =>
+        {
+            if (CopyManifests.Parse(bytes, "m").Files.Any(f => f.Path.StartsWith('/') || f.Path.Split('/').Contains("..")))
+            {
+                throw new InvalidOperationException("a file outside the folder was accepted");
+            }
+        },
+        e => e is BackupDamagedException);
+}

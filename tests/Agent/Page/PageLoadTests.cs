@@ -1,0 +1,85 @@
+using MySqlHa.Tests.Fixtures.Page;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Agent.Page;
+
+/// <summary>Tests the page's display of past and current server load in a real browser.</summary>
+[Collection(ChromiumCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
+public sealed class PageLoadTests(Chromium browser)
+{
+    private const string Busy =
+        """
+        {"outcome":"done","reason":{"code":"queries","text":"1 kinds of statements; 1 sessions wait for another one"},
+          "load":{"since":"2026-03-01T10:00:00Z",
+          "statements":[{"schema":"shop","text":"SELECT * FROM `orders` WHERE `note` = ? <b>","count":12000,"share":0.42,
+            "totalMilliseconds":12300,
+            "meanMilliseconds":1.025,"slowMilliseconds":2.1,"rowsExamined":99000000,"rowsSent":12000,"errors":0,"withoutIndex":12000}],
+          "blocked":[{"on":"shop.orders","waits":{"id":12,"account":"shop@10.0.0.5","doing":"UPDATE `orders`","milliseconds":12000},
+            "blocks":{"id":34,"account":"report@10.0.0.6","doing":"idle","milliseconds":30000}}]}}
+        """;
+
+    [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    public async Task The_last_hour_is_drawn_with_gaps_for_missing_values()
+    {
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
+        door.Trends = $"[{string.Join(',', Enumerable.Range(0, 60).Select(PointAt))}]";
+        await using var tab = await browser.OpenAsync();
+        await tab.SizeAsync(1280, 900);
+        await tab.GoAsync(door.Address);
+
+        await tab.ShowsAsync("#trends", "295 per second");
+        await tab.ShowsAsync("#trends", "61 %");
+        Assert.True(await tab.HoldsAsync("document.querySelector('#trends path').getAttribute('d').match(/M/g).length === 2"));
+        foreach (var width in (int[])[1280, 360])
+        {
+            await tab.SizeAsync(width, 900);
+            await PageMeasures.AssertReadableAsync(tab, $"curves, {width} wide");
+        }
+
+        await tab.ShootAsync("curves", whole: true);
+        PageMeasures.AssertClean(tab, door.Address);
+
+        static string PointAt(int minute) =>
+            $$"""{"at":"2026-03-01T10:{{minute:00}}:00Z","writes":{{(minute == 30 ? "null" : $"{minute * 5}")}},"""
+            + """
+            "lagSeconds":0.2,"connections":40,"diskUsed":0.61}
+            """;
+    }
+
+    [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    public async Task The_page_lists_the_costliest_statements_and_kills_a_blocking_session()
+    {
+        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
+        door.Answer = asked => (200, asked.Path.EndsWith("/queries", StringComparison.Ordinal)
+            ? Busy : PageProxy.Reply("done", "killed", "session 34 (report@10.0.0.6) is ended; what it had not committed is rolled back"));
+        await using var tab = await browser.OpenAsync();
+        await tab.SizeAsync(1280, 900);
+        await tab.GoAsync(door.Address);
+        await tab.UntilAsync("members can be chosen", "document.querySelectorAll('#load-node option').length === 3");
+
+        await tab.ClickAsync("#load-ask");
+        await tab.ShowsAsync("#dialog", "What database-1 is busy with");
+        await tab.TabToAsync("#token");
+        await tab.TypeAsync(PageProxy.Token);
+        await tab.PressAsync("Enter");
+        await tab.ShowsAsync("#load-rows", "SELECT * FROM `orders` WHERE `note` = ? <b>");
+        await tab.PressAsync("Escape");
+        await tab.UntilAsync("it is closed", "!document.querySelector('#dialog').open");
+        await tab.ShowsAsync("#load-blocked", "which session 34 (report@10.0.0.6) holds: idle, for 30 s");
+        await PageMeasures.AssertReadableAsync(tab, "statements");
+        await tab.ShootAsync("statements", whole: true);
+
+        await tab.ClickAsync("#load-blocked button");
+        await tab.ShowsAsync("#dialog", "what it has not committed is rolled back");
+        await tab.ClickAsync("#dialog-do");
+        await tab.ShowsAsync("#dialog-answer", "session 34 (report@10.0.0.6) is ended");
+        var id = PageViews.Id(1).Hex;
+        Assert.Equal(
+            [($"/v1/members/{id}/queries", """{"by":"total","most":10}"""), ($"/v1/members/{id}/kill", """{"session":34}"""),
+                ($"/v1/members/{id}/queries", """{"by":"total","most":10}""")],
+            door.Done.Select(a => (a.Path, a.Body)));
+        PageMeasures.AssertClean(tab, door.Address);
+    }
+}

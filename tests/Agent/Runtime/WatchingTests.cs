@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using MySqlHa.Core;
+using MySqlHa.Runtime;
+using MySqlHa.Tests.Fixtures.Transport;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Agent.Runtime;
+
+/// <summary>Background checks must continue after an error, because nothing else would detect a full disk.</summary>
+public sealed class WatchingTests
+{
+    private const long MiB = 1 << 20;
+
+    [Fact]
+    public async Task A_failed_check_is_logged_once_per_reason_and_checking_continues()
+    {
+        var log = new RecordedLog();
+        using var ends = new CancellationTokenSource();
+        var checks = 0;
+        var watching = Watching.UntilCancelledAsync("the sky", TimeSpan.FromMilliseconds(1), Check, log, ends.Token);
+        await Eventually.HoldsAsync("the checks continue", () => Volatile.Read(ref checks) > 6);
+        await ends.CancelAsync();
+        await watching.WaitAsync(TimeSpan.FromSeconds(15));
+        string[] reasons = [.. log.Lines.Select(l => l.Text[(l.Text.LastIndexOf(':') + 2)..])];
+        Assert.Equal(["clouds", "night", "clouds"], reasons);
+        Assert.All(log.Lines, l => Assert.Contains("the sky", l.Text, StringComparison.Ordinal));
+
+        void Check()
+        {
+            switch (Interlocked.Increment(ref checks))
+            {
+                case 1 or 2 or 5:
+                    throw new IOException("clouds");
+                case 3:
+                    throw new UnauthorizedAccessException("night");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_full_disk_and_its_recovery_are_reported_despite_errors()
+    {
+        var log = new RecordedLog();
+        using var ends = new CancellationTokenSource();
+        var reports = new ConcurrentQueue<DiskNoted>();
+        var free = new ConcurrentQueue<long>([100 * MiB, -1, 20 * MiB, -1, 40 * MiB]);
+        var watching = DiskWatch.WatchAsync("/srv", Free, reports.Enqueue, log, ends.Token);
+        await Eventually.HoldsAsync("the full disk and its recovery are reported", () => reports.Count == 2, seconds: 30);
+        await ends.CancelAsync();
+        await watching.WaitAsync(TimeSpan.FromSeconds(15));
+        Assert.Equal(["the disk of /srv is full (20 MiB free)", ""], reports.Select(t => t.Problem));
+        Assert.Equal(2, log.Lines.Count);
+
+        long Free(string data) => !free.TryDequeue(out var now) ? 64 * MiB : now >= 0 ? now : throw new IOException("Input/output error");
+    }
+}

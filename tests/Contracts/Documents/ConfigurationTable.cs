@@ -1,0 +1,135 @@
+using System.Text.Json;
+using MySqlHa.Configuration;
+
+namespace MySqlHa.Tests.Contracts.Documents;
+
+/// <summary>Discovers the keys of agent.yaml from the reader's errors for an unknown key and for an invalid value.</summary>
+internal static class ConfigurationTable
+{
+    public const string Required = "required";
+    private const string Unknown = "no-such-key";
+    private const int LongestAllowed = 160;
+
+    // The keys that a mapping requires; with these present, its other keys can be omitted.
+    private static readonly Dictionary<string, string> RequiredKeys = new()
+    {
+        ["hooks"] = "directory: /h", ["telemetry"] = "otlp: 'http://127.0.0.1:4318'", ["timing"] = "lease: 1s",
+        ["backup"] = "to: /b, key: /k",
+        ["webhooks[]"] = "url: 'http://127.0.0.1', events: '*'",
+    };
+
+    /// <summary>
+    /// <c>group</c>, <c>ports.ring</c>, <c>webhooks[].url</c>, … with the allowed values, which are empty if too long for a table.
+    /// </summary>
+    public static IReadOnlyList<(string Key, string Allowed)> Keys { get; } = [.. Find()];
+
+    public static IEnumerable<string> Rows => Keys.Select(k => Reference.Row($"`{k.Key}`", "DEFAULT", k.Allowed, "WHAT IT IS FOR"));
+
+    /// <summary>The generated part of a row: the key, and the allowed values if they come from the reader.</summary>
+    public static string Fixed(string row)
+    {
+        var cells = Reference.Cells(row);
+        var key = cells[0].Trim('`');
+        return Keys.Any(k => k.Key == key && k.Allowed.Length == 0) || cells.Length < 3 ? key : $"{key}: {cells[2]}";
+    }
+
+    /// <summary>Checks the default that a row documents. Returns the problem, or null.</summary>
+    public static string? CheckDefault(string row)
+    {
+        var cells = Reference.Cells(row);
+        var (key, stated) = (cells[0].Trim('`'), cells.Length > 1 ? cells[1] : "");
+        var (parent, own) = key.LastIndexOf('.') is > 0 and var dot ? (key[..dot], key[(dot + 1)..]) : ("", key);
+        if (stated is "DEFAULT" or "")
+        {
+            return $"docs/reference.md: {key} has no default in its second column: {Required}, a value in backticks, or words";
+        }
+
+        if (stated == Required)
+        {
+            var without = Problems(parent.Length == 0 ? "" : In(parent, ""), leaveOut: parent.Length == 0 ? key : "");
+            return without.Any(p => p.Wrong == "is missing" && Plain(p.Key) == key) ? null : $"docs/reference.md: {key} is not required";
+        }
+
+        if (stated is not ['`', .., '`'])
+        {
+            return null;
+        }
+
+        var beside = RequiredKeys.GetValueOrDefault(parent, "");
+        var others = string.Join(", ", beside.Split(", ").Where(b => b.Length > 0 && !b.StartsWith(own + ":", StringComparison.Ordinal)));
+        var given = $"{own}: {stated.Trim('`')}";
+        var (with, plain) = parent.Length == 0
+            ? (Read(given), Read(""))
+            : (Read(In(parent, others.Length == 0 ? given : $"{others}, {given}")), Read(others.Length == 0 ? "" : In(parent, others)));
+        return with == plain ? null : $"docs/reference.md: without {key} it is not as with {stated}: {with} instead of {plain}";
+    }
+
+    /// <summary>Whether the configuration refuses this mysqld setting.</summary>
+    public static bool IsRefused(string setting) => Problems($"settings: {{{setting}: 1}}").Count > 0;
+
+    private static IEnumerable<(string, string)> Find()
+    {
+        foreach (var key in KnownIn($"{Unknown}: 1", Unknown))
+        {
+            yield return (key, Allowed($"{key}: ''", key));
+            foreach (var own in KnownIn(In(key, $"{Unknown}: 1"), $"{key}.{Unknown}"))
+            {
+                yield return ($"{key}.{own}", Allowed(In(key, $"{own}: ''"), $"{key}.{own}"));
+            }
+
+            foreach (var own in KnownIn(In($"{key}[]", $"{Unknown}: 1"), $"{key}[].{Unknown}"))
+            {
+                yield return ($"{key}[].{own}", Allowed(In($"{key}[]", $"{own}: ''"), $"{key}[].{own}"));
+            }
+        }
+    }
+
+    private static string[] KnownIn(string yaml, string key) =>
+        Problems(yaml).FirstOrDefault(p => Plain(p.Key) == key && p.Wrong.StartsWith("is not a known key", StringComparison.Ordinal))
+            ?.Allowed.Split(", ") ?? [];
+
+    private static string Allowed(string yaml, string key)
+    {
+        var allowed = Problems(yaml, leaveOut: key).First(p => Plain(p.Key) == key).Allowed;
+        return allowed.Length > LongestAllowed ? "" : allowed;
+    }
+
+    private static string Plain(string key) => key.Replace("[0]", "[]", StringComparison.Ordinal);
+
+    private static string In(string parent, string keys) =>
+        parent.EndsWith("[]", StringComparison.Ordinal) ? $"{parent[..^2]}: [{{{keys}}}]" : $"{parent}: {{{keys}}}";
+
+    private static IReadOnlyList<ConfigurationProblem> Problems(string yaml, string leaveOut = "")
+    {
+        try
+        {
+            _ = AgentOptionsFile.Read(Minimal(yaml, leaveOut), "/x/agent.yaml", new Dictionary<string, IReadOnlyList<string>>());
+            return [];
+        }
+        catch (ConfigurationException e)
+        {
+            return e.Problems;
+        }
+    }
+
+    private static string Read(string yaml)
+    {
+        try
+        {
+            return JsonSerializer.Serialize(
+                AgentOptionsFile.Read(Minimal(yaml, ""), "/x/agent.yaml", new Dictionary<string, IReadOnlyList<string>>()));
+        }
+        catch (ConfigurationException e)
+        {
+            return string.Join("; ", e.Problems);
+        }
+    }
+
+    /// <summary>The minimal configuration plus the given text.</summary>
+    private static string Minimal(string more, string leaveOut)
+    {
+        string[] minimal = ["listen: 127.0.61.1", "data: /d", "ring-key: /k", "peers: [127.0.61.2]"];
+        var keys = new[] { leaveOut, more.Split(':')[0] };
+        return string.Join('\n', minimal.Where(l => !keys.Contains(l.Split(':')[0])).Append(more));
+    }
+}

@@ -1,0 +1,101 @@
+using System.Text.RegularExpressions;
+using MySqlHa.Configuration;
+using MySqlHa.Infra.Plan;
+using MySqlHa.Model;
+using MySqlHa.Tests.Fixtures.Cli;
+using MySqlHa.Tests.Infra.Stacks;
+using Xunit;
+
+namespace MySqlHa.Tests.Contracts.StackAndAgent;
+
+/// <summary>The stack and the agent share no code; these tests check that they are compatible.</summary>
+[Collection(CommandLineRun.Collection)]
+public sealed partial class AgentContractTests
+{
+    internal static readonly Dictionary<string, IReadOnlyList<string>> NoFlags = [];
+
+    [Theory]
+    [InlineData("nodes", "3")]
+    [InlineData("nodes", "4")]
+    [InlineData("nodes", "9")]
+    [InlineData("timing", "wan")]
+    [InlineData("durability", "power")]
+    [InlineData("group", "orders-2")]
+    [InlineData("clientUser", "app_7")]
+    [InlineData("mysqlSettings", """{"sql_mode": "a \"b\" \\ c: # d", "max_connections": 500, "performance_schema": true}""")]
+    [InlineData("mysqlSettings", """{"sql_mode": "", "ft_stopword_file": "a\u2028b\u2029c\ufeff", "time_zone": "+02:00"}""")]
+    public void The_agent_reads_the_rendered_configuration_as_planned(string key, string value)
+    {
+        var plan = Good.Plan((key, value));
+        foreach (var node in plan.Nodes)
+        {
+            var options = AgentOptionsFile.Read(Release.Of(plan, node, "v").AgentYaml, "agent.yaml", NoFlags);
+            Assert.Equal(plan.Settings.Group, options.Group);
+            Assert.Equal(node.Name, options.Name);
+            Assert.Equal(node.PrivateIp, options.Listen);
+            Assert.Equal(plan.Nodes.Take(3).Where(n => n != node).Select(n => n.PrivateIp), options.Peers.Select(p => p.Host));
+            Assert.Equal(plan.Voters, options.Voters);
+            Assert.Equal((Ports.Ring, Ports.Http, Ports.Mysql), (options.Ports.Ring, options.Ports.Http, options.Ports.Mysql));
+            Assert.Equal((Paths.Data, Paths.RingKey, "/usr/sbin/mysqld"), (options.Data, options.RingKeyPath, options.Mysqld));
+            Assert.Equal(plan.Settings.ClientUser, options.ClientUser);
+            Assert.Equal(plan.Settings.MysqlSettings, options.Settings);
+            Assert.Equal(GuardOwner.Service, options.Guard);
+            Assert.Equal(plan.Settings.Durability, options.Durability.ToString().ToLowerInvariant());
+            Assert.Equal($"{Paths.Data}/client.cnf", options.ClientFile);
+        }
+    }
+
+    [Fact]
+    public void The_agent_reads_passed_through_settings_and_per_node_tags()
+    {
+        var plan = Good.Plan(
+            ("agent",
+                """
+                {"log-level": "debug", "api": {"read": "token", "tls": "required", "tokens": ["a read sha256:HASH"]},
+                 "proxy": {"threads": 2, "max-lag": "3s"}, "hooks": {"directory": "/etc/mysqlha/hooks"},
+                 "webhooks": [{"url": "https://chat.example/ä?a=\"b\"", "events": ["epoch-opened"]}]}
+                """.Replace("HASH", new string('a', 64), StringComparison.Ordinal)),
+            ("tags", """{"node2": {"nofailover": true, "priority": 7}}"""));
+        var options = plan.Nodes.Select(n => AgentOptionsFile.Read(Release.Of(plan, n, "v").AgentYaml, "agent.yaml", NoFlags)).ToList();
+        Assert.Equal($"a read sha256:{new string('a', 64)}\n", plan.Settings.Tokens);
+        _ = MySqlHa.Api.TokenFile.Parse(plan.Settings.Tokens);
+        foreach (var (node, of) in plan.Nodes.Zip(options))
+        {
+            Assert.Equal(node.Name == "node2" ? new NodeTags(true, 7, false, false, false) : NodeTags.None, of.Tags);
+            Assert.Equal((2, TimeSpan.FromSeconds(3), 6446), (of.Proxy!.Threads, of.Proxy.MaxLag, of.Proxy.ReadWrite));
+            Assert.Equal(Microsoft.Extensions.Logging.LogLevel.Debug, of.LogLevel);
+            Assert.Equal((true, true, Paths.Tokens), (of.Api.ReadNeedsToken, of.Api.TlsRequired, of.Api.Tokens));
+            Assert.Equal("/etc/mysqlha/hooks", of.Hooks!.Directory);
+            Assert.Equal("https://chat.example/%C3%A4?a=%22b%22", Assert.Single(of.Webhooks).Url.AbsoluteUri);
+        }
+    }
+
+    [Fact]
+    public async Task The_commands_that_the_steps_use_exist_in_the_agent()
+    {
+        foreach (var (step, commands) in new[]
+        {
+            (
+                "rollout",
+                new[]
+                {
+                    "role --address x", "wait --timeout 300 --address x", "switchover --to 10.20.0.11 --address x",
+                    "status --address x --address y",
+                }),
+            ("members", ["status --json --address x"]),
+            ("hand-over", ["step-down --address x", "role --address x"]),
+        })
+        {
+            foreach (var command in commands)
+            {
+                Assert.Contains(command.Split(' ')[0], Shell.Script(step) + Shell.Script("common"), StringComparison.Ordinal);
+                var parse = MySqlHa.Cli.MysqlhaCommand.Build((_, _) => Task.FromResult(0), (_, _) => 0).Parse(command.Split(' '));
+                Assert.Empty(parse.Errors);
+            }
+        }
+
+        var key = await CommandLineRun.OfAsync(Steps.NewRingKey(Good.Plan(), "v").Split(' ')[1..]);
+        key.Expect(0);
+        Assert.StartsWith("production-", MySqlHa.Transport.RingKey.Parse(key.Output).NameAndRevision, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using MySqlHa.Failover;
+using MySqlHa.Model;
+using MySqlHa.Tests.Simulator;
+using Xunit;
+using static MySqlHa.Tests.Simulator.ThreeNodes;
+
+namespace MySqlHa.Tests.Core.Failover;
+
+public sealed class FlowControlTests
+{
+    private static readonly TimeSpan Ten = TimeSpan.FromSeconds(10);
+
+    [Fact]
+    public void The_commit_delay_grows_while_followers_fall_behind_and_then_shrinks()
+    {
+        var delay = 0;
+        for (var second = 0; second < 60; second++)
+        {
+            var next = FlowControl.Next(delay, 12, fallsBehind: true, Ten);
+            Assert.True(next > delay || next == 500_000, $"{delay} µs, then {next}");
+            delay = next;
+        }
+
+        Assert.Equal(500_000, delay);
+        Assert.Equal(delay, FlowControl.Next(delay, 11, fallsBehind: false, Ten)); // The followers are catching up.
+        Assert.Equal(delay, FlowControl.Next(delay, 8, fallsBehind: true, Ten));
+        for (var second = 0; second < 60 && delay > 0; second++)
+        {
+            delay = FlowControl.Next(delay, 3, fallsBehind: false, Ten);
+        }
+
+        Assert.Equal(0, delay);
+    }
+
+    [Fact]
+    public void There_is_no_delay_without_a_lag_limit_or_an_applying_follower()
+    {
+        Assert.Equal(0, FlowControl.Next(5_000, 100, fallsBehind: true, TimeSpan.Zero));
+        Assert.Equal(0, FlowControl.Next(5_000, null, fallsBehind: true, Ten));
+    }
+
+    [Fact]
+    public void The_follower_with_the_least_lag_counts()
+    {
+        Assert.Equal(3, FlowControl.Best(Epoch(1, A), Reports(b: 40, c: 3))?.LagSeconds);
+        Assert.Equal(40, FlowControl.Best(Epoch(1, A), Reports(b: 40, c: null))?.LagSeconds);
+        Assert.Null(FlowControl.Best(Epoch(1, A), Reports(b: null, c: null)));
+    }
+
+    private static ImmutableDictionary<NodeId, MemberReport> Reports(double? b, double? c) =>
+        new[] { (B, b), (C, c) }.Where(n => n.Item2 is not null).ToImmutableDictionary(n => n.Item1, n =>
+        {
+            var report = Report(n.Item1, GtidSet.Empty);
+            return report with
+            {
+                RoleEpoch = 1,
+                Status = report.Status! with { ReceiverRunning = true, ApplierRunning = true, LagSeconds = n.Item2 },
+            };
+        });
+}

@@ -1,0 +1,16 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+using MySqlHa.Transport;
+using Xunit;
+
+namespace MySqlHa.Tests.Fixtures.RealMysqld;
+
+/// <summary>Classifies a driver's errors.</summary>
+internal static class TlsErrors
+{
+    /// <summary>Checks only exception messages, not the method names in stack traces.</summary>
+    internal static bool IsAboutCertificate(Exception? e) => e is not null
+        && (e.Message.Contains("certificate", StringComparison.OrdinalIgnoreCase) || IsAboutCertificate(e.InnerException));
+}

@@ -1,0 +1,72 @@
+using MySqlHa.Infra.Plan;
+using MySqlHa.Tests.Infra.DayTwo.Model;
+using MySqlHa.Tests.Infra.Stacks;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Infra.DayTwo;
+
+/// <summary>Scratch volumes for base copies and backup proofs are added, enlarged and removed on a running cluster.</summary>
+[Collection(PulumiCollection.Name)]
+public sealed class ScratchVolumeTests
+{
+    [Fact]
+    public async Task Scratch_volumes_are_added_enlarged_and_removed_without_stopping_a_machine()
+    {
+        var stack = await LivingStack.CreateAsync(new Dictionary<string, string?> { ["protectData"] = "true" });
+        var (parts, boots) = (stack.Cloud.State.Parts.Keys.ToHashSet(), Of(host => host.PublicIp)); // a restart changes the IP
+
+        Assert.True(await stack.CheckedUpAsync(Sized(50)), stack.Log);
+        Assert.All(stack.Cloud.State.Hosts.Values, host => Assert.Contains(Paths.Scratch, host.Configuration, StringComparison.Ordinal));
+        var (volumes, releases) = (Of(host => host.Scratch), Of(host => host.Release));
+
+        Assert.True(await stack.CheckedUpAsync(Sized(80)), stack.Log);
+        Assert.All(volumes, id => Assert.Equal(80, stack.Cloud.State.Parts[id!].Number("size")));
+        Assert.Equal(releases, Of(host => host.Release));
+
+        Assert.False(await stack.CheckedUpAsync(Sized(79)));
+        Assert.Contains("backup.scratchGb '79': ", stack.Log, StringComparison.Ordinal);
+        Assert.Equal(0, stack.Cloud.Operations);
+
+        Assert.True(await stack.CheckedUpAsync(), stack.Log);
+        Assert.Equal(parts, stack.Cloud.State.Parts.Keys.ToHashSet());
+        Assert.Equal(boots, Of(host => host.PublicIp));
+
+        List<string?> Of(Func<Host, string?> what) => [.. stack.Cloud.State.Hosts.Values.OrderBy(host => host.Node).Select(what)];
+    }
+
+    [Fact]
+    public async Task Scratch_volumes_are_removed_with_their_nodes_and_when_backups_are_disabled()
+    {
+        var stack = await LivingStack.CreateAsync(new Dictionary<string, string?>(Sized(50)) { ["nodes"] = "5" });
+        var changes = new Dictionary<string, string?> { ["nodes"] = "3" };
+        Assert.True(await stack.CheckedUpAsync(changes), stack.Log);
+        Assert.Equal(6, stack.Cloud.Of(Types.Volume).Count());
+        changes["backup"] = """{"to": "none"}""";
+        Assert.True(await stack.CheckedUpAsync(changes), stack.Log);
+        Assert.Equal(3, stack.Cloud.Of(Types.Volume).Count());
+    }
+
+    [Theory(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
+    [InlineData("return 2", true)]
+    [InlineData("echo mysqlha-scratch", true)]
+    [InlineData("echo mysqlha", false)]
+    [InlineData("echo", false)]
+    [InlineData("return 4", false)]
+    public async Task Only_an_empty_disk_or_a_scratch_volume_is_formatted(string blkid, bool formats)
+    {
+        var (code, output) = await LocalShell.RunAsync(
+            "-s",
+            $$"""
+            NODE=node2 ADDRESS=10.20.1.11 VOLUME=vol-0abc
+            {{Shell.Script("common")}}
+            {{Shell.Script("scratch")}}
+            blkid() { {{blkid}}; }
+            mkfs.ext4() { echo '[mkfs]'; }
+            format no-such-disk
+            """);
+        Assert.Equal((formats, formats), (code == 0, output.Contains("[mkfs]", StringComparison.Ordinal)));
+    }
+
+    private static Dictionary<string, string?> Sized(int gib) => new() { ["backup"] = $$"""{"scratchGb": {{gib}}}""" };
+}

@@ -1,0 +1,161 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using MySqlHa.Infra.Plan;
+using MySqlHa.Tests.Support;
+using Pulumi.Utilities;
+using Xunit;
+
+namespace MySqlHa.Tests.Infra.Stacks;
+
+/// <summary>Backups to the stack's own bucket or a team's, with a key that the stack creates once.</summary>
+[Collection(PulumiCollection.Name)]
+public sealed class BackupTests : IDisposable
+{
+    private const string Bucket = "aws:s3/bucket:Bucket";
+    private const string To = """{"to": "s3://shop-backups/mysql", "keep": "30d", "rate": 50}""";
+
+    private static readonly (string Key, string Value)[] Config = [("backup", To), ("instanceProfile", "backups")];
+
+    private readonly DirectoryInfo _etc = Directory.CreateTempSubdirectory("mha-backup-key-");
+
+    public void Dispose() => _etc.Delete(recursive: true);
+
+    [Fact]
+    public void The_agent_configuration_has_the_backup_destination()
+    {
+        var plan = Good.Plan(Config);
+        const string Line = """
+            backup: {"keep":"30d","key":"/etc/mysqlha/backup.key","rate":"50","region":"eu-central-1","to":"s3://shop-backups/mysql"}
+            """;
+        Assert.Contains($"\n{Line}\n", AgentYaml.Render(plan, plan.Nodes[0]), StringComparison.Ordinal);
+        Assert.DoesNotContain("backup", AgentYaml.Render(Good.Plan(("backup", "{}")), plan.Nodes[0]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("s3://shop", "backup 's3://shop': use a mapping with the keys to")]
+    [InlineData("""{"to": "/srv/backups"}""", "backup.to '/srv/backups': use new (a bucket that the stack creates), none, or an existing")]
+    [InlineData("""{"to": "s3://Shop"}""", "backup.to 's3://Shop': new")]
+    [InlineData("""{"to": "s3://shop", "key": "x"}""", "backup.key is unknown: use a mapping with the keys to")]
+    [InlineData("""{"to": "s3://shop", "keep": ["30d"]}""", "backup.keep '[\"30d\"]': use one line of text")]
+    [InlineData("""{"keep": "30d", "region": "eu-west-1"}""", "backup.region needs an existing bucket: ")]
+    [InlineData("""{"scratchGb": 9}""", "backup.scratchGb '9': use a whole number from 10 to 16384")]
+    [InlineData("""{"scratchGb": "100G"}""", "backup.scratchGb '100G': use a whole number")]
+    [InlineData("""{"scratch": "/tmp"}""", "backup.scratch is unknown")]
+    public void A_wrong_value_is_refused(string value, string expected)
+    {
+        var refused = Assert.Throws<PlanException>(() => Good.Plan(("backup", value), ("instanceProfile", "backups")));
+        Assert.Contains(expected, Assert.Single(refused.Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_existing_bucket_requires_an_instance_profile() => Assert.Contains(
+        "' without instanceProfile: ", Assert.Throws<PlanException>(() => Good.Plan(("backup", To))).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task The_key_is_created_once_and_installed_on_each_node_before_its_agent_starts()
+    {
+        var run = await StackRun.OfAsync(Config.ToDictionary(a => a.Key, a => a.Value), stack: "prod");
+        Assert.NotEqual(true, run.Named("backup-key").Options.Protect); // otherwise backups could not be disabled
+        Assert.Equal($"{StackRun.Marker}-backup-key", run.Named("backup-key-now").Text("stdin"));
+        Assert.All(
+            new[] { 1, 2, 3 }, n => Assert.Equal($"{StackRun.Marker}-backup-key-now", run.Named($"node{n}-backup-key").Text("stdin")));
+        Assert.Empty(run.Of(Bucket));
+        Assert.Equal("s3://shop-backups/mysql", await OutputAsync(run, "backupBucket"));
+    }
+
+    [Fact]
+    public async Task A_new_stack_has_a_bucket_of_its_own_that_outlives_it()
+    {
+        var run = await StackRun.OfAsync();
+        var bucket = Assert.Single(run.Of(Bucket));
+        Assert.Matches(@"\Amysql-production-backups-[0-9a-f]{12}\z", bucket.Text("bucket"));
+        Assert.Equal("s3://backups-bucket-id", await OutputAsync(run, "backupBucket"));
+        Assert.All(run.Of("aws:ec2/instance:Instance"), m => Assert.Equal("backups-profile-7f3a", m.Text("iamInstanceProfile")));
+        Assert.All([1, 2, 3], n => Assert.Contains(
+            "\"to\":\"s3://backups-bucket-id\"}", run.Named($"node{n}-stage").Text("stdin"), StringComparison.Ordinal));
+
+        // The bucket, its protective settings and the key are retained.
+        var kept = run.Resources.Where(r => r.Options.RetainOnDelete == true).Select(r => r.Type.Split(':')[0] + ":" + r.Name);
+        Assert.Equal(
+            [
+                "aws:backups-bucket", "aws:backups-cleaning", "aws:backups-closed", "aws:backups-encryption", "aws:backups-key",
+                "aws:backups-key-text", "aws:backups-policy", "aws:backups-versions",
+            ],
+            kept.Order(StringComparer.Ordinal));
+        Assert.Equal($"{StackRun.Marker}-backup-key-now", run.Named("backups-key-text").Text("secretString"));
+        Assert.Matches("^echo The backups stay in s3://backups-bucket-id and [A-Za-z0-9 ./-]+$", run.Named("backups-kept").Text("delete"));
+    }
+
+    [Fact]
+    public async Task The_machines_may_use_only_the_backup_bucket()
+    {
+        var run = await StackRun.OfAsync();
+        var statements = JsonDocument.Parse(run.Named("backups-rights").Text("policy")!).RootElement.GetProperty("Statement");
+        var rights = statements.EnumerateArray().Select(s => $"{s.GetProperty("Action")} {s.GetProperty("Resource")}");
+        Assert.Equal(
+            [
+                "s3:ListBucket arn:aws:s3:::backups-bucket-id",
+                """["s3:GetObject","s3:PutObject","s3:DeleteObject"] arn:aws:s3:::backups-bucket-id/*""",
+            ],
+            rights);
+    }
+
+    [Fact]
+    public async Task The_bucket_policy_admits_the_machines_existing_role()
+    {
+        var run = await StackRun.OfAsync(new Dictionary<string, string> { ["instanceProfile"] = "shop" });
+        Assert.Empty(run.Of("aws:iam/role:Role"));
+        Assert.All(run.Of("aws:ec2/instance:Instance"), machine => Assert.Equal("shop", machine.Text("iamInstanceProfile")));
+        Assert.Contains(
+            "\"AWS\":\"arn:aws:iam::123456789012:role/shop\"", run.Named("backups-policy").Text("policy"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stack_of_an_earlier_version_gets_backups_only_if_configured()
+    {
+        var made = FakeAws.With(Good.Plan());
+        var run = await StackRun.OfAsync(aws: made);
+        Assert.DoesNotContain(run.Resources, r => r.Name.Contains("backup", StringComparison.Ordinal));
+        Assert.DoesNotContain("mysqlha:defaults", Tags(run).Keys);
+        Assert.Equal("", await OutputAsync(run, "backupBucket"));
+        run = await StackRun.OfAsync(new Dictionary<string, string> { ["backup"] = """{"to": "new"}""" }, aws: made);
+        _ = Assert.Single(run.Of(Bucket));
+        Assert.DoesNotContain("mysqlha:defaults", Tags(run).Keys);
+    }
+
+    [Fact]
+    public async Task A_stack_created_with_backups_keeps_them_until_they_are_disabled()
+    {
+        var made = new FakeAws { Volumes = FakeAws.VolumesOf(ClusterPlan.Of(Good.Settings() with { HasNewDefaults = true })) };
+        _ = Assert.Single((await StackRun.OfAsync(aws: made)).Of(Bucket));
+        var run = await StackRun.OfAsync(new Dictionary<string, string> { ["backup"] = """{"to": "none"}""" }, aws: made);
+        Assert.DoesNotContain(run.Resources, r => r.Name.Contains("backup", StringComparison.Ordinal));
+        Assert.Equal("2", Tags(run)["mysqlha:defaults"]);
+    }
+
+    [Fact(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
+    public async Task A_machine_installs_a_key_once_and_reports_the_installed_key()
+    {
+        var put = Steps.PutBackupKey(Good.Plan().Nodes[1]).Replace("chown mysqlha:mysqlha", "true", StringComparison.Ordinal);
+        Assert.Equal((0, "the first\n"), await RunAsync(Steps.CurrentBackupKey(), "the first"));
+        Assert.Equal((1, "node2 (10.20.1.11): no backup key came over standard input: run pulumi up again\n"), await RunAsync(put, ""));
+        Assert.Equal((0, ""), await RunAsync(put, "one"));
+        Assert.Equal((0, "node2: keeps the backup key that it has\n"), await RunAsync(put, "another"));
+        Assert.Equal((0, "one"), await RunAsync(Steps.CurrentBackupKey(), "the first"));
+        var file = Assert.Single(_etc.GetFiles());
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, file.UnixFileMode);
+    }
+
+    private static ImmutableDictionary<string, object> Tags(StackRun run) =>
+        (ImmutableDictionary<string, object>)run.Named("node1-data").Inputs["tags"];
+
+    private static async Task<object?> OutputAsync(StackRun run, string name) => await OutputUtilities.GetValueAsync(run.Outputs[name]);
+
+    /// <summary>Runs a command in a temporary folder, as the current user.</summary>
+    private Task<(int Code, string Output)> RunAsync(string command, string stdin)
+    {
+        var here = command.Replace("/etc/mysqlha", _etc.FullName, StringComparison.Ordinal)
+            .Replace("root='sudo -n'", "root=", StringComparison.Ordinal);
+        return LocalShell.RunAsync("-s", $"printf %s {Shell.Quoted(stdin)} | {{ {here}\n}}");
+    }
+}

@@ -1,0 +1,73 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using MySqlHa.Infra.Plan;
+using MySqlHa.Tests.Support;
+using Xunit;
+using YamlDotNet.Serialization;
+
+namespace MySqlHa.Tests.Infra.Stacks;
+
+public sealed partial class ExampleConfigurationTests
+{
+    private const string Bag = "mysql-ha-stack:";
+
+    [Fact]
+    public void The_example_has_the_default_values()
+    {
+        var config = Config();
+        var example = SettingsReader.Read("dev", config["aws:region"], Values());
+        var without = SettingsReader.Read("dev", config["aws:region"], new Dictionary<string, string>());
+        Assert.Equal(JsonSerializer.Serialize(without), JsonSerializer.Serialize(example));
+    }
+
+    /// <summary><c>pulumi new</c> copies the example, and asks for the region but not for zones.</summary>
+    [Fact]
+    public void The_example_works_in_another_region() =>
+        Assert.Equal(["us-west-2a", "us-west-2b", "us-west-2c"], SettingsReader.Read("dev", "us-west-2", Values()).Zones);
+
+    [Fact]
+    public void The_example_works_in_existing_subnets()
+    {
+        var values = Values();
+        values["subnetIds"] = """["subnet-0000000a", "subnet-0000000b", "subnet-0000000c"]""";
+        Assert.Equal(3, SettingsReader.Read("dev", "eu-central-1", values).Existing.SubnetIds.Count);
+    }
+
+    [Fact]
+    public void Every_key_is_in_the_example()
+    {
+        var text = string.Join('\n', Repository.Lines("Pulumi.dev.yaml"));
+        Assert.All(SettingsReader.Keys, key => Assert.Contains(key, text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Actions_are_pinned_and_no_secret_reaches_the_pull_request_of_a_fork()
+    {
+        var files = Repository.Tracked.Where(f => f.StartsWith(".github/workflows/", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(files);
+        foreach (var file in files)
+        {
+            var text = string.Join('\n', Repository.Lines(file));
+            Assert.All(Uses().Matches(text), use => Assert.Matches("^[a-z-]+/[a-z-]+@[0-9a-f]{40} # v", use.Groups[1].Value));
+            Assert.DoesNotContain("pull_request_target", text, StringComparison.Ordinal);
+            if (text.Contains("secrets.", StringComparison.Ordinal) && text.Contains("pull_request:", StringComparison.Ordinal))
+            {
+                Assert.Contains("if: github.event.pull_request.head.repo.full_name == github.repository", text, StringComparison.Ordinal);
+            }
+        }
+    }
+
+    private static Dictionary<string, string> Values() =>
+        Config().Where(c => c.Key.StartsWith(Bag, StringComparison.Ordinal)).ToDictionary(c => c.Key[Bag.Length..], c => c.Value);
+
+    /// <summary>The configuration as Pulumi passes it: scalars as text, lists and mappings as JSON.</summary>
+    private static Dictionary<string, string> Config()
+    {
+        var yaml = string.Join('\n', Repository.Lines("Pulumi.dev.yaml"));
+        var root = new DeserializerBuilder().Build().Deserialize<Dictionary<string, Dictionary<string, object>>>(yaml);
+        return root["config"].ToDictionary(c => c.Key, c => c.Value as string ?? JsonSerializer.Serialize(c.Value));
+    }
+
+    [GeneratedRegex(@"uses: (.*)")]
+    private static partial Regex Uses();
+}

@@ -1,0 +1,53 @@
+using MySqlHa.Machines.Hosts;
+using MySqlHa.Tests.Fixtures.Backups;
+using Xunit;
+
+namespace MySqlHa.Tests.Machines;
+
+/// <summary>A stack on machines, and a bucket that they reach.</summary>
+public sealed class BackedUpStack : IAsyncLifetime, IDisposable
+{
+    private S3Server? _bucket;
+
+    public StackFixture Room { get; } = new();
+
+    /// <summary>The text of the backup key, once a stack has made it.</summary>
+    internal string Key { get; set; } = "";
+
+    /// <summary>The stack's configuration.</summary>
+    internal IReadOnlyDictionary<string, string> Backup => new Dictionary<string, string>
+    {
+        ["backup"] = $$"""
+            {"to": "s3://{{S3Server.Bucket}}/mysql", "endpoint": "{{_bucket!.Address.GetLeftPart(UriPartial.Authority)}}",
+            "credentials": "/etc/mysqlha/bucket"}
+            """,
+    };
+
+    public ValueTask InitializeAsync() => Room.InitializeAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        Dispose();
+        await Room.DisposeAsync();
+    }
+
+    public void Dispose() => _bucket?.Dispose();
+
+    /// <summary>Called by the first test, because all tests are skipped if machines cannot be created.</summary>
+    internal async Task OpenAsync()
+    {
+        await new MachineNetwork(Room.Place).UpAsync(Room.Network);
+        _bucket = new S3Server(MachineNetwork.Gateway(Room.Network));
+        await _bucket.InitializeAsync();
+    }
+
+    /// <summary>Installs the bucket's credentials on all machines.</summary>
+    internal async Task AdmitAsync()
+    {
+        foreach (var machine in Room.Machines)
+        {
+            var put = await Room.SshAsync(machine, BucketAccess.Command, BucketAccess.Credentials);
+            Assert.True(put.Good, put.Out + put.Error);
+        }
+    }
+}

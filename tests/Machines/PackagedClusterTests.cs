@@ -1,0 +1,58 @@
+using System.Data.Common;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Machines;
+
+/// <summary>Three machines that have agent and MySQL from packages.</summary>
+[Collection("machines")]
+[Trait(Tier.Name, Tier.Nightly)]
+public sealed class PackagedClusterTests : IAsyncLifetime
+{
+    private const int PerSecond = 300;
+
+    private const string Mysqld = "cut -d ' ' -f 1,22 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/stat";
+
+    private MachineFixture _room = null!;
+
+    public async ValueTask InitializeAsync() => _room = await MachineFixture.OpenAsync();
+
+    public async ValueTask DisposeAsync() => await _room.DisposeAsync();
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    public async Task An_upgrade_by_package_leaves_mysqld_alone_and_fails_no_write()
+    {
+        var (old, next) = (await AgentPackage.MakeAsync("0.2.0", _room.Folder), await AgentPackage.MakeAsync("0.2.1", _room.Folder));
+        var machines = await Task.WhenAll(_room.BootAsync("db1", 11), _room.BootAsync("db2", 12), _room.BootAsync("db3", 13));
+        var cluster = new PackagedMachines(_room, machines);
+        await cluster.InstallAsync(old);
+        await cluster.StartAsync();
+
+        var leader = await cluster.LeaderAsync();
+        var password = await cluster.PasswordAsync();
+        DbConnection Connect() => MysqlDriver.Remote(leader.Record.Address, 3306, "app", password);
+
+        var before = await Task.WhenAll(machines.Select(machine => _room.ExecAsync(machine, Mysqld)));
+        await using (var writer = await RowWriter.StartAsync(Connect, PerSecond))
+        {
+            foreach (var machine in machines.OrderBy(machine => machine == leader))
+            {
+                await _room.CopyAsync(machine, next, "/tmp/next.deb");
+                var agent = await _room.ExecAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard");
+                _ = await _room.ExecAsync(machine, "sudo dpkg -i /tmp/next.deb && mysqlha wait --address \"$(hostname -I | xargs)\"");
+                Assert.NotEqual(agent, await _room.ExecAsync(machine, "systemctl show -p MainPID mysqlha mysqlha-guard"));
+            }
+
+            await writer.NothingFailedAsync(PerSecond);
+        }
+
+        Assert.Equal(before, await Task.WhenAll(machines.Select(machine => _room.ExecAsync(machine, Mysqld))));
+        Assert.Same(leader, await cluster.LeaderAsync());
+
+        // A leader that is removed hands over, and no mysqld runs without an agent.
+        _ = await _room.ExecAsync(leader, "sudo dpkg -r mysqlha");
+        Assert.Equal("mysql", await _room.ExecAsync(leader, "pgrep mysqld; sudo ls /var/lib/mysqlha | grep -x mysql"));
+        Assert.NotSame(leader, await cluster.LeaderAsync());
+    }
+}

@@ -1,0 +1,170 @@
+using System.Data.Common;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using MySqlHa.Machines.Commands;
+using MySqlHa.Machines.Hosts;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Machines;
+
+/// <summary>Day-two operations, on the same machines.</summary>
+public sealed partial class StackOnMachinesTests
+{
+    /// <summary>Publishes the machine's MySQL packages in a local archive under a much higher version.</summary>
+    private const string OfferNewer =
+        """
+        set -eu
+        rm -rf /srv/newer; mkdir /srv/newer; cd /srv/newer
+        for deb in /var/cache/apt/archives/mysql-server-core*.deb /var/cache/apt/archives/mysql-client-core*.deb; do
+            dpkg-deb -R "$deb" whole
+            sed -i -E 's/^(Version: [0-9]+[.][0-9]+[.]).*/\199-1/' whole/DEBIAN/control
+            name=$(basename "${deb%%_*}").deb
+            dpkg-deb -Znone -b whole "$name" >/dev/null
+            { cat whole/DEBIAN/control; echo "Filename: ./$name"; echo "Size: $(stat -c %s "$name")"
+              echo "SHA256: $(sha256sum "$name" | cut -d ' ' -f 1)"; echo; } >>Packages
+            rm -rf whole
+        done
+        # From there its unattended upgrades take everything.
+        printf 'Origin: Debian\nLabel: Debian\nSuite: testing\nCodename: %s\nDate: %s\nSHA256:\n %s %s Packages\n' \
+            "$(lsb_release -sc)" "$(date -Ru)" "$(sha256sum Packages | cut -d ' ' -f 1)" "$(stat -c %s Packages)" >Release
+        echo 'deb [trusted=yes] file:/srv/newer ./' >/etc/apt/sources.list.d/newer.list
+        apt-get -q update >/dev/null
+        dpkg-query -W -f '${Version}' mysql-server-core
+        """;
+
+    private const string Admin = "sudo /usr/local/bin/mysqlha";
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(21)]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_setting_reaches_all_servers_by_one_command()
+    {
+        _ = await room.ExecAsync(room.Machines[1], $"{Admin} config set long_query_time=3.5");
+        foreach (var machine in room.Machines)
+        {
+            Assert.True(
+                await Shell.UntilAsync(async () => await ReadAsync(machine, "@@GLOBAL.long_query_time") == "3.5", TimeSpan.FromSeconds(20)),
+                $"{machine.Record.Name} has {await ReadAsync(machine, "@@GLOBAL.long_query_time")}");
+        }
+
+        var refused = await room.SshAsync(room.Machines[1], $"{Admin} config set max_connections=many");
+        Assert.False(refused.Good);
+        Assert.Contains("max_connections", refused.Error, StringComparison.Ordinal);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(22)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_rolling_restart_and_a_reinit_lose_no_write()
+    {
+        await using var writer = await RowWriter.StartAsync(room);
+        var before = await Task.WhenAll(room.Machines.Select(StartedAsync));
+        _ = await room.ExecAsync(room.Machines[0], $"{Admin} restart --rolling --all");
+        var after = await Task.WhenAll(room.Machines.Select(StartedAsync));
+        Assert.All(before.Zip(after), pair => Assert.NotEqual(pair.First, pair.Second));
+
+        var follower = await FollowerAsync();
+        var server = await ReadAsync(follower, "@@server_uuid");
+        _ = await room.ExecAsync(follower, $"{Admin} reinit {follower.Record.Name}");
+        async Task<bool> IsAnewAsync() => await TryReadAsync(follower, "@@server_uuid") is { } now && now != server;
+        Assert.True(await Shell.UntilAsync(IsAnewAsync, TimeSpan.FromSeconds(90)), $"{follower.Record.Name} was not made anew");
+        await StackFixture.FollowsAsync(follower, within: 60);
+        await writer.NothingIsLostAsync(atLeast: 100);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(23)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task System_updates_leave_mysqld_alone_and_mysqlVersion_is_rolled_out_node_by_node()
+    {
+        const string Planned = "sudo unattended-upgrade --dry-run --verbose 2>&1";
+        var old = "";
+        foreach (var machine in room.Machines)
+        {
+            var offered = await room.SshAsync(machine, "sudo bash -s", OfferNewer);
+            Assert.True(offered.Good, offered.Error);
+            old = offered.Out.Trim();
+        }
+
+        var newer = string.Join('.', old.Split('.')[..2]) + ".99";
+        Assert.DoesNotContain("mysql-server-core.deb", await room.ExecAsync(room.Machines[0], Planned), StringComparison.Ordinal);
+        _ = await room.ExecAsync(room.Machines[0], "sudo apt-mark unhold mysql-server-core");
+        Assert.Contains("mysql-server-core.deb", await room.ExecAsync(room.Machines[0], Planned), StringComparison.Ordinal);
+        _ = await room.ExecAsync(room.Machines[0], "sudo apt-mark hold mysql-server-core");
+
+        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = "9.99.1" });
+        Assert.False(good, told);
+        Assert.Contains($"mysqlVersion '9.99.1': it has {old}", told, StringComparison.Ordinal);
+
+        var leader = await LeaderAsync();
+        await using var writer = await RowWriter.StartAsync(room);
+        foreach (var version in new[] { newer, old })
+        {
+            (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = version });
+            Assert.True(good, told);
+            var changed = Changes().Matches(told).Select(m => m.Groups[1].Value).ToList();
+            Assert.Equal(3, changed.Distinct().Count());
+            Assert.Equal(3, changed.Count);
+            Assert.Equal(leader.Record.Name, changed[^1]);
+            foreach (var machine in room.Machines)
+            {
+                Assert.StartsWith(
+                    version, await room.ExecAsync(machine, "dpkg-query -W -f '${Version}' mysql-server-core"), StringComparison.Ordinal);
+                Assert.Contains("mysql-server-core", await room.ExecAsync(machine, "apt-mark showhold"), StringComparison.Ordinal);
+            }
+
+            leader = await LeaderAsync();
+        }
+
+        await writer.NothingIsLostAsync(atLeast: 100);
+    }
+
+    [GeneratedRegex(@": (node\d): changes MySQL ")]
+    private static partial Regex Changes();
+
+    private async Task<Machine> LeaderAsync()
+    {
+        foreach (var machine in room.Machines)
+        {
+            if (await NodeRole.AskAsync(machine.Record.Address, default) == NodeRole.Leader)
+            {
+                return machine;
+            }
+        }
+
+        throw new InvalidOperationException("no node leads");
+    }
+
+    private async Task<Machine> FollowerAsync()
+    {
+        var leader = await LeaderAsync();
+        return room.Machines.First(m => m.Record.Id != leader.Record.Id);
+    }
+
+    /// <summary>The start time of the machine's mysqld, in kernel ticks.</summary>
+    private Task<string> StartedAsync(Machine machine) =>
+        room.ExecAsync(machine, "cut -d ' ' -f 22 /proc/$(sudo cat /var/lib/mysqlha/run/mysqld.pid)/stat");
+
+    private async Task<string> ReadAsync(Machine machine, string expression)
+    {
+        await using var connection = await room.ConnectAsync(machine.Record.Address);
+        await using var command = connection.CreateCommand();
+#pragma warning disable CA2100 // the test's own statements
+        command.CommandText = $"SELECT {expression}";
+#pragma warning restore CA2100
+        return Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture)!;
+    }
+
+    private async Task<string?> TryReadAsync(Machine machine, string expression)
+    {
+        try
+        {
+            return await ReadAsync(machine, expression);
+        }
+        catch (Exception e) when (e is DbException or TimeoutException or IOException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using System.Text.Json;
+using MySqlHa.Machines.Hosts;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Machines;
+
+/// <summary>Reverted mistakes and failures, on the same machines while an application writes.</summary>
+public sealed partial class StackOnMachinesTests
+{
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(31)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Reordering_zones_keeps_the_data_of_every_node()
+    {
+        var (volumes, processes) = (VolumesByNode(), await ProcessesAsync());
+        await using var writer = await RowWriter.StartAsync(room);
+        await using var watch = new MysqldWatch(room);
+        foreach (var letters in new[] { "bca", "abc" })
+        {
+            var zones = JsonSerializer.Serialize(letters.Select(letter => $"eu-central-1{letter}"));
+            var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["zones"] = zones });
+            Assert.True(good, told);
+            Assert.Equal(volumes, VolumesByNode());
+        }
+
+        Assert.Equal(processes, await ProcessesAsync());
+        await watch.AssertMajorityRanAsync();
+        await writer.NothingIsLostAsync(atLeast: 10);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(32)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task An_unknown_setting_stops_the_rollout_at_the_first_node_and_can_be_reverted()
+    {
+        const string Release = "cat /etc/mysqlha/release";
+        var before = await Task.WhenAll(room.Machines.Select(machine => room.ExecAsync(machine, Release)));
+        await using var writer = await RowWriter.StartAsync(room);
+        await using var watch = new MysqldWatch(room);
+        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = """{"max_conections": 500}""" });
+        Assert.False(good, told);
+        Assert.Contains("nothing is rolled out further", told, StringComparison.Ordinal);
+
+        (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = "{}" });
+        Assert.True(good, told);
+        Assert.Equal(before, await Task.WhenAll(room.Machines.Select(machine => room.ExecAsync(machine, Release))));
+        foreach (var machine in room.Machines.Where(machine => machine.Record.Id != room.Leader().Record.Id))
+        {
+            await StackFixture.FollowsAsync(machine, within: 60);
+        }
+
+        await watch.AssertMajorityRanAsync();
+        await writer.NothingIsLostAsync(atLeast: 100);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(33)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_lost_data_volume_is_recreated_and_its_node_cloned()
+    {
+        var lost = await FollowerAsync();
+        await using var writer = await RowWriter.StartAsync(room);
+        await using var watch = new MysqldWatch(room);
+        var volumes = new Volumes(room.Place);
+        var old = volumes.All.Single(volume => volume.Machine == lost.Record.Id).Id;
+        await lost.ShutDownAsync();
+        await volumes.DetachAsync(old);
+        await volumes.DeleteAsync(old);
+
+        var (good, told) = await room.UpAsync();
+        Assert.True(good, told);
+        Assert.NotEqual(old, volumes.All.Single(volume => volume.Machine == lost.Record.Id).Id);
+        await StackFixture.FollowsAsync(lost, within: 90);
+        await watch.AssertMajorityRanAsync();
+        await writer.NothingIsLostAsync(atLeast: 100);
+    }
+
+    private string VolumesByNode() => string.Join(
+        ' ', room.Machines.Select(machine => new Volumes(room.Place).All.Single(v => v.Machine == machine.Record.Id).Id));
+}

@@ -1,0 +1,259 @@
+using System.Text.RegularExpressions;
+using MySqlHa.Machines.Engine;
+using MySqlHa.Machines.Hosts;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Machines;
+
+/// <summary>
+/// Runs the program of infra/ on three machines with their own systemd, sshd and disks. The tests run in order and share state, so a
+/// failure affects the following ones.
+/// </summary>
+[Collection("machines")]
+[TestMethodOrderer(typeof(StoryOrder))]
+public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixture<StackFixture>
+{
+    private const string ShowKeys = "sudo /usr/local/bin/mysqlha ring show /etc/mysqlha/ring.key";
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(1)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_failed_installation_reports_its_cause_and_the_next_up_continues()
+    {
+        var faults = new Dictionary<string, MachineFault>
+        {
+            ["node1"] = MachineFault.WrongArchitecture, ["node2"] = MachineFault.FullDisk, ["node3"] = MachineFault.NoNetwork,
+        };
+        await FailsAsync(faults, "node1", "its processor is i686");
+        await FailsAsync(faults, "node2", "its root disk .* has .* MiB free");
+        await FailsAsync(faults, "node3", "the package archive cannot be reached");
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(2)]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Up_creates_three_systemd_machines_and_working_outputs()
+    {
+        var (good, told) = await room.UpAsync();
+        Assert.True(good, told);
+        Assert.Equal(3, room.Machines.Count);
+        foreach (var machine in room.Machines)
+        {
+            Assert.Equal("systemd", await room.ExecAsync(machine, "cat /proc/1/comm"));
+            Assert.Equal("active", await room.ExecAsync(machine, "systemctl is-active mysqlha.service"));
+            Assert.Equal("installed", await room.ExecAsync(machine, "dpkg-query -W -f '${db:Status-Status}' mysqlha"));
+        }
+
+        await using var connection = await room.ConnectToLeaderAsync();
+        await using var command = connection.CreateCommand();
+        command.CommandText = "SELECT @@super_read_only + @@offline_mode";
+        Assert.Equal("0", Convert.ToString(await command.ExecuteScalarAsync(), System.Globalization.CultureInfo.InvariantCulture));
+        using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(5) };
+        var census = await http.GetStringAsync(new Uri(room.Output("censusUrl")));
+        Assert.All(room.Machines, machine => Assert.Contains(machine.Record.Address, census, StringComparison.Ordinal));
+        Assert.DoesNotContain(room.Output("adminPassword"), told, StringComparison.Ordinal);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(3)]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_second_up_changes_nothing()
+    {
+        var (good, told) = await room.UpAsync();
+        Assert.True(good, told);
+        Assert.Matches(@"Resources: \d+ unchanged \(", told);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(4)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Each_step_can_be_run_again_and_nothing_restarts()
+    {
+        var before = await ProcessesAsync();
+        var steps = room.State.Resources.Where(r => r.Type == "command:remote:Command").ToList();
+        Assert.True(steps.Count > 12);
+        foreach (var step in steps)
+        {
+            using var ssh = await SshConnection.DialAsync(step.Inputs["connection"]!.AsObject(), default);
+            var again = await ssh.RunAsync((string)step.Inputs["create"]!, null, (string?)step.Inputs["stdin"], null, default);
+            Assert.True(again.Good, $"{step.Name}: {again.Out}{again.Error}");
+        }
+
+        Assert.Equal(before, await ProcessesAsync());
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(5)]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task The_leaders_machine_loses_power_and_the_next_up_starts_it_and_shows_the_new_leader()
+    {
+        var old = room.Leader();
+        await old.PowerOffAsync();
+        var (good, told) = await room.UpAsync();
+        Assert.True(good, told);
+        Assert.Matches(@"Resources: 1 created, \d+ unchanged \(", told);
+        Assert.NotEqual(old.Record.Id, room.Leader().Record.Id);
+        await StackFixture.FollowsAsync(old, within: 60);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(6)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_new_version_is_rolled_out_node_by_node_leader_last_without_losing_writes()
+    {
+        var leader = room.Leader().Record.Name;
+        await using var writer = await RowWriter.StartAsync(room);
+        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["agentArchive"] = room.AnotherVersion() });
+        Assert.True(good, told);
+
+        // "starts release" and "runs release" of one node, then of the next; the one that led is the last.
+        var course = Course().Matches(told).Select(m => (Node: m.Groups[1].Value, Word: m.Groups[2].Value)).ToList();
+        var starts = course.Where(c => c.Word == "starts").Select(c => c.Node).ToList();
+        Assert.Equal(3, starts.Distinct().Count());
+        Assert.Equal(3, starts.Count);
+        Assert.Equal(leader, starts[^1]);
+        foreach (var (step, index) in course.Select((c, i) => (c, i)).Where(p => p.c.Word == "starts"))
+        {
+            Assert.Equal((step.Node, "runs"), course[index + 1]);
+        }
+
+        var versions = await Task.WhenAll(room.Machines.Select(m => room.ExecAsync(m, "readlink /opt/mysqlha/current")));
+        _ = Assert.Single(versions.Distinct());
+        await writer.NothingIsLostAsync(atLeast: 100);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(7)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task The_ring_key_can_be_rotated_outside_the_stack()
+    {
+        var machines = room.Machines;
+        var key = await room.ExecAsync(machines[0], "mysqlha ring new --name rotated");
+        foreach (var machine in machines)
+        {
+            var put = await room.SshAsync(machine, "sudo sh -c 'umask 077; cat >/etc/mysqlha/new.key'", key);
+            Assert.True(put.Good, put.Error);
+        }
+
+        foreach (var step in new[] { "accept", "use", "finish" })
+        {
+            foreach (var machine in machines)
+            {
+                _ = await room.ExecAsync(machine, $"sudo /usr/local/bin/mysqlha ring rotate --new /etc/mysqlha/new.key --step {step}");
+            }
+        }
+
+        Assert.Contains("rotated-", await room.ExecAsync(machines[0], ShowKeys), StringComparison.Ordinal);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(8)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_deleted_machine_is_replaced_by_one_that_boots_slowly_while_the_others_serve()
+    {
+        var lost = room.Machines.First(m => m.Record.Id != room.Leader().Record.Id);
+        await using var writer = await RowWriter.StartAsync(room);
+        await lost.DeleteAsync();
+        var (good, told) = await room.UpAsync(faults: new Dictionary<string, MachineFault> { [lost.Record.Name] = MachineFault.SlowBoot });
+        Assert.True(good, told);
+        var next = room.At(lost.Record.Address);
+        Assert.NotEqual(lost.Record.Id, next.Record.Id);
+        await StackFixture.FollowsAsync(next, within: 60);
+        Assert.Equal(3, room.Machines.Count);
+        var keys = await Task.WhenAll(room.Machines.Select(m => room.ExecAsync(m, ShowKeys)));
+        _ = Assert.Single(keys.Distinct()); // the rotated key, not the stack's original
+        await writer.NothingIsLostAsync(atLeast: 100);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(9)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task The_cluster_scales_from_three_nodes_to_five_and_back_online()
+    {
+        await using var writer = await RowWriter.StartAsync(room);
+        foreach (var count in new[] { 5, 3 })
+        {
+            var nodes = count.ToString(System.Globalization.CultureInfo.InvariantCulture);
+            var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["nodes"] = nodes });
+            Assert.True(good, told);
+            Assert.Equal(count, room.Machines.Count);
+            await room.VoteAsync(count, within: 60);
+        }
+
+        await writer.NothingIsLostAsync(atLeast: 100);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(10)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_stopped_machine_is_started_by_the_next_up_while_a_majority_serves()
+    {
+        var stopped = room.Leader();
+        await using var writer = await RowWriter.StartAsync(room);
+        await using var watch = new MysqldWatch(room);
+        await stopped.PowerOffAsync();
+        var (good, told) = await room.UpAsync();
+        Assert.True(good, told);
+        await StackFixture.FollowsAsync(stopped, within: 60);
+        await watch.AssertMajorityRanAsync();
+        await writer.NothingIsLostAsync(atLeast: 20);
+    }
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    [Step(99)]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Destroy_leaves_no_machine_interface_mount_device_group_table_or_process()
+    {
+        var home = room.Place.Home;
+        var (exit, told) = await room.DeskAsync(desk => desk.DownAsync(force: false, default));
+        Assert.True(exit == 0, told);
+        Assert.False(Directory.Exists(home));
+        Assert.False(Directory.Exists(room.Place.ControlGroup));
+        Assert.False(Directory.Exists(room.Place.MirroredGroup));
+        Assert.DoesNotContain(room.Place.Name, await Shell.MustAsync("ip", "-o", "link"), StringComparison.Ordinal);
+        Assert.DoesNotContain(room.Place.Name, await Shell.MustAsync("nft", "list", "tables"), StringComparison.Ordinal);
+        var files = await Shell.MustAsync("losetup", "--list", "--noheadings", "--output", "BACK-FILE");
+        Assert.DoesNotContain(home, files, StringComparison.Ordinal);
+        foreach (var process in Directory.GetDirectories("/proc").Where(d => int.TryParse(Path.GetFileName(d), out _)))
+        {
+            Assert.DoesNotContain(home, Read(Path.Combine(process, "cmdline")), StringComparison.Ordinal);
+            Assert.DoesNotContain(home, Read(Path.Combine(process, "mountinfo")), StringComparison.Ordinal);
+        }
+    }
+
+    private static string Read(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return ""; // it ended meanwhile
+        }
+    }
+
+    [GeneratedRegex(@": (node\d): (starts|runs) release ")]
+    private static partial Regex Course();
+
+    private async Task FailsAsync(Dictionary<string, MachineFault> faults, string node, string sentence)
+    {
+        var (good, told) = await room.UpAsync(faults: faults);
+        Assert.False(good, told);
+        Assert.True(Regex.IsMatch(told, $@"(?m)^{node} \([0-9.]+\): {sentence}"), told);
+        Assert.True(Regex.IsMatch(told, $"(?m)^error: command:remote:Command {node}-"), told);
+        Assert.Equal(0, (await room.DeskAsync(desk => desk.HealAsync(node, default))).Exit);
+    }
+
+    /// <summary>The pid and start time of each node's agent and mysqld.</summary>
+    private async Task<string> ProcessesAsync()
+    {
+        const string Each =
+            "for p in /proc/[0-9]*; do case $(cat $p/comm) in mysqlha | mysqld) cut -d ' ' -f 1,2,22 $p/stat ;; esac; done 2>/dev/null"
+            + " | sort";
+        var nodes = await Task.WhenAll(room.Machines.Select(async m => (m.Record.Name, Processes: await room.ExecAsync(m, Each))));
+        Assert.All(nodes, node => Assert.Contains("(mysqld)", node.Processes, StringComparison.Ordinal));
+        return string.Join('\n', nodes);
+    }
+}

@@ -1,0 +1,99 @@
+using MySqlHa.Core;
+
+namespace MySqlHa.Tests.Simulator;
+
+/// <summary>
+/// A hash of a run: the time, node and GTID sets of all events and effects. It excludes message texts and type names, so they may change.
+/// </summary>
+internal sealed class Course
+{
+    private const ulong Prime = 0x100000001B3;
+    private ulong _hash = 0xCBF29CE484222325; // FNV-1a
+
+    public string Hash => _hash.ToString("x16", System.Globalization.CultureInfo.InvariantCulture);
+
+    /// <summary>One step of a node.</summary>
+    public void Add(long at, int node, CoreOutput output)
+    {
+        if (output.Events.IsEmpty && output.Effects.IsEmpty)
+        {
+            return;
+        }
+
+        Add(at);
+        Add(node);
+        Add(output.LeaseUntil.Micros);
+        foreach (var one in output.Events)
+        {
+            Add(one.Code);
+            Add(one.Epoch);
+            Add(one.Node?.Hex ?? "");
+        }
+
+        foreach (var effect in output.Effects)
+        {
+            Add(effect.Id);
+            AddKind(effect);
+        }
+    }
+
+    public void Add(string text)
+    {
+        foreach (var letter in text)
+        {
+            Add(letter);
+        }
+
+        Add(text.Length);
+    }
+
+    private void Add(long number)
+    {
+        for (var shift = 0; shift < 64; shift += 8)
+        {
+            _hash = (_hash ^ (byte)(number >> shift)) * Prime;
+        }
+    }
+
+    private void AddKind(Effect effect)
+    {
+        var (kind, sets) = effect switch
+        {
+            InitialiseData e => (e.Adopt ? 1 : 2, ""),
+            StartMysqld e => (3, $"{e.Settings.Version}"),
+            ApplySettings e => (4, string.Join(',', e.Set.Keys.Concat(e.Unset))),
+            CheckSettings e => (5, string.Join(',', e.Set.Keys)),
+            RewindBinlog e => (6, $"{e.Epoch} {e.Began} {e.Keep}"),
+            ReadOwnLog e => (7, $"{e.Epoch} {e.Began}"),
+            KillMysqld e => (8, e.Why.Code),
+            ProbeMysqld => (9, ""),
+            MeasureReach e => (10, string.Join(',', e.Others.Select(o => o.Id))),
+            StopReceiving e => (11, $"{e.Epoch}"),
+            DropRelayLog => (12, ""),
+            FollowSource e => (13, $"{e.Epoch} {e.Leader.Id} {e.SemiSync} {e.ReportedFinalSet}"),
+            PromoteServer e => (14, $"{e.Epoch} {e.AcksNeeded} {e.After} {e.ClosedToClients} {e.Settled}"),
+            ForgetSource => (15, ""),
+            RequireAcks e => (16, $"{e.Epoch} {e.Count}"),
+            DelayCommits e => (17, $"{e.Microseconds}"),
+            PurgeLogs e => (18, $"{e.Had} {e.Rotate}"),
+            SetAccess => (19, ""),
+            StartApplier => (20, ""),
+            FreeApplier e => (21, $"{e.Ends}"),
+            ProbeClients e => (22, $"{e.Ends}"),
+            WriteMarker e => (23, $"{e.Epoch}"),
+            OpenServerToClients => (24, ""),
+            RunRequest => (25, ""),
+            EnableEvents => (26, ""),
+            ReadErrants e => (27, $"{e.Errant}"),
+            CommitErrants e => (28, $"{e.Errant.All} {e.AsLeader}"),
+            PassKnownEnd e => (29, $"{e.Force}"),
+            DemoteServer e => (30, $"{e.Epoch}"),
+            ReseedServer e => (31, $"{e.Donor.Id} {e.Extra} {e.Why.Code}"),
+            HoldAccountStatements e => (32, $"{(int)e.Mode}"),
+            AbandonClone => (33, ""),
+            _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
+        };
+        Add(kind);
+        Add(sets);
+    }
+}

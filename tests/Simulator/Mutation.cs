@@ -1,0 +1,16 @@
+using MySqlHa.Core;
+using MySqlHa.Failover;
+
+namespace MySqlHa.Tests.Simulator;
+
+/// <summary>Which rule is switched off in a run; by default none.</summary>
+internal sealed record Mutation
+{
+    public static readonly Mutation None = new();
+
+    public MysqldRules Mysqld { get; init; } = MysqldRules.All;
+    public ControllerRules Controller { get; init; } = ControllerRules.All;
+    public NodeRules Core { get; init; } = NodeRules.All;
+    public EffectFaults Effects { get; init; } = EffectFaults.None;
+    public ArchiveFaults Archive { get; init; } = ArchiveFaults.None;
+}

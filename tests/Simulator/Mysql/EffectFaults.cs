@@ -1,0 +1,79 @@
+namespace MySqlHa.Tests.Simulator;
+
+/// <summary>
+/// Deliberate bugs in the simulated effects on mysqld. Each omits or changes one step of <c>Receiving</c>, <c>Leading</c>,
+/// <c>RunningMysqld</c> or cloning.
+/// </summary>
+internal sealed record EffectFaults
+{
+    public static readonly EffectFaults None = new();
+
+    /// <summary>CLONE finishes even if commits wait on its donor. Real MySQL waits for each commit in progress there.</summary>
+    public bool ClonesBesideWaiting { get; init; }
+
+    /// <summary>R6: CHANGE REPLICATION SOURCE while neither thread runs, though not all of the relay log is applied.</summary>
+    public bool MovesWithBothOff { get; init; }
+
+    /// <summary>R1: a promise only sets the replica's semi-sync variable; the receiver keeps running and acknowledging.</summary>
+    public bool KeepsReceiving { get; init; }
+
+    /// <summary>R1: the sets are read before the receiver is off.</summary>
+    public bool ReadsSetsFirst { get; init; }
+
+    /// <summary>R8: a demotion counts as done once the variable reads 1, though the statement has not returned.</summary>
+    public bool DemotedByVariable { get; init; }
+
+    /// <summary>R15: a leader that becomes read-only waits for clients' statements indefinitely.</summary>
+    public bool WaitsForStatements { get; init; }
+
+    /// <summary>R1: a promise does not start the applier of a restarted mysqld.</summary>
+    public bool PromisesWithoutApplying { get; init; }
+
+    /// <summary>R8: the new leader does not wait until the old leader's last transactions are applied.</summary>
+    public bool TakesOverUnapplied { get; init; }
+
+    /// <summary>Fence: mysqld is asked to shut down, which confirms waiting commits.</summary>
+    public bool FencesByShutdown { get; init; }
+
+    /// <summary>Late effects: the opening statement does not check whether its connection still holds the effects lock.</summary>
+    public bool OpensWithoutLock { get; init; }
+
+    /// <summary>R11: no guard kills a mysqld whose agent does not.</summary>
+    public bool NoGuard { get; init; }
+
+    /// <summary>R10: a rewind cuts without an archive.</summary>
+    public bool CutsUnarchived { get; init; }
+
+    /// <summary>R10: a rewind cuts everything written in its own epoch, even if the next epoch has it.</summary>
+    public bool CutsTooMuch { get; init; }
+
+    /// <summary>R10: a rewind cuts what its own epoch began with, and what an earlier mysqld logged.</summary>
+    public bool CutsWhatItBeganWith { get; init; }
+
+    /// <summary>R10: a repeated rewind does not find its earlier archive.</summary>
+    public bool ForgetsArchives { get; init; }
+
+    /// <summary>A server that lost transactions keeps its server_uuid, and so reuses their GTIDs.</summary>
+    public bool KeepsServerUuid { get; init; }
+
+    /// <summary>R10: a receiver drops what its own server_id wrote, as MySQL's does unless replicate_same_server_id is set.</summary>
+    public bool SkipsOwnServerId { get; init; }
+
+    /// <summary>R8: sessions in the middle of an XA transaction survive after a leader has become read-only.</summary>
+    public bool KeepsXaSessions { get; init; }
+
+    /// <summary>R10: a rewind is refused for an XA transaction that precedes the tail.</summary>
+    public bool RefusesKeptXa { get; init; }
+
+    /// <summary>R10: the folder of an undone CREATE DATABASE is not removed after a start.</summary>
+    public bool KeepsFoldersAfterStart { get; init; }
+
+    /// <summary>R10: that folder is not removed by an agent that adopts a mysqld which its predecessor has just started.</summary>
+    public bool KeepsFoldersAfterAdoption { get; init; }
+
+    /// <summary>Fence: no unit kills mysqld at a reboot, so it gets SIGTERM with all other processes.</summary>
+    public bool RebootsUnfenced { get; init; }
+
+    /// <summary>R8: the agent's unit does not ask a leader to step down at a reboot.</summary>
+    public bool RebootsAsLeader { get; init; }
+}

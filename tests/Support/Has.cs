@@ -1,0 +1,46 @@
+using System.Runtime.InteropServices;
+
+namespace MySqlHa.Tests.Support;
+
+/// <summary>What this machine offers, for xunit's <c>SkipUnless</c>.</summary>
+public static class Has
+{
+    public static bool Linux => OperatingSystem.IsLinux();
+
+    public static bool Root => Environment.IsPrivilegedProcess;
+
+    public static bool Partitions => Root && Programs.OnPath("nft") is not null;
+
+    public static bool Gpg => Programs.OnPath("gpg") is not null;
+
+    public static bool Git => Path.Exists(Path.Combine(Repository.Root, ".git"));
+
+    public static bool Releases => Programs.Tool("released-agent --can --all") is not null;
+
+    public static bool Npm => !OperatingSystem.IsWindows() && Programs.OnPath("npm") is not null;
+
+    public static bool Chromium => File.Exists(Programs.Chromium);
+
+    public static bool Haproxy => Programs.Haproxy is not null;
+
+    public static bool Prometheus => File.Exists(Programs.Promtool);
+
+    public static bool Alertmanager => Programs.Alertmanager is not null;
+
+    public static bool Moto => Programs.Tool("fetch-object-store") is not null;
+
+    public static bool Applications => Programs.Tool("fetch-applications --short") is not null;
+
+    public static bool NodeDriver => Fetched(Path.Combine(Programs.NodePackages, "mysql2"));
+
+    public static bool DotnetApplication => Fetched(Programs.Dotnet);
+
+    public static bool Machines => Programs.Tool("machine-root --can") is not null;
+
+    public static bool Podman => Root && Programs.OnPath("podman") is not null;
+
+    public static bool Emulator =>
+        Root && RuntimeInformation.OSArchitecture == Architecture.X64 && Environment.OSVersion.Version >= new Version(6, 7);
+
+    private static bool Fetched(string path) => Path.Exists(path) || (Programs.Tool("fetch-applications") is not null && Path.Exists(path));
+}

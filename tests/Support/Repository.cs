@@ -1,0 +1,102 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.IO.Enumeration;
+using System.Xml.Linq;
+using Xunit;
+
+namespace MySqlHa.Tests.Support;
+
+/// <summary>The repository that these tests were built from, and its tracked files.</summary>
+internal static class Repository
+{
+    private static readonly Lazy<string> LazyRoot = new(Find);
+    private static readonly Lazy<IReadOnlyList<string>> LazyTracked = new(List);
+    private static readonly Lazy<string> LazyVersion = new(
+        () => XDocument.Load(Path.Combine(Root, "agent", "Directory.Build.props")).Descendants("VersionPrefix").Single().Value);
+
+    public static string Root => LazyRoot.Value;
+
+    /// <summary>The agent's version in these sources, as used in package names.</summary>
+    public static string Version => LazyVersion.Value;
+
+    /// <summary>Paths relative to the root, with '/'. Files that are tracked and in the work tree.</summary>
+    public static IReadOnlyList<string> Tracked => LazyTracked.Value;
+
+    public static IEnumerable<string> Sources => Tracked.Where(f => f.EndsWith(".cs", StringComparison.Ordinal));
+
+    public static string[] Lines(string file) => File.ReadAllLines(Path.Combine(Root, file));
+
+    /// <summary>Fails the test with every violation, one per line.</summary>
+    public static void None(IEnumerable<string> violations)
+    {
+        var all = violations.ToList();
+        Assert.True(all.Count == 0, string.Join('\n', all));
+    }
+
+    private static string Find()
+    {
+        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
+        {
+            if (File.Exists(Path.Combine(folder.FullName, "MySqlHaStack.sln")))
+            {
+                return folder.FullName;
+            }
+        }
+
+        throw new InvalidOperationException($"no MySqlHaStack.sln above {AppContext.BaseDirectory}");
+    }
+
+    /// <summary>
+    /// Lists the files with git, or scans the folder if git fails, as in a downloaded archive or a folder with an untrusted owner.
+    /// </summary>
+    private static IReadOnlyList<string> List() =>
+        [.. (FromGit() ?? FromFolder(Root)).Where(f => File.Exists(Path.Combine(Root, f))).Distinct().Order(StringComparer.Ordinal)];
+
+    private static string[]? FromGit()
+    {
+        if (!Path.Exists(Path.Combine(Root, ".git")))
+        {
+            return null; // a .git in a parent folder belongs to another repository
+        }
+
+        var start = new ProcessStartInfo("git") { WorkingDirectory = Root, RedirectStandardOutput = true, RedirectStandardError = true };
+        foreach (var word in new[] { "ls-files", "-z", "--cached", "--others", "--exclude-standard" })
+        {
+            start.ArgumentList.Add(word);
+        }
+
+        try
+        {
+            using var git = Process.Start(start)!;
+            var errors = git.StandardError.ReadToEndAsync();
+            var files = git.StandardOutput.ReadToEnd().Split('\0', StringSplitOptions.RemoveEmptyEntries);
+            git.WaitForExit();
+            _ = errors.Result;
+            return git.ExitCode == 0 ? files : null;
+        }
+        catch (Win32Exception)
+        {
+            return null; // git is not installed
+        }
+    }
+
+    /// <summary>
+    /// Lists a folder's files except those in its .gitignore. Supports plain names, <c>name/</c> for folders, and <c>*.extension</c>.
+    /// </summary>
+    internal static IEnumerable<string> FromFolder(string root)
+    {
+        var ignored = File.ReadAllLines(Path.Combine(root, ".gitignore")).Where(l => l.Length > 0 && l[0] != '#').ToList();
+        return Walk(new DirectoryInfo(root), "");
+
+        IEnumerable<string> Walk(DirectoryInfo folder, string path) =>
+            from entry in folder.EnumerateFileSystemInfos()
+            let isFolder = entry is DirectoryInfo
+            where entry.Name != ".git" && !ignored.Any(i => Matches(i, entry.Name, isFolder))
+            from file in entry is not DirectoryInfo inner ? [$"{path}{entry.Name}"]
+                : inner.LinkTarget is null ? Walk(inner, $"{path}{entry.Name}/") : []
+            select file;
+
+        static bool Matches(string rule, string name, bool isFolder) =>
+            FileSystemName.MatchesSimpleExpression(rule.TrimEnd('/'), name, ignoreCase: false) && (isFolder || !rule.EndsWith('/'));
+    }
+}
