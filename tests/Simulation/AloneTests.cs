@@ -2,6 +2,7 @@ using System.Globalization;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation;
@@ -17,6 +18,7 @@ public sealed class AloneTests(ITestOutputHelper output)
     public static TheoryData<string, string> Cases => new() { { "its own tail is cut", "NothingCommittedIsCut" } };
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void A_single_node_loses_nothing_and_recovers_on_every_seed()
     {
         var promotions = 0;

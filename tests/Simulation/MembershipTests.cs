@@ -2,6 +2,7 @@ using System.Globalization;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation;
@@ -34,6 +35,7 @@ public sealed class MembershipTests(ITestOutputHelper output)
         int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Changing_clusters_keep_the_invariants_on_every_seed()
     {
         var (seeds, first) = (Number("JOIN_SEEDS", 100), Number("JOIN_FIRST", 1));

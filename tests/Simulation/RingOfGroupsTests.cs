@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using MySqlHa.Core;
 using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation;
@@ -24,6 +25,7 @@ public sealed class RingOfGroupsTests(ITestOutputHelper output)
     };
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Two_groups_in_one_ring_each_keep_the_invariants_on_every_seed()
     {
         var only = int.TryParse(Environment.GetEnvironmentVariable("GROUPS_SEED"), out var one) ? one : 0;

@@ -2,6 +2,7 @@ using System.Globalization;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Simulation;
@@ -33,6 +34,7 @@ public sealed class SettingsTests(ITestOutputHelper output)
         int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void All_nodes_apply_the_configuration_on_every_seed()
     {
         var (seeds, first) = (Number("CONFIG_SEEDS", 150), Number("CONFIG_FIRST", 1));

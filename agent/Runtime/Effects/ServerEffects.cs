@@ -72,7 +72,7 @@ internal sealed class ServerEffects(
     }
 
     private Task<EffectResult> StatusAsync(LocalServer server, CancellationToken life) =>
-        prober.ReadAsync(server, host.Running?.Pid ?? 0, life);
+        prober.ProbeAsync(server, host.Running?.Pid ?? 0, life);
 
     private async Task<EffectResult> WithStatusAsync<T>(LocalServer server, Outcome<T> outcome, CancellationToken life) =>
         await StatusAsync(server, life) with { Failure = outcome is Outcome<T>.Done ? null : Of(outcome).Failure };

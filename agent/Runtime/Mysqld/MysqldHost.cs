@@ -71,7 +71,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     /// </summary>
     public async Task<EffectResult> ProbeAsync(LocalServer server, CancellationToken life)
     {
-        var seen = await probe.ReadAsync(server, Running?.Pid ?? 0, life);
+        var seen = await probe.ProbeAsync(server, Running?.Pid ?? 0, life);
         if (seen.Status is { } status && Interlocked.Exchange(ref _justAdopted, null) == server
             && status is { Writable: false, OfflineMode: true, ApplierRunning: false })
         {
@@ -118,7 +118,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             await RemoveUnownedFoldersAsync(server, timeout.Token);
             ClientFile.Write(options.ClientFile, setup.Accounts.Application);
             ClientFile.Write(options.ElectionFile, setup.Accounts.Election);
-            return await probe.ReadAsync(server, running.Pid, timeout.Token) with { MysqldPid = running.Pid };
+            return await probe.ProbeAsync(server, running.Pid, timeout.Token) with { MysqldPid = running.Pid };
         }
         catch (SupervisionException e) when (e.Error == SupervisionError.ExitedDuringStart && !_startUnwanted)
         {

@@ -12,7 +12,7 @@ internal sealed class ServerProbe(AgentOptions options, string socket, DeferredL
 {
     private readonly SignsOfLife _signs = new(socket, options.Timing, TimeProvider.System, () => loop.Post(SignOfLifeNoted.Instance));
 
-    public async Task<EffectResult> ReadAsync(LocalServer server, int pid, CancellationToken life)
+    public async Task<EffectResult> ProbeAsync(LocalServer server, int pid, CancellationToken life)
     {
         var probe = server.ProbeAsync(life);
         await WaitAsync(probe, pid, life);

@@ -89,7 +89,7 @@ public sealed class RingRotateTests : IDisposable
 
         var early = await RotateAsync(api, "use");
         early.Expect(4);
-        Assert.Contains("of mysql.staging db1 at 127.0.61.1 does not accept the new key", early.Error, StringComparison.Ordinal);
+        Assert.Contains("mysql.staging: db1 at 127.0.61.1 does not accept the new key", early.Error, StringComparison.Ordinal);
 
         ApplyKeys(other);
         (await RotateAsync(api, "use")).Expect(0);

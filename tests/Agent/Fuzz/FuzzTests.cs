@@ -2,6 +2,7 @@ using System.Globalization;
 using MySqlHa.Core;
 using MySqlHa.Gossip;
 using MySqlHa.Tests.Simulator;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Fuzz;
@@ -50,6 +51,7 @@ public sealed class FuzzTests(ITestOutputHelper output)
     /// that must not crash an agent. The cluster's guarantees are not checked, because they do not cover members that lie.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void No_message_from_a_member_crashes_an_agent()
     {
         var changed = 0;

@@ -59,7 +59,7 @@ public sealed class CertificateKeeperTests : IDisposable
 
         File.WriteAllText(Names, "db example com\n");
         Assert.Equal(text, keeper.Refresh(Server));
-        Assert.Contains("line 1: 'db example com' is neither", keeper.Problem, StringComparison.Ordinal);
+        Assert.Contains("line 1: 'db example com' is not valid", keeper.Problem, StringComparison.Ordinal);
     }
 
     [Fact]

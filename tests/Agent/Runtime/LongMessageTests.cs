@@ -34,6 +34,7 @@ public sealed class LongMessageTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void A_snapshot_fits_into_a_frame_after_five_thousand_leader_changes()
     {
         NodeId[] nodes = [ThreeNodes.A, ThreeNodes.B, ThreeNodes.C];

@@ -34,7 +34,7 @@ public sealed class SandboxPlaceTests
         if (number is null)
         {
             var refused = Assert.Throws<SandboxException>(() => sandbox.Place.Node(text));
-            Assert.Contains("1 to 3 are, or node1, node2, node3", refused.Message, StringComparison.Ordinal);
+            Assert.Contains("use 1 to 3, or node1, node2, node3", refused.Message, StringComparison.Ordinal);
         }
     }
 

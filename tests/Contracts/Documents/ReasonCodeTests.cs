@@ -11,7 +11,7 @@ public sealed partial class ReasonCodeTests
     private const string Heading = "Reason codes";
 
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
-    private static readonly string[] Folders = ["agent/Failover/", "agent/Core/", "agent/Runtime/"];
+    private static readonly string[] Folders = ["agent/Failover/", "agent/Core/", "agent/Runtime/", "agent/Backups/Keeping/"];
 
     // Reasons for routine actions. Members do not report them (StatusReporter); they appear only in the node's log.
     private static readonly string[] RoutineCodes =

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MySqlHa.Consensus;
 using MySqlHa.Tests.Core.Consensus.Simulation;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Core.Consensus;
@@ -13,6 +14,7 @@ public sealed class SimulationTests
     [InlineData(100_001)]
     [InlineData(200_001)]
     [InlineData(300_001)]
+    [Trait(Tier.Name, Tier.Full)]
     public void Raft_keeps_its_promises_under_any_faults_and_recovers(int first)
     {
         var seeds = Number("RAFT_SEED") is { } one ? [one] : Enumerable.Range(first, Number("RAFT_SEEDS") ?? 600);

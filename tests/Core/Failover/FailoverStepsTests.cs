@@ -46,7 +46,7 @@ public sealed class FailoverStepsTests
         .Step("epoch 2 is open, but A has not reported its final GTID set", "B", "waits")
         .Step("A is still writable", "A", "becomes read-only")
         .Step("A has reported the final GTID set of epoch 1", "B", "becomes writable in epoch 2")
-        .Step("C can acknowledge the first commit", "A", "waits: read-only")
+        .Step("C can acknowledge the first commit", "A", "waits: mysqld is read-only")
         .Step("", "B", "commits a marker")
         .Step("C has acknowledged the marker", "controller", "establishes epoch 2")
         .Step("B has no urgent work left", "A", "releases epoch 1")

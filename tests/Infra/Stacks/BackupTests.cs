@@ -34,7 +34,7 @@ public sealed class BackupTests : IDisposable
     [Theory]
     [InlineData("s3://shop", "backup 's3://shop': use a mapping with the keys to")]
     [InlineData("""{"to": "/srv/backups"}""", "backup.to '/srv/backups': use new (a bucket that the stack creates), none, or an existing")]
-    [InlineData("""{"to": "s3://Shop"}""", "backup.to 's3://Shop': new")]
+    [InlineData("""{"to": "s3://Shop"}""", "backup.to 's3://Shop': use new")]
     [InlineData("""{"to": "s3://shop", "key": "x"}""", "backup.key is unknown: use a mapping with the keys to")]
     [InlineData("""{"to": "s3://shop", "keep": ["30d"]}""", "backup.keep '[\"30d\"]': use one line of text")]
     [InlineData("""{"keep": "30d", "region": "eu-west-1"}""", "backup.region needs an existing bucket: ")]

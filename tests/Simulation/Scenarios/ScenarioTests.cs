@@ -31,16 +31,24 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void A_scenario_holds(string name)
     {
+        var world = All.Single(s => s.Name == name).Play(1, verbose: true);
+        output.WriteLine(world.Transcript);
+        Assert.Null(world.Checkers.Violation);
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    [Trait(Tier.Name, Tier.Full)]
+    public void More_seeds_of_a_scenario_hold(string name)
+    {
         var scenario = All.Single(s => s.Name == name);
-        for (var seed = 1; seed <= Seeds; seed++)
+        for (var seed = 2; seed <= Seeds; seed++)
         {
-            var world = scenario.Play(seed);
-            if (seed == 1 || world.Checkers.Violation is not null)
+            if (scenario.Play(seed).Checkers.Violation is { } violation)
             {
                 output.WriteLine(scenario.Play(seed, verbose: true).Transcript);
+                Assert.Fail($"{name}, seed {seed}: {violation}");
             }
-
-            Assert.True(world.Checkers.Violation is null, $"{name}, seed {seed}: {world.Checkers.Violation}");
         }
     }
 
