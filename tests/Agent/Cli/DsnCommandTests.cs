@@ -116,7 +116,7 @@ public sealed class DsnCommandTests
         using var directory = new TemporaryDirectory();
         run = await CommandLineRun.AgainstAsync(api, "dsn", "--write-ca", directory.File("ca.pem"));
         run.Expect(1);
-        Assert.Contains($"--write-ca: {view.Members[1].Name} shows", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"--write-ca: {view.Members[1].Name} does not present", run.Error, StringComparison.Ordinal);
         Assert.False(File.Exists(directory.File("ca.pem")));
     }
 
