@@ -70,7 +70,7 @@ public sealed class InstallFixture : IAsyncLifetime, IDisposable
         var suite = File.ReadLines(Path.Combine(root, "etc", "os-release"))
             .First(l => l.StartsWith("VERSION_CODENAME=", StringComparison.Ordinal));
         _ = await Shell.MustAsync(
-            Path.Combine(Repository.Root, "tests", "Machines", "OnMachines", "mysql-archive"),
+            Path.Combine(Repository.Root, "tests", "Machines", "mysql-archive"),
             root,
             Path.Combine(Room.Folder, "served"),
             suite.Split('=')[1]);

@@ -62,7 +62,7 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
         one.Configure(MysqldOnThisMachine.Mysqld, [], "topology: standalone");
         var (code, printed) = await one.RefusedAsync();
         Assert.Equal(1, code);
-        Assert.Contains("a cluster cannot shrink to one node", printed, StringComparison.Ordinal);
+        Assert.Contains("a cluster does not shrink to one node", printed, StringComparison.Ordinal);
         one.Configure(MysqldOnThisMachine.Mysqld, []);
         one.Start();
         await UntilVotersAsync(one, two, three);
