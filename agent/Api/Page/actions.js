@@ -3,7 +3,7 @@ function openSwitchover(to) {
   let target = to;
   const view = lastView;
   const field = make("fieldset", "choice");
-  field.append(make("legend", "", "Who is to lead"));
+  field.append(make("legend", "", "New leader"));
   const choices = [[null, "the best follower", bestWords(view)], ...inOrder(view).filter(m => m.voter && m.id !== view.leader)
     .map(m => [m.id, called(m), standingWords(view, m)])];
   for (const [id, name, more] of choices) {
@@ -24,7 +24,7 @@ function openSwitchover(to) {
   const time = make("label", "typed"), picker = make("input");
   picker.type = "datetime-local";
   picker.id = "plan-at";
-  time.append(make("span", "", `When, by the clock of ${Intl.DateTimeFormat().resolvedOptions().timeZone}; empty: now`), picker);
+  time.append(make("span", "", `Start time in ${Intl.DateTimeFormat().resolvedOptions().timeZone}; empty: now`), picker);
   picker.addEventListener("change", () => {
     text("dialog-do", picker.value ? "Plan the switchover" : "Switch over");
     drawDialog(lastView);
@@ -44,7 +44,7 @@ function openSwitchover(to) {
 
 function bestWords(view) {
   const next = view.explanation?.next;
-  return next ? `as of now that is ${nameOf(view, next)}` : "the cluster chooses it when it begins";
+  return next ? `currently ${nameOf(view, next)}` : "chosen when the switchover starts";
 }
 
 // How it is now: what it would lack if the leader were lost is no matter where the leader waits for it.
@@ -58,7 +58,7 @@ function standingWords(view, m) {
 
 function switchoverSentences(view, target, at) {
   const leader = leaderOf(view), next = target && memberOf(view, target);
-  if (!leader) return [["warning", "Nobody leads now."]];
+  if (!leader) return [["warning", "There is no leader."]];
   const best = memberOf(view, view.explanation?.next), found = [];
   const who = next ? `${called(next)} will lead` : `The best follower will lead${best ? `, which is ${called(best)} now` : ""}`;
   if (at) {
@@ -68,8 +68,8 @@ function switchoverSentences(view, target, at) {
   found.push(["ok", `${who}; ${called(leader)} becomes its follower.`]);
   found.push(["ok", "Writers are held for about 0.05 s; no commit is lost."]);
   const through = view.proxy?.readWrite.clients ?? 0;
-  const clients = through ? ` (${plural(through, "of them comes", "of them come")} through this node)` : "";
-  found.push(["warning", `Connections of clients that write on ${leader.name} are closed once${clients}; they connect anew.`]);
+  const clients = through ? ` (${plural(through, "connection", "connections")} through this node)` : "";
+  found.push(["warning", `Read-write connections to ${leader.name} are closed once${clients}; clients must reconnect.`]);
   if (view.paused) found.push(["warning", "Failover stays paused."]);
   return found;
 }
@@ -78,12 +78,12 @@ function openPause(paused) {
   const sentences = view => {
     const leader = leaderOf(view), who = leader ? called(leader) : "the leader";
     return paused
-      ? [["warning", `If ${who} is lost, nobody takes over: writes stop until a human acts.`],
-        ["ok", "Clients, commits and replication go on as they are. What you ask for is still done."],
-        ["warning", "No planned switchover begins, nobody joins or leaves, and nobody is cloned unasked."],
-        ["warning", "It stays so until somebody resumes it; it does not end by itself."]]
-      : [["ok", "A lost leader is replaced again without a human."],
-        ["warning", leader ? "Nothing else changes now." : "Nobody leads now: the next leader may be found at once."]];
+      ? [["warning", `If ${who} is lost, no node takes over: writes stop until an operator acts.`],
+        ["ok", "Clients, commits and replication are unaffected. Manual operations still run."],
+        ["warning", "Planned switchovers, membership changes and automatic clones are suspended."],
+        ["warning", "Failover stays paused until an operator resumes it."]]
+      : [["ok", "A lost leader is replaced automatically again."],
+        ["warning", leader ? "Nothing else changes now." : "There is no leader: an election may start immediately."]];
   };
   openDialog({
     head: paused ? "Pause automatic failover" : "Resume automatic failover", verb: paused ? "Pause failover" : "Resume failover", sentences,
@@ -98,8 +98,8 @@ function openCancel() {
       const leader = leaderOf(view);
       const what = view.switchover ? `The switchover to ${view.switchover}, which is under way,`
         : view.plan ? `${begun(view.plan.what)}, which is planned,` : "";
-      return what ? [["ok", `${what} is dropped${leader ? `; ${called(leader)} leads on` : ""}.`],
-        ...view.switchover ? [["warning", "Where the leader has let go already it is too late, and the answer says so."]] : []]
+      return what ? [["ok", `${what} is cancelled${leader ? `; ${called(leader)} remains leader` : ""}.`],
+        ...view.switchover ? [["warning", "Cancelling is refused if the leader has already stepped down."]] : []]
         : [["warning", "No switchover is planned or under way any more."]];
     },
     act: seenEpoch => ask("DELETE", "/v1/switchover", { seenEpoch }),
@@ -111,10 +111,10 @@ function openReinit(id) {
   input.id = "typed-name";
   input.autocomplete = "off";
   input.spellcheck = false;
-  line.append(make("span", "", `Type ${m.name} to show that you mean it`), input);
+  line.append(make("span", "", `Type ${m.name} to confirm`), input);
   input.addEventListener("input", readyAction);
   openDialog({
-    head: `Reinit ${m.name}`, verb: `Throw the data of ${m.name} away`, extra: line, ready: () => input.value.trim() === m.name,
+    head: `Reinit ${m.name}`, verb: `Delete the data of ${m.name}`, extra: line, ready: () => input.value.trim() === m.name,
     sentences: view => reinitSentences(view, memberOf(view, id) ?? m),
     act: seenEpoch => ask("POST", `/v1/members/${id}/reinit`, { seenEpoch }),
   });
@@ -122,15 +122,15 @@ function openReinit(id) {
 
 function reinitSentences(view, m) {
   const leader = leaderOf(view);
-  const found = [["critical", `All data of ${called(m)} is thrown away and cloned anew from another member.`]];
-  found.push(["warning", `Readers on ${m.name} are closed; until it is back it serves nobody and acknowledges nothing.`]);
+  const found = [["critical", `All data of ${called(m)} is deleted and cloned again from another member.`]];
+  found.push(["warning", `Readers on ${m.name} are disconnected; until it rejoins, it serves no clients and sends no acks.`]);
   if (m.acker) {
     const rest = ackersOf(view).filter(a => a.id !== m.id && a.receiverRunning), names = listed(rest.map(a => a.name));
     const spare = rest.length - view.acksNeeded;
-    const what = spare < 0 ? "writes wait" : spare === 0 ? "if one more is lost, writes wait" : "writes go on if one more is lost";
+    const what = spare < 0 ? "writes wait" : spare === 0 ? "if one more is lost, writes wait" : "writes continue if one more is lost";
     found.push([spare > 0 ? "ok" : spare === 0 ? "warning" : "critical",
-      `Meanwhile ${names || "nobody"} can acknowledge commits, and each needs ${view.acksNeeded}: ${what}.`]);
+      `Meanwhile ${names || "no node"} can acknowledge commits, and each needs ${view.acksNeeded}: ${what}.`]);
   }
-  if (leader) found.push(["ok", `${called(leader)} leads on; no commit is lost.`]);
+  if (leader) found.push(["ok", `${called(leader)} remains leader; no commit is lost.`]);
   return found;
 }

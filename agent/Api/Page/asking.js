@@ -21,14 +21,14 @@ async function ask(method, path, body) {
     said = await answer.json();
   } catch (error) {
     if (answer && !answer.ok) return { outcome: "refused", code: "no-reason", text: `the node answered with status ${answer.status}` };
-    return { outcome: "unknown", code: "no-answer", text: `no answer came (${error.message})` };
+    return { outcome: "unknown", code: "no-answer", text: `no response (${error.message})` };
   }
   const code = String(said?.reason?.code ?? said?.code ?? "");
   const words = String(said?.reason?.text ?? said?.detail ?? `the node answered with status ${answer.status}`);
   if (["done", "refused", "unknown"].includes(said?.outcome)) return { ...said, code, text: words };
   if (answer.status === 401 || answer.status === 403) return { outcome: "token", code, text: words };
   if (answer.status === 404 && code === "no-such-resource") {
-    return { outcome: "refused", code, text: "this agent takes no requests from a page: it is older than the page expects" };
+    return { outcome: "refused", code, text: "this agent is too old to accept requests from the page: upgrade the agent" };
   }
   return { outcome: answer.status === 504 ? "unknown" : "refused", code, text: words };
 }

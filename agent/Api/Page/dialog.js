@@ -15,7 +15,7 @@ function openDialog(wanted) {
   sayAnswer(null);
   showToken(!token());
   text("dialog-do", action.verb);
-  text("dialog-close", "Leave it");
+  text("dialog-close", "Dismiss");
   drawDialog(lastView);
   byId("dialog").showModal();
   const first = body.querySelector("input:checked, input:not([type=radio])");
@@ -34,7 +34,7 @@ function drawDialog(view) {
   if (view && view.epoch !== action.seenEpoch && !action.late) {
     action.late = true;
     sayAnswer("warning", "The epoch changed meanwhile",
-      `It was ${action.seenEpoch}, it is ${view.epoch} now: leave this, look, and begin anew.`);
+      `Epoch ${action.seenEpoch} is now ${view.epoch}: close this dialog, check the cluster and retry.`);
   }
   readyAction();
 }
@@ -59,25 +59,25 @@ async function checkAction() {
   if (!mine.check) return;
   mine.safe = false;
   readyAction();
-  sayAnswer("unknown", "Asking the cluster whether this can be done now …", "");
+  sayAnswer("unknown", "Checking whether the action is possible …", "");
   const said = await mine.check(mine.seenEpoch);
   if (action !== mine || mine.turn !== turn || mine.late) return;
   if (said.outcome === "done") {
     mine.safe = true;
-    sayAnswer("ok", "It can be done now", said.text);
+    sayAnswer("ok", "The action is possible now", said.text);
   } else if (said.outcome === "token") {
     needToken(said);
     mine.safe = true; // who judges it is the cluster, once there is a token
   } else {
     const refused = said.outcome === "refused";
-    const head = refused ? "It cannot be done now" : "Nobody can say whether it can be done now";
+    const head = refused ? "The action is not possible now" : "The check was inconclusive";
     sayAnswer(refused ? "critical" : "warning", head, said.text);
   }
   readyAction();
 }
 
 function needToken(said) {
-  sayAnswer("warning", token() ? "The token is not taken" : "A token of an operator is needed", said.text);
+  sayAnswer("warning", token() ? "The token was rejected" : "An operator token is required", said.text);
   keepToken("");
   showToken(true);
   if (lineIsSafe) byId("token").focus();
@@ -102,7 +102,7 @@ async function doAction() {
   mine.busy = true;
   readyAction();
   showToken(false);
-  sayAnswer("unknown", "Asked; waiting for how it ends …", "");
+  sayAnswer("unknown", "Request sent; waiting for the result …", "");
   const said = await mine.act(mine.seenEpoch);
   if (action !== mine) return;
   mine.busy = false;
@@ -112,7 +112,7 @@ async function doAction() {
   }
   mine.over = true;
   const [tone, head] = { done: ["ok", "Done"], refused: ["critical", "Refused; nothing was changed"],
-    unknown: ["warning", "Nobody can say whether it was done: look before you ask again"] }[said.outcome];
+    unknown: ["warning", "Outcome unknown: check the cluster before you retry"] }[said.outcome];
   sayAnswer(tone, head, said.text, accountLines(said));
   text("dialog-close", "Close");
   readyAction();
@@ -137,10 +137,10 @@ function startDialog() {
 // Where even looking needs a token.
 function openToken() {
   openDialog({
-    head: "A token to look with", verb: "Look", sentences: () => [["unknown", "This node shows the cluster only to who has a token."]],
+    head: "Enter a token", verb: "View", sentences: () => [["unknown", "This node requires a token to show the cluster."]],
     act: async () => {
       const answer = await fetch("/view", { headers: credentials(), cache: "no-store" }).catch(() => null);
-      if (!answer) return { outcome: "unknown", text: "no answer came" };
+      if (!answer) return { outcome: "unknown", text: "no response" };
       const said = await answer.json().catch(() => null);
       if (answer.status === 401 || answer.status === 403) return { outcome: "token", text: said?.detail ?? "" };
       startEvents();

@@ -111,9 +111,9 @@ async function keepEvents() {
       how = "later";
     }
     if (stop.signal.aborted) return;
-    if (how === "none") return void eventsState("this agent tells none; it is older");
-    if (how === "token") return void eventsState("told to who has a token");
-    if (how === "later") eventsState("not heard at the moment");
+    if (how === "none") return void eventsState("this agent is too old for events");
+    if (how === "token") return void eventsState("token required");
+    if (how === "later") eventsState("disconnected");
     wait = how === "later" ? Math.min(wait * 2, 10) : how === "ask" ? 2 : Date.now() - since < 1000 ? 1 : 0.2;
     await pause(wait);
   }

@@ -1,10 +1,10 @@
 // The last change of leader as a timeline by phase, and who led when.
 const phaseWords = {
-  detect: "the controller knew", release: "the old leader let go", close: "the old epoch was closed", promise: "enough had promised",
+  detect: "the controller noticed", release: "the old leader stepped down", close: "the old epoch was closed", promise: "a quorum had promised",
   open: "the next epoch was open", apply: "the next leader had applied everything", writable: "its mysqld took writes",
-  established: "a commit was acknowledged", clients: "clients were let in",
+  established: "a commit was acknowledged", clients: "clients were admitted",
 };
-const zeroWords = { mysqldEnd: "mysqld ended", known: "the loss was known", asked: "it was asked for", close: "the old epoch was closed" };
+const zeroWords = { mysqldEnd: "mysqld ended", known: "the failure was detected", asked: "the change was requested", close: "the old epoch was closed" };
 const zeroPhase = { mysqldEnd: "", known: "detect", asked: "detect", close: "close" };
 
 let chosen = null; // an epoch's number that a person chose; null: the last change of leader
@@ -54,12 +54,12 @@ function drawChange(view) {
   text("change-head", epoch ? `Change to epoch ${epoch.number}` : "Change of leader");
   if (!epoch) {
     text("change-more", "");
-    show(box, [make("p", "quiet", view.history.length ? "There was none yet: the first leader leads." : "Nobody has led yet.")]);
+    show(box, [make("p", "quiet", view.history.length ? "The leader has not changed yet." : "No node has led yet.")]);
   } else {
     const before = view.history.find(e => e.number === epoch.number - 1);
     const names = (before && before.leader !== epoch.leader ? `${nameOf(view, before.leader)} → ` : "") + nameOf(view, epoch.leader);
     text("change-more", `${names} · ${moment(new Date(epoch.openedAt))} · ${before?.closeReason || epoch.openReason}`);
-    show(box, epoch.phases ? timeline(epoch.phases) : [make("p", "quiet", "Nobody saw how long it took, phase by phase.")],
+    show(box, epoch.phases ? timeline(epoch.phases) : [make("p", "quiet", "No phase timings were recorded.")],
       JSON.stringify([epoch.number, epoch.phases]));
   }
   drawLanes(view, epoch);
@@ -71,7 +71,7 @@ function timeline(phases) {
   const writes = known.find(p => p.name === "established") ?? known.find(p => p.name === "writable");
   const sum = make("p", "sum");
   sum.append(make("strong", "", milliseconds(writes ? writes.at : end)),
-    make("span", "", ` from when ${zeroWords[phases.zero]} until ${writes ? phaseWords[writes.name] : "the last that was seen"}`));
+    make("span", "", ` from when ${zeroWords[phases.zero]} until ${writes ? phaseWords[writes.name] : "the last recorded phase"}`));
   parts.push(sum);
   const list = make("ol", "bars");
   const axis = make("li", "axis");
@@ -89,7 +89,7 @@ function timeline(phases) {
   for (const phase of unknown) {
     const row = make("li", "bar none");
     const name = make("span", "phase", phase.name);
-    row.append(name, make("div", "track", `nobody saw when ${phaseWords[phase.name]}`), make("span", "ms", "unknown"));
+    row.append(name, make("div", "track", `not recorded when ${phaseWords[phase.name]}`), make("span", "ms", "unknown"));
     list.append(row);
   }
   parts.push(list);
@@ -123,7 +123,7 @@ const ages = [[60, "1 min"], [600, "10 min"], [3600, "1 h"], [6 * 3600, "6 h"], 
 
 function drawLanes(view, epoch) {
   const box = byId("lanes"), list = view.history.slice(-60);
-  if (list.length === 0) return void show(box, [make("p", "quiet", "Nobody yet.")]);
+  if (list.length === 0) return void show(box, [make("p", "quiet", "No leader yet.")]);
   const now = Math.max(Date.now(), ...list.map(e => Date.parse(e.closedAt ?? e.openedAt)));
   const oldest = Math.max(5, (now - Date.parse(list[0].openedAt)) / 1000);
   const x = seconds => (1 - Math.log(1 + Math.max(0, seconds) / 20) / Math.log(1 + oldest / 20)) * 100;

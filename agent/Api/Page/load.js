@@ -23,7 +23,7 @@ async function openLoad() {
   const said = lineIsSafe && token() ? await askLoad(id) : { outcome: "token" };
   if (said.outcome === "done") return;
   openDialog({
-    head: `What ${m.name} is busy with`, verb: "Show it", sentences: () => [["ok", "Looking changes nothing, and shows no values of rows."]],
+    head: `Load on ${m.name}`, verb: "Show load", sentences: () => [["ok", "This is read-only and shows no row values."]],
     act: () => askLoad(id),
   });
 }
@@ -31,7 +31,7 @@ async function openLoad() {
 function drawLoad(id, load) {
   byId("load").hidden = false;
   const name = nameOf(lastView, id), since = load.since ? ` since ${moment(new Date(load.since))}` : "";
-  text("load-state", `${name}${since} · asked at ${clock(new Date())}`);
+  text("load-state", `${name}${since} · fetched at ${clock(new Date())}`);
   byId("load-table").hidden = load.statements.length === 0;
   rows(byId("load-rows"), load.statements.map((s, index) => ({ ...s, index })), s => s.index, (row, s) => cells(row, [
     ["Share", "n", make("span", "", `${Math.round(s.share * 100)} %`)],
@@ -54,7 +54,7 @@ function blockedLine(id, name, b) {
     + `(${b.blocks.account}) holds: ${b.blocks.doing}, for ${span(b.blocks.milliseconds / 1000)}. `);
   line.append(words, button(`End session ${b.blocks.id} …`, "plain small", () => openDialog({
     head: `End session ${b.blocks.id} on ${name}`, verb: "End the session",
-    sentences: () => [["warning", `${b.blocks.account} loses its connection; what it has not committed is rolled back.`]],
+    sentences: () => [["warning", `${b.blocks.account} loses its connection; its open transaction is rolled back.`]],
     act: async () => {
       const said = await ask("POST", `/v1/members/${id}/kill`, { session: b.blocks.id });
       if (said.outcome === "done") await askLoad(id);

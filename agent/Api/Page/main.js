@@ -30,7 +30,7 @@ async function refresh() {
         take(await answer.json());
       }
     } catch (error) {
-      console.warn(`no picture: ${error.message}`);
+      console.warn(`refresh failed: ${error.message}`);
       live(false);
       if (lastView && Date.now() - lastAnswer > 2500) drawSilence(lastView, (Date.now() - lastAnswer) / 1000);
     }

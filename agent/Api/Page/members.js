@@ -10,8 +10,8 @@ function remarks(m) {
   const list = m.maintenance ? [make("div", "archived", maintenanceWords(m))] : [];
   list.push(...m.problems.map(p => make("div", `problem ${m.health}`, p.text)));
   if (m.activity) list.push(make("div", "", m.activity));
-  if (m.role === "follower" && !m.receiverRunning) list.push(make("div", "", "receives nothing"));
-  if (m.role === "follower" && !m.applierRunning) list.push(make("div", "", "applies nothing"));
+  if (m.role === "follower" && !m.receiverRunning) list.push(make("div", "", "not receiving"));
+  if (m.role === "follower" && !m.applierRunning) list.push(make("div", "", "not applying"));
   if (m.reportAgeSeconds == null) list.push(make("div", "quiet", "never reported to this node"));
   else if (m.reportAgeSeconds > 5) list.push(make("div", "quiet", `last report ${span(m.reportAgeSeconds)} ago`));
   return list;
@@ -22,7 +22,7 @@ function actionsOf(view, m) {
   if (!leader || !isOfCluster(m)) return list;
   const lead = () => openSwitchover(m.id);
   if (m.id !== leader.id && !isGone(m)) { // nobody there would hear it
-    if (m.voter && !view.switchover) list.push(button("Make it lead …", "plain small", lead, `Make ${m.name} lead …`));
+    if (m.voter && !view.switchover) list.push(button("Make leader …", "plain small", lead, `Make ${m.name} leader …`));
     list.push(button("Reinit …", "plain small", () => openReinit(m.id), `Reinit ${m.name} …`));
   }
   if (!isAlone(view)) list.push(button("More …", "plain small", () => openMember(m.id), `More for ${m.name} …`));

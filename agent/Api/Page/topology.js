@@ -89,7 +89,7 @@ function label(view, m) {
   const lines = [["name", m.id === view.self ? `${m.name} · here` : m.name], ["role", roleWords(view, m)]];
   if (m.role === "follower") lines.push(["figures", `${lagWords(m)} · ${gapWords(view, m)}`]);
   const clients = m.id === view.self && view.proxy ? view.proxy.readWrite.clients + view.proxy.readOnly.clients : 0;
-  if (clients > 0) lines.push(["figures", `${plural(clients, "client comes", "clients come")} in here`]);
+  if (clients > 0) lines.push(["figures", `${plural(clients, "client", "clients")} connected`]);
   const trouble = troubleOf(view, m);
   if (trouble) lines.push([`trouble ${healthTone(m)}`, trouble]);
   else if (!m.voter) lines.push(["figures", isOfCluster(m) ? "does not vote" : `${m.standing}, no member`]);
@@ -198,5 +198,5 @@ function drawLegend() {
     item("controller", badge(0, 0, "controller")),
     item("data flows", group("link flows", line("M-11 0H5"), draw("path", { class: "tip", d: "M3-5 11 0 3 5Z" }))),
     item("cut", group("link cut", line("M-11 0H11"), draw("path", { class: "cross", d: "M-4-4 4 4M4-4-4 4" }))),
-    item("not heard", group("node suspect", draw("circle", { class: "body", r: 8 }))));
+    item("unreachable", group("node suspect", draw("circle", { class: "body", r: 8 }))));
 }

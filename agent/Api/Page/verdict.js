@@ -44,14 +44,14 @@ function drawFacts(view) {
   const learners = view.members.filter(m => !m.voter && isOfCluster(m)).length;
   const facts = [
     ["Epoch", view.epoch || "none", epoch],
-    ["Voters heard", `${up} of ${view.votersExpected}`, learners ? `${plural(learners, "member does", "members do")} not vote`
+    ["Voters up", `${up} of ${view.votersExpected}`, learners ? `${plural(learners, "member does", "members do")} not vote`
       : view.votersExpected === 1 ? "alone" : `${Math.floor(view.votersExpected / 2) + 1} decide`],
     ["Acks", view.ackers.length ? `${view.acksNeeded} of ${view.ackers.length}` : "none",
       view.epochOpen && view.acksNeeded === 0 ? "its own disk is enough" : "needed for a commit"],
     ["Controller", view.controller ? nameOf(view, view.controller) : "none",
       `term ${view.term}, entry ${view.appliedIndex.toLocaleString()}`],
-    isAlone(view) ? ["Failover", "none", view.paused ? "paused: a human has to act" : "leads again by itself"]
-      : ["Failover", view.paused ? "paused" : "automatic", view.paused ? "a human has to act" : "without a human"],
+    isAlone(view) ? ["Failover", "none", view.paused ? "paused: needs an operator" : "recovers in place"]
+      : ["Failover", view.paused ? "paused" : "automatic", view.paused ? "needs an operator" : "no operator needed"],
     ["Clients here", view.proxy ? String(view.proxy.readWrite.clients + view.proxy.readOnly.clients) : "–",
       view.proxy ? `${view.proxy.readWrite.clients} write, ${view.proxy.readOnly.clients} read` : "no proxy on this node"],
   ];
@@ -80,9 +80,9 @@ function drawSilence(view, seconds) {
   const name = memberOf(view, view.self)?.name ?? "this node";
   dress(byId("verdict"), "verdict unknown");
   show(byId("sign"), [sign("unknown")], "unknown");
-  text("verdict-text", `${name} does not answer: nobody can say from here`);
+  text("verdict-text", `${name} does not answer: cluster state unknown`);
   const line = make("li", "unknown");
-  line.append(sign("unknown"), make("span", "", "What is below is what it last said. The page of another member may know more."));
+  line.append(sign("unknown"), make("span", "", "The last known state is shown below. Try the page of another member."));
   show(byId("answers"), [line]);
   show(byId("reasons"), []);
   show(byId("actions"), [], "silent");
@@ -93,12 +93,12 @@ function drawSilence(view, seconds) {
 function drawClosed(why) {
   dress(byId("verdict"), "verdict unknown");
   show(byId("sign"), [sign("unknown")], "closed");
-  text("verdict-text", "This node asks for a token");
+  text("verdict-text", "This node requires a token");
   const line = make("li", "unknown");
   line.append(sign("unknown"), make("span", "", why));
   show(byId("answers"), [line], why);
-  show(byId("reasons"), lineIsSafe ? [] : [make("li", "", `this page came over a line that others can hear: open ${safePage}`)]);
-  show(byId("actions"), lineIsSafe ? [button("Give a token …", "plain", openToken)] : [], "closed");
+  show(byId("reasons"), lineIsSafe ? [] : [make("li", "", `this connection is not encrypted: open ${safePage}`)]);
+  show(byId("actions"), lineIsSafe ? [button("Enter a token …", "plain", openToken)] : [], "closed");
   live(true);
 }
 

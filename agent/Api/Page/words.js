@@ -87,7 +87,7 @@ const healthTone = m => isGone(m) ? "critical" : m.liveness === "suspect" && m.h
 function roleWords(view, m) {
   if (m.role === "leader") return m.writable ? "leads, writable" : "leads, not writable";
   if (m.role === "follower") return `follows ${sourceOf(view, m)?.name ?? "nobody"}`;
-  if (isGone(m)) return m.liveness === "departed" ? "left the ring" : "dead, says the ring";
+  if (isGone(m)) return m.liveness === "departed" ? "left the ring" : "confirmed dead";
   if (m.activity) return m.activity;
   if (m.mysqld === "running" && view.epoch > 0 && !view.epochOpen && isOfCluster(m)) return "waits for a leader";
   return m.mysqld === "running" || m.mysqld === "unknown" ? "no role" : `mysqld ${m.mysqld}`;
@@ -103,8 +103,8 @@ function troubleOf(view, m) {
   if (m.maintenance) return "in maintenance";
   if (isGone(m)) return m.mysqld === "unknown" ? "" : `mysqld ${m.mysqld}`;
   if (m.liveness === "suspect") return "suspected by the ring";
-  if (m.role === "follower" && !m.applierRunning) return "applies nothing";
-  if (m.id !== view.leader && view.epochOpen && !m.receiverRunning && isOfCluster(m)) return "receives nothing";
+  if (m.role === "follower" && !m.applierRunning) return "not applying";
+  if (m.id !== view.leader && view.epochOpen && !m.receiverRunning && isOfCluster(m)) return "not receiving";
   if (m.problems.length > 0) return m.problems[0].text;
   return "";
 }
@@ -121,17 +121,17 @@ function verdict(view) {
     if (commitsWait(view)) return ["critical", `${leader.name} leads, and commits wait: too few followers receive`];
     const unwell = view.members.filter(m => m.voter && (m.health !== "ok" || isGone(m)));
     const bad = unwell.filter(m => !m.maintenance).map(m => m.name), away = unwell.filter(m => m.maintenance).map(m => m.name);
-    if (bad.length) return ["warning", `${leader.name} leads and takes writes; ${listed(bad)} ${bad.length === 1 ? "is" : "are"} not well`];
+    if (bad.length) return ["warning", `${leader.name} leads and takes writes; ${listed(bad)} ${bad.length === 1 ? "is" : "are"} unhealthy`];
     const work = `${listed(away)} ${away.length === 1 ? "is" : "are"} in maintenance`;
     if (away.length) return ["warning", `${leader.name} leads and takes writes; ${work}`];
-    const paused = isAlone(view) ? "paused, it would not lead again by itself" : "failover is paused";
+    const paused = isAlone(view) ? "automatic recovery is paused" : "failover is paused";
     if (view.paused) return ["warning", `${leader.name} leads and takes writes; ${paused}`];
     if (isAlone(view)) return ["ok", `${leader.name} leads and takes writes, alone`];
     if (!canFailOver(view)) return ["warning", `${leader.name} leads and takes writes; a failover would not work now`];
     return ["ok", `${leader.name} leads and takes writes`];
   }
-  if (leader) return ["critical", `${leader.name} is to lead, and is not writable yet`];
-  if (view.election === "running") return ["critical", `Nobody leads: epoch ${view.epoch} is closed, the next leader is being found`];
+  if (leader) return ["critical", `${leader.name} is elected, but not writable yet`];
+  if (view.election === "running") return ["critical", `No leader: epoch ${view.epoch} is closed, an election is running`];
   return ["warning", `Not founded yet: ${view.members.length} of ${view.votersExpected} nodes found`];
 }
 
@@ -144,14 +144,14 @@ const canFailOver = view => view.explanation ? view.explanation.failoverPossible
 function answers(view) {
   const alone = view.election === "noQuorum", leader = alone ? undefined : leaderOf(view), found = [];
   if (leader && view.leaderWritable && commitsWait(view)) {
-    found.push(["critical", "Clients wait", `what they commit on ${where(leader)} is not answered until enough followers have it`]);
+    found.push(["critical", "Clients wait", `commits on ${where(leader)} block until enough followers acknowledge them`]);
   } else if (leader && view.leaderWritable) {
-    const door = view.proxy ? `; port ${view.proxy.readWrite.port}${isAlone(view) ? "" : " of any node"} leads there` : "";
+    const door = view.proxy ? `; port ${view.proxy.readWrite.port}${isAlone(view) ? "" : " of any node"} routes there` : "";
     found.push(["ok", "Clients can write", `${where(leader)} takes writes${door}`]);
   } else {
     const why = alone ? "as far as this node knows; it cannot know whether the others have a leader"
-      : leader ? `until ${called(leader)} has what it needs`
-      : view.election === "running" ? "until the next leader is found"
+      : leader ? `until ${called(leader)} is writable`
+      : view.election === "running" ? "until a leader is elected"
       : "until the cluster is founded";
     found.push([view.election === "none" ? "unknown" : "critical", "Clients cannot write", why]);
   }
@@ -159,19 +159,19 @@ function answers(view) {
   if (explained && explained.epoch > 0) {
     const next = explained.next && nameOf(view, explained.next), why = explained.obstacles.map(o => o.text).join("; ");
     const nothing = explained.loss.code === "nothing-acknowledged";
-    const loss = nothing ? "no acknowledged commit would be lost" : `lost would be: ${explained.loss.text}`;
+    const loss = nothing ? "no acknowledged commit would be lost" : `possible loss: ${explained.loss.text}`;
     // 'mysqlha explain' names the lag from the same limit on.
     const first = explained.nextBehindSeconds >= 2 ? `, after it has applied ${span(explained.nextBehindSeconds)} of work` : "";
     if (isAlone(view)) {
-      const stops = "it is paused: after a crash of mysqld writes stop until somebody acts", self = nameOf(view, view.self);
-      const again = `${self} is alone (topology standalone): after a crash it leads again, with all that it acknowledged`;
-      found.push(view.paused ? ["warning", "It would not lead again by itself", stops] : ["unknown", "No failover", again]);
-    } else if (view.paused) found.push(["warning", "No failover by itself", "it is paused: without the leader writes stop until somebody acts"]);
+      const stops = "recovery is paused: if mysqld crashes, writes stop until an operator acts", self = nameOf(view, view.self);
+      const again = `${self} is alone (topology standalone): after a crash it leads again, with all acknowledged commits`;
+      found.push(view.paused ? ["warning", "No automatic recovery", stops] : ["unknown", "No failover", again]);
+    } else if (view.paused) found.push(["warning", "Failover is paused", "if the leader fails, writes stop until an operator acts"]);
     else if (explained.failoverPossible && leader) {
       const [tone, works] = first ? ["warning", "A failover would be slow now"] : ["ok", "A failover would work now"];
       found.push([tone, works, `${next} would lead next${first}; ${loss}`]);
-    } else if (explained.failoverPossible) found.push(["warning", "A leader is being found", `${next} is to lead next${first}`]);
-    else found.push(leader ? ["warning", "A failover would not work now", why] : ["critical", "Nobody can lead yet", why]);
+    } else if (explained.failoverPossible) found.push(["warning", "An election is running", `${next} will lead next${first}`]);
+    else found.push(leader ? ["warning", "A failover would not work now", why] : ["critical", "No node can lead yet", why]);
   }
   if (leader) {
     const attached = attachedTo(view);
@@ -179,11 +179,11 @@ function answers(view) {
     const on = plural(view.acksNeeded + 1, "node", "nodes");
     if (view.acksNeeded === 0) {
       found.push([isAlone(view) ? "unknown" : "warning", `A commit is on ${leader.name} alone`,
-        "its client hears OK when it is in the synced binary log; no other node need have it then"]);
+        "a commit returns once the binary log is synced, without waiting for another node"]);
     } else if (attached.length < view.acksNeeded) {
       found.push(["critical", "Commits wait", `each needs ${need} to acknowledge; ${attached.length || "none"} of them receive`]);
     } else {
-      found.push(["ok", `A commit is on ${on} before its client hears OK`, `any ${need} acknowledges`]);
+      found.push(["ok", `A commit is on ${on} before it returns`, `any ${need} acknowledges`]);
     }
   }
   return found;

@@ -4,7 +4,7 @@
 function openWork(head, works) {
   let chosen = works[0];
   const both = make("div"), field = make("fieldset", "choice"), line = make("label", "typed"), label = make("span"), input = make("input");
-  field.append(make("legend", "", "What is to be done"));
+  field.append(make("legend", "", "Action"));
   input.id = "typed";
   input.autocomplete = "off";
   input.spellcheck = false;
@@ -39,11 +39,11 @@ function openWork(head, works) {
   });
 }
 
-const typedName = m => ({ label: `Type ${m.name} to show that you mean it`, fits: given => given === m.name });
+const typedName = m => ({ label: `Type ${m.name} to confirm`, fits: given => given === m.name });
 
 function openMember(id) {
   const m = memberOf(lastView, id);
-  openWork(`Work on ${m.name}`, worksOn(lastView, m));
+  openWork(`Manage ${m.name}`, worksOn(lastView, m));
 }
 
 function worksOn(view, m) {
@@ -57,30 +57,30 @@ function worksOn(view, m) {
     name: "Maintenance", more: "for a limited time", verb: "Begin the maintenance",
     asks: { label: "For how many minutes", value: "60", fits: given => /^[1-9][0-9]{0,4}$/.test(given) && Number(given) <= 44640 },
     tells: () => [["ok", leads ? `${called(m)} hands over first, if another node can lead.` : `${called(m)} does not become leader.`],
-      ["warning", "It gets no readers, and loses those that it has. If you stop its mysqld, it stays down."],
-      ["ok", "It ends by itself after that time."]],
+      ["warning", "The node drops its readers and accepts no new ones. If you stop its mysqld, it stays down."],
+      ["ok", "Maintenance ends automatically after that time."]],
     act: (seenEpoch, minutes) => ask("PUT", `${path}/maintenance`, { seenEpoch, forMilliseconds: Number(minutes) * 60000 }),
   });
   if (!leads && m.mysqld === "running" && !isGone(m)) list.push({
-    name: "Restart its mysqld", more: "clients of the leader notice nothing", verb: `Restart mysqld on ${m.name}`,
-    tells: () => [["warning", `Readers on ${m.name} lose their connections.`], ["ok", "It is done when the node follows again."]],
+    name: "Restart mysqld", more: "clients of the leader are unaffected", verb: `Restart mysqld on ${m.name}`,
+    tells: () => [["warning", `Readers on ${m.name} lose their connections.`], ["ok", "The restart ends when the node replicates."]],
     act: seenEpoch => ask("POST", `${path}/restart`, { seenEpoch }),
   });
   if (view.backups && m.mysqld === "running" && !isGone(m)) list.push({
-    name: "Back it up now", more: "a base copy of its data", verb: "Make a base copy",
-    tells: () => [["ok", "Clients go on. The answer comes when the copy has begun."]],
+    name: "Back up now", more: "a base copy of its data", verb: "Make a base copy",
+    tells: () => [["ok", "Clients are unaffected. The request returns when the copy starts."]],
     act: seenEpoch => ask("POST", `${path}/backup`, { seenEpoch }),
   });
   if (view.backups && !leads && m.mysqld === "running" && !isGone(m)) list.push({
     name: "Verify the backups", more: "against its data", verb: "Verify the backups",
     tells: () => [["ok", `The newest backup is restored beside ${called(m)}, and all tables are compared.`],
-      ["ok", "The answer comes when that has begun. The result is shown among the figures."]],
+      ["ok", "The request returns when verification starts. The result appears under Backups."]],
     act: seenEpoch => ask("POST", `${path}/backups/verify`, { seenEpoch }),
   });
   if (!isAlone(view)) list.push({
-    name: "Remove it", more: "from the cluster, for good", verb: `Remove ${m.name}`, asks: typedName(m),
-    tells: () => [["critical", `${called(m)} leaves the cluster, and its mysqld is ended. Its data is not deleted.`],
-      ["warning", "It can join anew only with an empty directory."], ...leads ? [["warning", "It hands over first."]] : []],
+    name: "Remove the node", more: "from the cluster, permanently", verb: `Remove ${m.name}`, asks: typedName(m),
+    tells: () => [["critical", `${called(m)} leaves the cluster, and its mysqld is stopped. Its data is not deleted.`],
+      ["warning", "The node can rejoin only with an empty directory."], ...leads ? [["warning", "A switchover runs first."]] : []],
     act: seenEpoch => ask("DELETE", path, { seenEpoch }),
   });
   return list;
@@ -91,15 +91,15 @@ const openCluster = () => openWork("Change the cluster", worksOnAll(lastView));
 function worksOnAll(view) {
   const leader = leaderOf(view), list = [];
   if (!leader) return [{
-    name: "Find a leader", more: "also while failover is paused", verb: "Begin a failover",
-    tells: () => [["ok", "No acknowledged commit is lost. If no node can lead without a loss, nobody leads until one can."]],
+    name: "Elect a leader", more: "also while failover is paused", verb: "Begin a failover",
+    tells: () => [["ok", "No acknowledged commit is lost. If no node can lead without a loss, the election waits for one."]],
     act: seenEpoch => ask("POST", "/v1/failover", { seenEpoch }),
   }, lossyFailover(view)];
   list.push({
-    name: "Change a setting", more: "of mysqld, on all nodes", verb: "Set it",
+    name: "Change a setting", more: "of mysqld, on all nodes", verb: "Apply",
     asks: { label: "Like max_connections=500; a name alone is unset", fits: given => /^[A-Za-z][\w.-]*(=.*)?$/.test(given) },
-    tells: () => [["ok", "The leader's mysqld tries it first; if it is refused, nothing changes."],
-      ["warning", "What cannot change while mysqld runs waits for a restart."]],
+    tells: () => [["ok", "The leader's mysqld tests the setting first; if it is rejected, nothing changes."],
+      ["warning", "Non-dynamic settings take effect after a restart."]],
     act: (seenEpoch, given) => {
       const end = given.indexOf("=");
       const change = end < 0 ? { unset: [given] } : { set: { [given.slice(0, end)]: given.slice(end + 1) } };
@@ -112,31 +112,31 @@ function worksOnAll(view) {
     tells: () => [["ok", "The other nodes stay as they are."]], act: seenEpoch => ask("DELETE", "/v1/restart", { seenEpoch }),
   });
   else for (const all of [false, true]) list.push({
-    name: all ? "Restart every mysqld" : "Restart where settings wait for it", more: "one after another", verb: "Begin the rolling restart",
-    tells: () => [["ok", "Followers come first. Then another node takes over, and the old leader's mysqld is restarted."],
-      ["warning", "Writers are held for a moment and connect anew once."]],
+    name: all ? "Restart every mysqld" : "Restart for pending settings", more: "one after another", verb: "Begin the rolling restart",
+    tells: () => [["ok", "Followers restart first. Then another node takes over, and the old leader's mysqld is restarted."],
+      ["warning", "Writers are held briefly and reconnect once."]],
     act: seenEpoch => ask("POST", "/v1/restart", { seenEpoch, all, dryRun: false }),
   });
   list.push({
-    name: "Add a node", more: "whose agent waits to be added", verb: "Add it",
-    asks: { label: "Its address, like 10.0.0.14", fits: given => /^\S+$/.test(given) },
-    tells: () => [["ok", "It gets a copy of the data from a follower, while clients go on."]],
+    name: "Add a node", more: "whose agent waits to be added", verb: "Add the node",
+    asks: { label: "Node address, like 10.0.0.14", fits: given => /^\S+$/.test(given) },
+    tells: () => [["ok", "The node is cloned from a follower; clients are unaffected."]],
     act: (seenEpoch, address) => ask("POST", "/v1/members", { seenEpoch, address }),
   }, {
-    name: "Change how many vote", more: `${view.votersTarget ?? view.votersExpected} now`, verb: "Set it",
+    name: "Change the voter count", more: `${view.votersTarget ?? view.votersExpected} now`, verb: "Apply",
     asks: { label: "3, 5 or 7 voters", value: String(view.votersTarget ?? view.votersExpected), fits: given => /^[357]$/.test(given) },
-    tells: () => [["ok", "The cluster chooses them among the members that are ready, one at a time."]],
+    tells: () => [["ok", "The cluster chooses voters among the members that are ready, one at a time."]],
     act: (seenEpoch, count) => ask("PUT", "/v1/voters", { seenEpoch, count: Number(count) }),
   });
   list.push({
     name: "Test a failover", more: "a drill", verb: `Kill mysqld on ${leader.name}`, asks: typedName(leader),
-    tells: () => [["critical", `mysqld on ${called(leader)} is killed. Nobody can write until another node leads.`],
-      ["ok", "It is refused if no other node could take over."]],
+    tells: () => [["critical", `mysqld on ${called(leader)} is killed. Writes stop until another node leads.`],
+      ["ok", "The drill is refused if no other node could take over."]],
     act: seenEpoch => ask("POST", "/v1/drill", { seenEpoch, dryRun: false }),
   }, {
-    name: "Give the leader up", more: "a failover without a handover", verb: `Give ${leader.name} up`, asks: typedName(leader),
+    name: "Force a failover", more: "without a handover", verb: `Fail over from ${leader.name}`, asks: typedName(leader),
     tells: () => [["critical", `For a leader that is known to be lost: clients of ${called(leader)} lose their connections.`],
-      ["ok", "No acknowledged commit is lost. If no other node can lead without a loss, nobody leads until one can."]],
+      ["ok", "No acknowledged commit is lost. If no other node can lead without a loss, the election waits for one."]],
     act: seenEpoch => ask("POST", "/v1/failover", { seenEpoch }),
   }, lossyFailover(view));
   return list;
@@ -148,10 +148,10 @@ function lossyFailover(view) {
   return {
     name: "Accept a loss of data", more: "a failover as the last resort", verb: "Fail over and lose data",
     asks: {
-      label: able.length ? `Type the next leader's name: ${listed(able.map(m => m.name), "or")}` : "No voter that could lead is heard",
+      label: able.length ? `Type the next leader's name: ${listed(able.map(m => m.name), "or")}` : "No eligible voter is reachable",
       fits: given => named(given).length === 1,
     },
-    tells: () => [["critical", "That node leads with the data that it has. Acknowledged commits that it lacks are lost for good."],
+    tells: () => [["critical", "That node leads with the data that it has. Acknowledged commits that it lacks are lost permanently."],
       ["warning", "If a missing machine or its disk can come back, start it instead."]],
     act: (seenEpoch, given) => ask("POST", "/v1/failover", { seenEpoch, to: named(given)[0].id, acceptDataLoss: true }),
   };
@@ -165,11 +165,11 @@ function openAccounts() {
   const asks = { label: "The account's name", fits: given => given.length > 0 };
   const once = ["warning", "The password is shown once, and is not stored anywhere."];
   openWork("Accounts for tools", [{
-    name: "List the accounts", more: "of tools", verb: "List them", tells: () => [["ok", "This changes nothing."]],
+    name: "List the accounts", more: "of tools", verb: "List accounts", tells: () => [["ok", "This changes nothing."]],
     act: seenEpoch => ask("POST", "/v1/users/list", { seenEpoch }),
   }, ...purposes.map(([purpose, more, withSchema]) => ({
     name: `Add one for ${purpose}`, more, verb: "Add the account", tells: () => [once],
-    asks: withSchema ? { label: "Its name, or NAME, SCHEMA if it needs a schema", fits: given => /^[^,]+(,[^,]+)?$/.test(given) } : asks,
+    asks: withSchema ? { label: "NAME, or NAME, SCHEMA if the account needs a schema", fits: given => /^[^,]+(,[^,]+)?$/.test(given) } : asks,
     act: (seenEpoch, given) => {
       const [name, schema] = withSchema ? given.split(",").map(word => word.trim()) : [given];
       return ask("POST", "/v1/users", { seenEpoch, name, for: purpose, schema });
@@ -179,7 +179,7 @@ function openAccounts() {
     tells: () => [["warning", "The old password stops working."], once],
     act: (seenEpoch, name) => ask("POST", "/v1/users/password", { seenEpoch, name }),
   }, {
-    name: "Remove an account", more: "for good", verb: "Remove the account", asks,
+    name: "Remove an account", more: "permanently", verb: "Remove the account", asks,
     tells: () => [["critical", "The account is removed, and its sessions on the leader are ended."]],
     act: (seenEpoch, name) => ask("DELETE", "/v1/users", { seenEpoch, name }),
   }, {

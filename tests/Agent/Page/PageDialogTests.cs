@@ -21,7 +21,7 @@ public sealed class PageDialogTests(Chromium browser)
 
         await tab.TabToAsync("#actions button");
         await tab.PressAsync("Enter");
-        await tab.ShowsAsync("#dialog-answer", "It can be done now");
+        await tab.ShowsAsync("#dialog-answer", "The action is possible now");
         Assert.Contains(
             "The best follower will lead, which is database-2 (10.0.20.102) now; database-1 (10.0.20.101) becomes its follower.",
             await tab.TextAsync("#dialog"),
@@ -30,7 +30,7 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.PressAsync("ArrowDown");
         await tab.ShowsAsync("#dialog", "database-3 (10.0.20.103) will lead; database-1 (10.0.20.101) becomes its follower.");
         await tab.ShowsAsync("#dialog", "no commit is lost");
-        await tab.ShowsAsync("#dialog", "closed once (3 of them come through this node)");
+        await tab.ShowsAsync("#dialog", "closed once (3 connections through this node)");
         await PageMeasures.AssertReadableAsync(tab, "a dialog");
         await tab.ShootAsync("dialog");
 
@@ -56,7 +56,7 @@ public sealed class PageDialogTests(Chromium browser)
         await using var tab = await OpenAsync(door);
 
         await tab.ClickAsync("#actions button:nth-child(2)");
-        await tab.ShowsAsync("#dialog", "If database-1 (10.0.20.101) is lost, nobody takes over: writes stop until a human acts.");
+        await tab.ShowsAsync("#dialog", "If database-1 (10.0.20.101) is lost, no node takes over: writes stop until an operator acts.");
         await tab.PressAsync("Escape");
 
         await tab.UntilAsync("it is closed", "!document.querySelector('#dialog').open");
@@ -73,10 +73,10 @@ public sealed class PageDialogTests(Chromium browser)
         door.Delay = held.Task;
 
         await tab.ClickAsync("#actions button:nth-child(2)");
-        await tab.ShowsAsync("#dialog", "writes stop until a human acts");
+        await tab.ShowsAsync("#dialog", "writes stop until an operator acts");
         await tab.ClickAsync(Do, times: 2);
         await tab.PressAsync("Enter");
-        await tab.ShowsAsync("#dialog-answer", "Asked");
+        await tab.ShowsAsync("#dialog-answer", "Request sent");
         held.SetResult();
         await tab.ShowsAsync("#dialog-answer", "automatic failover is paused");
 
@@ -107,7 +107,7 @@ public sealed class PageDialogTests(Chromium browser)
         await using var tab = await OpenAsync(door, signedIn: true);
 
         await tab.ClickAsync($"#m-{PageViews.Id(2).Hex} .actions button:nth-child(2)");
-        await tab.ShowsAsync("#dialog", "All data of database-2 (10.0.20.102) is thrown away and cloned anew from another member.");
+        await tab.ShowsAsync("#dialog", "All data of database-2 (10.0.20.102) is deleted and cloned again from another member.");
         await tab.ShowsAsync(
             "#dialog", "Meanwhile database-3 can acknowledge commits, and each needs 1: if one more is lost, writes wait.");
         await tab.TypeAsync("database-");
@@ -116,7 +116,7 @@ public sealed class PageDialogTests(Chromium browser)
         Assert.Empty(door.Requests);
         await tab.TypeAsync("2");
         await tab.PressAsync("Enter");
-        await tab.ShowsAsync("#dialog-answer", "look before you ask again");
+        await tab.ShowsAsync("#dialog-answer", "check the cluster before you retry");
 
         var asked = Assert.Single(door.Done);
         Assert.Equal($"/v1/members/{PageViews.Id(2).Hex}/reinit", asked.Path);
@@ -129,7 +129,7 @@ public sealed class PageDialogTests(Chromium browser)
         await using var tab = await OpenAsync(door, signedIn: true);
 
         await tab.ClickAsync("#actions button");
-        await tab.ShowsAsync("#dialog-answer", "It can be done now");
+        await tab.ShowsAsync("#dialog-answer", "The action is possible now");
         const string At = "document.querySelector('#plan-at')";
         _ = await tab.ValueAsync($"{At}.value = '2030-03-01T14:00', {At}.dispatchEvent(new Event('change'))");
         await tab.UntilAsync("the label changes", "document.querySelector('#dialog-do').textContent === 'Plan the switchover'");
@@ -157,8 +157,8 @@ public sealed class PageDialogTests(Chromium browser)
 
         Assert.Equal(["Switch over …", "Cancel the planned switchover …", "Resume failover …"], await tab.TextsAsync("#actions button"));
         await tab.ClickAsync("#actions button:nth-child(2)");
-        await tab.ShowsAsync("#dialog", "The switchover to database-2 at 14:00, which is planned, is dropped; ");
-        await tab.ShowsAsync("#dialog", "database-1 (10.0.20.101) leads on.");
+        await tab.ShowsAsync("#dialog", "The switchover to database-2 at 14:00, which is planned, is cancelled; ");
+        await tab.ShowsAsync("#dialog", "database-1 (10.0.20.101) remains leader.");
         await tab.ClickAsync(Do);
         await tab.ShowsAsync("#dialog-answer", "Done");
 
@@ -202,7 +202,7 @@ public sealed class PageDialogTests(Chromium browser)
 
         await tab.ClickAsync("#actions button");
         await tab.ShowsAsync("#dialog", $"https://{Chromium.FarHost}:{door.Address.Port}/census");
-        await tab.ShowsAsync("#dialog-answer", "It can be done now");
+        await tab.ShowsAsync("#dialog-answer", "The action is possible now");
 
         Assert.True(await tab.HoldsAsync("document.querySelector('#dialog-do').disabled"));
         Assert.True(await tab.HoldsAsync("document.querySelector('#dialog-token').hidden"));
@@ -218,9 +218,9 @@ public sealed class PageDialogTests(Chromium browser)
         await using var tab = await OpenAsync(door, signedIn: true);
 
         await tab.ClickAsync("#actions button");
-        await tab.ShowsAsync("#dialog-answer", "It can be done now");
+        await tab.ShowsAsync("#dialog-answer", "The action is possible now");
         door.Api.View = door.Api.View with { Epoch = 8 };
-        await tab.ShowsAsync("#dialog-answer", "It was 7, it is 8 now");
+        await tab.ShowsAsync("#dialog-answer", "Epoch 7 is now 8");
 
         Assert.True(await tab.HoldsAsync("document.querySelector('#dialog-do').disabled"));
     }
@@ -233,7 +233,7 @@ public sealed class PageDialogTests(Chromium browser)
         await using var tab = await browser.OpenAsync();
         await tab.NavigateAsync(door.Address);
 
-        await tab.ShowsAsync("#verdict", "This node asks for a token");
+        await tab.ShowsAsync("#verdict", "This node requires a token");
         await tab.ClickAsync("#actions button");
         await tab.TypeAsync(PageProxy.Token);
         await tab.PressAsync("Enter");
@@ -284,16 +284,16 @@ public sealed class PageDialogTests(Chromium browser)
         var (leader, follower) = ($"#m-{PageViews.Id(1).Hex} .actions button", $"#m-{PageViews.Id(2).Hex} .actions button:last-child");
 
         await WorkAsync(leader, "Maintenance");
-        await WorkAsync(follower, "Restart its mysqld");
-        await WorkAsync(follower, "Remove it", "database-2");
+        await WorkAsync(follower, "Restart mysqld");
+        await WorkAsync(follower, "Remove the node", "database-2");
         await WorkAsync("#work", "Change a setting", "max_connections=500");
         await WorkAsync("#work", "Change a setting", "sql_mode");
-        await WorkAsync("#work", "Restart where settings wait for it");
+        await WorkAsync("#work", "Restart for pending settings");
         await WorkAsync("#work", "Restart every mysqld");
         await WorkAsync("#work", "Add a node", "10.0.0.14");
-        await WorkAsync("#work", "Change how many vote", "5");
+        await WorkAsync("#work", "Change the voter count", "5");
         await WorkAsync("#work", "Test a failover", "database-1");
-        await WorkAsync("#work", "Give the leader up", "database-1");
+        await WorkAsync("#work", "Force a failover", "database-1");
         var begun = DateTimeOffset.UtcNow;
         api.View = api.View.With(PageViews.Id(2), m => m with { Maintenance = new MaintenanceView(begun, begun.AddHours(1), "a disk") });
         await tab.ShowsAsync("#members", "in maintenance until");
@@ -310,7 +310,7 @@ public sealed class PageDialogTests(Chromium browser)
         await tab.UntilAsync("the password is gone", "!document.body.textContent.includes('shown-once')");
         api.View = api.View with { EpochOpen = false };
         await tab.UntilAsync("nobody leads", "byId('accounts').disabled");
-        await WorkAsync("#work", "Find a leader");
+        await WorkAsync("#work", "Elect a leader");
         await WorkAsync("#work", "Accept a loss of data", "database-2");
         Assert.Equal(new FailoverRequest(7, PageViews.Id(2), AcceptDataLoss: true), api.Asked[^1]);
 

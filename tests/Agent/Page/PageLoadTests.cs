@@ -60,7 +60,7 @@ public sealed class PageLoadTests(Chromium browser)
         await tab.UntilAsync("members can be chosen", "document.querySelectorAll('#load-node option').length === 3");
 
         await tab.ClickAsync("#load-ask");
-        await tab.ShowsAsync("#dialog", "What database-1 is busy with");
+        await tab.ShowsAsync("#dialog", "Load on database-1");
         await tab.TabToAsync("#token");
         await tab.TypeAsync(PageProxy.Token);
         await tab.PressAsync("Enter");
@@ -72,7 +72,7 @@ public sealed class PageLoadTests(Chromium browser)
         await tab.ShootAsync("statements", whole: true);
 
         await tab.ClickAsync("#load-blocked button");
-        await tab.ShowsAsync("#dialog", "what it has not committed is rolled back");
+        await tab.ShowsAsync("#dialog", "its open transaction is rolled back");
         await tab.ClickAsync("#dialog-do");
         await tab.ShowsAsync("#dialog-answer", "session 34 (report@10.0.0.6) is ended");
         var id = PageViews.Id(1).Hex;

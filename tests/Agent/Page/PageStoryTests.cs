@@ -53,7 +53,7 @@ public sealed class PageStoryTests(Chromium browser)
         await tab.ShowsAsync("#answers", "A failover would work now – database-2 would lead next; no acknowledged commit would be lost");
 
         door.Api.View = view.WithoutLeader();
-        await tab.ShowsAsync("#verdict-text", "Nobody leads: epoch 7 is closed");
+        await tab.ShowsAsync("#verdict-text", "No leader: epoch 7 is closed");
         await tab.ShowsAsync("#answers", "Clients cannot write");
         await tab.ShowsAsync("#reasons", "waiting for a quorum");
         Assert.Empty(await tab.TextsAsync("#topology .link.flows"));
@@ -86,7 +86,7 @@ public sealed class PageStoryTests(Chromium browser)
             Zero = PhaseZero.Known, Close = 21, Apply = 8903, Promise = 9030, Open = 9041, Writable = 9120, Established = 9582,
             Clients = 9641,
         });
-        await tab.ShowsAsync("#phases", "9,582 ms from when the loss was known until a commit was acknowledged");
+        await tab.ShowsAsync("#phases", "9,582 ms from when the failure was detected until a commit was acknowledged");
         await PageMeasures.AssertReadableAsync(tab, "after a slow failover");
         PageMeasures.AssertClean(tab, door.Address);
     }
@@ -100,7 +100,7 @@ public sealed class PageStoryTests(Chromium browser)
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#verdict-text", "database-1 leads and takes writes, alone");
         await tab.ShowsAsync("#answers", "No failover – database-1 is alone (topology standalone): after a crash it leads again");
-        await tab.ShowsAsync("#answers", "A commit is on database-1 alone – its client hears OK when it is in the synced binary log");
+        await tab.ShowsAsync("#answers", "A commit is on database-1 alone – a commit returns once the binary log is synced");
         Assert.Empty(await tab.TextsAsync("#actions button"));
         Assert.Empty(await tab.TextsAsync("#reasons li"));
         Assert.DoesNotContain("automatic", string.Join(' ', await tab.TextsAsync("#facts dd")), StringComparison.Ordinal);
@@ -112,7 +112,7 @@ public sealed class PageStoryTests(Chromium browser)
         }
 
         door.Api.View = view with { Paused = true };
-        await tab.ShowsAsync("#verdict-text", "paused, it would not lead again by itself");
+        await tab.ShowsAsync("#verdict-text", "automatic recovery is paused");
         Assert.Equal(["Resume failover …"], await tab.TextsAsync("#actions button"));
 
         // A node that is waiting for two more is not standalone: the page reports the problem, but offers no switchover.
@@ -134,7 +134,7 @@ public sealed class PageStoryTests(Chromium browser)
             Established = 67,
         }));
         await using var tab = await OpenAsync(door);
-        await tab.ShowsAsync("#phases", "67 ms from when it was asked for");
+        await tab.ShowsAsync("#phases", "67 ms from when the change was requested");
         Assert.Equal(["close", "open", "release", "promise", "apply", "writable", "clients", "established"],
             await tab.TextsAsync("#phases .bar .phase"));
 
@@ -190,7 +190,7 @@ public sealed class PageStoryTests(Chromium browser)
 
         door.Events = EventDelivery.None;
         await tab.GoAsync(door.Address);
-        await tab.ShowsAsync("#events-state", "this agent tells none");
+        await tab.ShowsAsync("#events-state", "this agent is too old for events");
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
@@ -202,7 +202,7 @@ public sealed class PageStoryTests(Chromium browser)
         await using var tab = await OpenAsync(door);
         await tab.ShowsAsync("#events li:first-child", "event number 1");
         door.Silent = true;
-        await tab.ShowsAsync("#verdict-text", "database-3 does not answer: nobody can say from here");
+        await tab.ShowsAsync("#verdict-text", "database-3 does not answer: cluster state unknown");
         await tab.ShowsAsync("#live", "no answer for");
         Assert.Empty(await tab.TextsAsync("#actions button"));
 
@@ -254,7 +254,7 @@ public sealed class PageStoryTests(Chromium browser)
         await using var tab = await OpenAsync(door);
 
         await tab.ShowsAsync("#verdict-text", "database-1 leads, and commits wait: too few followers receive");
-        await tab.ShowsAsync("#answers", "Clients wait – what they commit on 10.0.20.101 is not answered until enough followers have it");
+        await tab.ShowsAsync("#answers", "Clients wait – commits on 10.0.20.101 block until enough followers acknowledge them");
         await tab.ShowsAsync("#answers", "each needs 1 of database-2 and database-3 to acknowledge; none of them receive");
         Assert.True(await tab.HoldsAsync("document.querySelector('#verdict').classList.contains('critical')"));
         Assert.DoesNotContain("acknowledges", await tab.TextAsync("#members"), StringComparison.Ordinal);
