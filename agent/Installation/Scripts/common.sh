@@ -1,10 +1,10 @@
 set -Eeuo pipefail
 export LC_ALL=C.UTF-8 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 AGAIN='mysqlha install'
-MAKE_ROOM='make room there'
+MAKE_ROOM='free disk space'
 fail() { trap - ERR; printf '%s\n' "$*" >&2; exit 1; }
 # A login shell may print texts of its own before.
 say() { printf ':: %s\n' "$*"; }
-trap 'fail "\"$BASH_COMMAND\" ended with $?: mend what the lines above say and run $AGAIN again"' ERR
+trap 'fail "\"$BASH_COMMAND\" exited with status $?: fix the error above, then run $AGAIN again"' ERR
 # MiB free on the root disk, or where a folder is. (-m is GNU's alone, and Ubuntu has Rust's coreutils.)
 room() { echo $(($(df -k --output=avail "${1:-/}" | tail -n 1) / 1024)); }

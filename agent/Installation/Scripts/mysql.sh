@@ -16,11 +16,11 @@ apt_get() { # a failure becomes one sentence
     done
     tail -n 20 "$log" >&2
     if grep -q 'No space left on device\|enough free space' "$log"; then
-        fail "its root disk is full ($(room) MiB free): $MAKE_ROOM, then run $AGAIN again"
+        fail "the root disk is full ($(room) MiB free): $MAKE_ROOM, then run $AGAIN again"
     elif grep -qE 'Temporary failure resolving|Could not (resolve|connect)|Cannot initiate|Network is unreachable|Failed to fetch|Some index files failed' "$log"; then
-        fail "the package archive cannot be reached from it: give the machine a way to its archive (route, name server, proxy), then run $AGAIN again"
+        fail "the package archive is unreachable: check the machine's route, DNS and proxy, then run $AGAIN again"
     fi
-    fail "apt-get $* failed: mend what the lines above say, then run $AGAIN again"
+    fail "apt-get $* failed: fix the error above, then run $AGAIN again"
 }
 
 # What replaces programs by itself on an Ubuntu leaves ours alone: a mysqld changes by a rollout only, and an agent is not restarted
@@ -73,13 +73,13 @@ choose() {
     local now
     apt_get -o APT::Update::Error-Mode=any update
     now=$(others)
-    [ -n "$(offered)" ] || fail "its archive has no MySQL server (mysql-server-core-8.4 or mysql-server-core): choose a release that has one"
+    [ -n "$(offered)" ] || fail "the package archive has no MySQL server (mysql-server-core-8.4 or mysql-server-core): choose a release that has one"
     if [ -n "$now" ]; then
         found=$(nearest "${MYSQL:-$now}")
-        [ -n "$found" ] || fail "the cluster runs MySQL $now, and its archive has none of that series ($(list)): give it the release that the other machines have"
+        [ -n "$found" ] || fail "the cluster runs MySQL $now, but the package archive lacks that series ($(list)): use the same OS release as the other machines"
     elif [ -n "$MYSQL" ]; then
         found=$(exactly "$MYSQL")
-        [ -n "$found" ] || fail "mysqlVersion '$MYSQL': its archive has $(list)"
+        [ -n "$found" ] || fail "mysqlVersion '$MYSQL': the package archive has only $(list): choose a listed version"
     else
         # The series with long-term support before any other.
         found=$(offered | grep ' mysql-server-core-8[.]4$' | tail -n 1) || found=$(offered | tail -n 1)
@@ -107,10 +107,10 @@ fetch() {
     local now found
     now=$(installed)
     [ "$(series "$now")" = "$(series "$MYSQL")" ] ||
-        fail "mysqlVersion '$MYSQL': it has $now, and a rollout changes versions within a series only; nothing was changed"
+        fail "mysqlVersion '$MYSQL': $now is installed, and a rollout changes versions within a series only; nothing was changed: choose a version of the installed series"
     apt_get -o APT::Update::Error-Mode=any update
     found=$(exactly "$MYSQL")
-    [ -n "$found" ] || fail "mysqlVersion '$MYSQL': it has $now, and its archive has $(list); nothing was changed"
-    say "fetches MySQL ${found% *}"
+    [ -n "$found" ] || fail "mysqlVersion '$MYSQL': $now is installed, and the package archive has only $(list); nothing was changed: choose a listed version"
+    say "downloading MySQL ${found% *}"
     install_mysql "$found" --download-only
 }

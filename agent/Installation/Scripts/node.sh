@@ -3,19 +3,19 @@ main() {
     local key why new=/etc/mysqlha/agent.yaml.new
     key=$(cat)
     if [ ! -s /etc/mysqlha/ring.key ]; then
-        [ -n "$key" ] || fail "no ring key came over standard input: run $AGAIN again"
+        [ -n "$key" ] || fail "no ring key was received on standard input: run $AGAIN again"
         (umask 077 && printf '%s\n' "$key" >/etc/mysqlha/ring.key.new)
         chown mysqlha:mysqlha /etc/mysqlha/ring.key.new
         mv -f /etc/mysqlha/ring.key.new /etc/mysqlha/ring.key
-        say 'has the ring key'
+        say 'ring key installed'
     fi
     [ ! -e /etc/mysqlha/agent.yaml ] || return 0
     printf '%s' "$AGENT_YAML" >"$new"
     chmod 0644 "$new"
     why=$(mysqlha agent --config "$new" --check 2>&1) || {
         rm -f "$new"
-        fail "the agent does not take its configuration: $(echo "$why" | tail -n +2 | tr -s ' \n' ' ')"
+        fail "the agent rejected its configuration: $(echo "$why" | tail -n +2 | tr -s ' \n' ' ')"
     }
     mv -f "$new" /etc/mysqlha/agent.yaml
-    say 'has its configuration, /etc/mysqlha/agent.yaml'
+    say 'configuration written to /etc/mysqlha/agent.yaml'
 }

@@ -86,7 +86,8 @@ public sealed class OneNodeTests : IDisposable
 
     [Theory(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
     [InlineData("topology: standalone\n", "agent v is not on the machine")]
-    [InlineData("peers:\n", "nodes is 1, and it is a member of a cluster, which does not shrink to one node: set nodes to 3 or more; noth")]
+    [InlineData(
+        "peers:\n", "nodes is 1, but this node belongs to a cluster, which cannot shrink to one node: set nodes to 3 or more; noth")]
     [InlineData(null, "agent v is not on the machine")]
     public async Task A_cluster_member_refuses_a_standalone_configuration(string? installed, string expected)
     {

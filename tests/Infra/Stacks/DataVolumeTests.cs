@@ -66,11 +66,12 @@ public sealed class DataVolumeTests
     }
 
     [Theory(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
-    [InlineData("ext4", 150, "node2: has grown its ext4 to all 150 GiB of its data volume vol-0abc", "resize2fs /dev/nvme1n1")]
-    [InlineData("xfs", 150, "node2: has grown its xfs to all 150 GiB of its data volume vol-0abc", "xfs_growfs /data")]
-    [InlineData("ext4", 200, "node2: has grown its ext4 to all 200 GiB of its data volume vol-0abc", "resize2fs /dev/nvme1n1")]
-    [InlineData("ext4", 149, "its data volume vol-0abc (/dev/nvme1n1) has 149 GiB after 60 s, and dataGb says 150: look at", "")]
-    [InlineData("btrfs", 150, "its data volume vol-0abc (/dev/nvme1n1) has a file system of type btrfs, and ext4 and xfs are", "")]
+    [InlineData("ext4", 150, "node2: grew the ext4 file system to 150 GiB on data volume vol-0abc", "resize2fs /dev/nvme1n1")]
+    [InlineData("xfs", 150, "node2: grew the xfs file system to 150 GiB on data volume vol-0abc", "xfs_growfs /data")]
+    [InlineData("ext4", 200, "node2: grew the ext4 file system to 200 GiB on data volume vol-0abc", "resize2fs /dev/nvme1n1")]
+    [InlineData("ext4", 149, "data volume vol-0abc (/dev/nvme1n1) has 149 GiB after 60 s, but dataGb is 150: check the", "")]
+    [InlineData(
+        "btrfs", 150, "data volume vol-0abc (/dev/nvme1n1) has a file system of type btrfs, but the stack grows only ext4 and xfs", "")]
     public async Task The_file_system_is_grown_with_the_tool_for_its_type(string kind, int gib, string expected, string tool)
     {
         var (code, output) = await GrowAsync(kind, gib);
@@ -85,7 +86,7 @@ public sealed class DataVolumeTests
         Assert.Equal((0, "[resize2fs /dev/nvme1n1]\n"), await GrowAsync("ext4", 150, "stat() { echo 7; }"));
         var (code, output) = await GrowAsync("ext4", 150, "resize2fs() { echo resize2fs 1.47; echo 'Read-only file system'; return 1; }");
         Assert.Equal(1, code);
-        Assert.EndsWith("does not grow to 150 GiB: resize2fs 1.47 Read-only file system \n", output, StringComparison.Ordinal);
+        Assert.EndsWith("could not be grown to 150 GiB: resize2fs 1.47 Read-only file system \n", output, StringComparison.Ordinal);
     }
 
     /// <summary>Runs the script's grow function on a fake disk that only reports its size.</summary>

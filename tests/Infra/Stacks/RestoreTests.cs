@@ -77,7 +77,7 @@ public sealed class RestoreTests : IDisposable
         Assert.True(File.Exists(Path.Combine(data, "restored")));
         Assert.Empty(Directory.GetFiles(Path.Combine(_machine.FullName, "etc")));
         Assert.Equal(
-            (0, "node1: belongs to a cluster that has its data already, so restoreFrom changes nothing\n"), await RunAsync());
+            (0, "node1: the cluster already has data, so restoreFrom is ignored\n"), await RunAsync());
     }
 
     /// <summary>Runs the step in a temporary folder, as the current user.</summary>

@@ -44,7 +44,7 @@ public sealed class RingKeyTests : IDisposable
         Write("release", "0123456789ab");
         var (code, output) = await RunAsync(Steps.CurrentRingKey(), "the first");
         Assert.Equal(1, code);
-        Assert.Contains("it is a node and has no ring key in", output, StringComparison.Ordinal);
+        Assert.Contains("this node has no ring key in", output, StringComparison.Ordinal);
         Write("ring.key", "two keys,\nthe second accepted\n");
         Assert.Equal((0, "two keys,\nthe second accepted\n"), await RunAsync(Steps.CurrentRingKey(), "the first"));
     }

@@ -4,5 +4,5 @@ main() {
     printf '%s\n' '# Written by the stack: changes made here are lost.' "$NAMES" >"$file.new"
     chmod 0644 "$file.new"
     mv -f "$file.new" "$file"
-    say "clients know the cluster by ${NAMES//$'\n'/, } too"
+    say "additional names for clients: ${NAMES//$'\n'/, }"
 }

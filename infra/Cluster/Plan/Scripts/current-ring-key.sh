@@ -3,7 +3,7 @@ first=$(cat)
 if [ -s /etc/mysqlha/ring.key ]; then
     cat /etc/mysqlha/ring.key
 elif [ -e /etc/mysqlha/release ]; then
-    echo "$(hostname): it is a node and has no ring key in /etc/mysqlha/ring.key: copy that file of another node to it, then run pulumi up again" >&2
+    echo "$(hostname): this node has no ring key in /etc/mysqlha/ring.key: copy that file from another node, then run pulumi up again" >&2
     exit 1
 else
     printf '%s\n' "$first"

@@ -13,7 +13,7 @@ ask() { # what for, then the words
     local what=$1 why= until=$((SECONDS + WAIT))
     shift
     while ! why=$(here "$@" 2>&1 >/dev/null); do
-        [ "$SECONDS" -lt "$until" ] || fail "$what failed for $WAIT s, so no machine goes: ${why#mysqlha: }"
+        [ "$SECONDS" -lt "$until" ] || fail "$what failed for $WAIT s, so no machine is deleted: ${why#mysqlha: }; fix the cause, then run pulumi up again"
         sleep 2
     done
 }
@@ -24,16 +24,16 @@ main() {
         case " $NAMES " in
             *" $name "*) ;;
             *)
-                say "takes $name out of the cluster"
-                ask "taking $name out of the cluster" remove "$name"
+                say "removing $name from the cluster"
+                ask "removing $name from the cluster" remove "$name"
                 ;;
         esac
     done
     # Last: asked for fewer before, the cluster would choose by itself who votes no more.
-    now=$(number votersTarget) || now=$(number votersExpected) || fail "its agent does not say how many nodes vote: look at the census, then run pulumi up again"
+    now=$(number votersTarget) || now=$(number votersExpected) || fail "the agent does not report the number of voters: check mysqlha status, then run pulumi up again"
     if [ "$now" != "$VOTERS" ]; then
-        say "asks for $VOTERS voters instead of $now"
-        ask "asking for $VOTERS voters" voters "$VOTERS"
+        say "changing the number of voters from $now to $VOTERS"
+        ask "changing to $VOTERS voters" voters "$VOTERS"
     fi
     until=$((SECONDS + WAIT))
     while [ "$(number votersExpected)" != "$VOTERS" ]; do

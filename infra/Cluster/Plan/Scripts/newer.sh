@@ -7,6 +7,6 @@ main() {
     if [ -n "$newest" ] && dpkg --compare-versions "$newest" gt "$now"; then
         # Only the packaging is newer: then its whole version says which.
         [ "$(number "$newest")" = "$(number "$now")" ] || newest=$(number "$newest")
-        echo "MySQL $newest can be had, and $(number "$now") runs: \`pulumi config set mysqlVersion $newest\` and \`pulumi up\` bring it, node by node"
+        echo "MySQL $newest is available (installed: $(number "$now")): run \`pulumi config set mysqlVersion $newest\` and \`pulumi up\` for a rolling upgrade"
     fi
 }

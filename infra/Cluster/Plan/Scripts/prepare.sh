@@ -15,13 +15,13 @@ volume() {
             [ -z "$d" ] || break
             sleep 1
         done
-        [ -n "$d" ] || fail "its data volume $VOLUME has not appeared within 60 s: look at the volume's attachment, then run pulumi up again"
+        [ -n "$d" ] || fail "data volume $VOLUME has not appeared within 60 s: check the volume's attachment, then run pulumi up again"
         # 2: nothing at all is on it. Whatever there is, is never formatted over.
         if blkid -p "$d" >/dev/null 2>&1; then :; elif [ $? = 2 ]; then
-            say "formats its data volume $VOLUME"
+            say "formatting data volume $VOLUME"
             mkfs.ext4 -q -L mysqlha "$d"
         else
-            fail "its data volume $VOLUME ($d) cannot be read: look at it before anything is written there"
+            fail "data volume $VOLUME ($d) cannot be read: inspect the volume before writing to it"
         fi
         uuid=$(blkid -p -o value -s UUID "$d")
         kind=$(blkid -p -o value -s TYPE "$d") || true
@@ -31,7 +31,7 @@ volume() {
         grep -q " $DATA " /etc/fstab || echo "UUID=$uuid $DATA $kind noatime,nofail,x-systemd.device-timeout=60s 0 2" >>/etc/fstab
         systemctl daemon-reload
         # With nofail, mount says 0 also where it mounted nothing.
-        { mount "$DATA" && mountpoint -q "$DATA"; } || fail "its data volume $VOLUME ($d) holds something that cannot be mounted as $kind: nothing was changed on it"
+        { mount "$DATA" && mountpoint -q "$DATA"; } || fail "data volume $VOLUME ($d) is not empty and cannot be mounted as $kind; it was not modified: check its file system"
     fi
     chown mysqlha:mysqlha "$DATA"
     chmod 0700 "$DATA"
@@ -48,7 +48,7 @@ grow() {
     if [ -e "/sys/dev/block/$(stat -Lc '%Hr:%Lr' "$d")/partition" ]; then
         # Somebody's own: a little less than its volume.
         [ $(($(blockdev --getsize64 "$d") + (1 << 30))) -gt "$want" ] ||
-            fail "its data is on a partition ($d), and only a volume without partitions is grown: grow partition and file system by hand, or leave dataGb as it was"
+            fail "the data is on a partition ($d), which the stack cannot grow: grow the partition and file system manually, or revert dataGb"
         return
     fi
     # AWS has it grown by now; the kernel hears of it a moment later.
@@ -58,16 +58,16 @@ grow() {
         sleep 1
     done
     [ "$size" -ge "$want" ] ||
-        fail "its data volume $VOLUME ($d) has $(gib "$size") GiB after 60 s, and dataGb says $GB: look at the volume's modification in AWS, then run pulumi up again"
+        fail "data volume $VOLUME ($d) has $(gib "$size") GiB after 60 s, but dataGb is $GB: check the volume's modification in AWS, then run pulumi up again"
     case "$kind" in
         ext4) by=(resize2fs "$d") ;;
         xfs) by=(xfs_growfs "$DATA") ;;
-        *) fail "its data volume $VOLUME ($d) has a file system of type $kind, and ext4 and xfs are grown: grow it by hand, or leave dataGb as it was" ;;
+        *) fail "data volume $VOLUME ($d) has a file system of type $kind, but the stack grows only ext4 and xfs: grow it manually, or revert dataGb" ;;
     esac
     before=$(stat -fc %b "$DATA")
     why=$("${by[@]}" 2>&1) ||
-        fail "the file system on its data volume $VOLUME ($d) does not grow to $(gib "$size") GiB: $(tr -s ' \n' ' ' <<<"$why")"
-    [ "$(stat -fc %b "$DATA")" = "$before" ] || say "has grown its $kind to all $(gib "$size") GiB of its data volume $VOLUME"
+        fail "the file system on data volume $VOLUME ($d) could not be grown to $(gib "$size") GiB: $(tr -s ' \n' ' ' <<<"$why")"
+    [ "$(stat -fc %b "$DATA")" = "$before" ] || say "grew the $kind file system to $(gib "$size") GiB on data volume $VOLUME"
 }
 
 programs() {
@@ -78,7 +78,7 @@ programs() {
         fits || fetch
     else
         choose
-        say "installs MySQL ${found% *}"
+        say "installing MySQL ${found% *}"
         install_mysql "$found"
     fi
     keep
@@ -101,5 +101,5 @@ main() {
     volume
     programs
     apparmor
-    say "is prepared: $(/usr/sbin/mysqld --no-defaults --version)"
+    say "machine prepared: $(/usr/sbin/mysqld --no-defaults --version)"
 }

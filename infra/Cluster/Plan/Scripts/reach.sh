@@ -9,30 +9,30 @@ grow() {
 
 main() {
     local free why
-    [ "$(uname -m)" = "$KERNEL" ] || fail "its processor is $(uname -m) and the configuration says architecture $ARCHITECTURE ($KERNEL): choose an instance type and an image of that architecture"
+    [ "$(uname -m)" = "$KERNEL" ] || fail "the processor is $(uname -m), but the configured architecture is $ARCHITECTURE ($KERNEL): choose an instance type and an image of that architecture"
     . /etc/os-release
     case "$ID" in
         ubuntu | debian) ;;
-        *) fail "it runs ${PRETTY_NAME:-$ID}, and the packages are taken from Ubuntu's or Debian's archive: choose an image of one of them" ;;
+        *) fail "the machine runs ${PRETTY_NAME:-$ID}, which is not supported: choose an Ubuntu or Debian image" ;;
     esac
     # Its own errors are not ours; what we need of it is checked below.
     ! command -v cloud-init >/dev/null || timeout 300 cloud-init status --wait >/dev/null 2>&1 || true
     grow
     if [ -e /etc/mysqlha/release ] && ! mountpoint -q "$DATA"; then
         # Its agent cannot start before the next step has formatted or mounted the volume. Types of other machines are not changed meanwhile.
-        say "is reached; its data volume is not mounted yet"
+        say "machine is reachable; data volume is not mounted yet"
         return
     fi
     if [ -e /etc/mysqlha/release ]; then
         # A node of ours that was stopped or changed: the next machine has to wait until this one is back.
         if led /opt/mysqlha/current/mysqlha; then
             why=$(/opt/mysqlha/current/mysqlha wait --timeout "$WAIT" --address "$ADDRESS" 2>&1 >/dev/null) ||
-                fail "it is not back in the cluster, so no other machine is touched: ${why#mysqlha: }"
+                fail "the node has not rejoined the cluster, so no other machine is changed: ${why#mysqlha: }; fix the cause, then run pulumi up again"
         fi
-        say "is in the cluster"
+        say "node is in the cluster"
         return
     fi
     free=$(room)
-    [ "$free" -ge 1200 ] || fail "its root disk ($ROOT_GB GiB) has $free MiB free, and 1200 are needed: make room there, or raise rootGb"
-    say "is reached"
+    [ "$free" -ge 1200 ] || fail "the root disk ($ROOT_GB GiB) has $free MiB free, and 1200 are needed: free disk space, or raise rootGb"
+    say "machine is reachable"
 }

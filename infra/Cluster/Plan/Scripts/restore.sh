@@ -1,10 +1,10 @@
 main() {
     local mysqlha=/opt/mysqlha/versions/$VERSION/mysqlha key=/etc/mysqlha/restore.key good=yes service=(--region "$REGION")
     if [ -e "$DATA/mysql/ibdata1" ] || [ -e /etc/mysqlha/release ] || led "$mysqlha"; then
-        say "belongs to a cluster that has its data already, so restoreFrom changes nothing"
+        say "the cluster already has data, so restoreFrom is ignored"
         return
     fi
-    say "restores $FROM as it was: $TO"
+    say "restoring $FROM (target: $TO)"
     (umask 077 && printf '%s\n' "$KEY" >"$key")
     chown mysqlha:mysqlha "$key"
     # Before there are data: without this file its agent would leave them alone.
@@ -14,5 +14,5 @@ main() {
     runuser -u mysqlha -- "$mysqlha" restore --from "$FROM" "${service[@]}" --key "$key" --data "$DATA/mysql" --mysqld /usr/sbin/mysqld --to "$TO" ||
         good=no
     rm -f "$key"
-    [ "$good" = yes ] || fail "nothing was restored from $FROM, and no agent was started: mend what the lines above say, then run pulumi up again"
+    [ "$good" = yes ] || fail "nothing was restored from $FROM, and no agent was started: fix the error above, then run pulumi up again"
 }

@@ -17,8 +17,8 @@ server() { # its mysqld's process
 renew() {
     local found pid= i
     found=$(exactly "$MYSQL")
-    [ -n "$found" ] || fail "mysqlVersion '$MYSQL': its archive has $(list); nothing was changed"
-    say "changes MySQL $(installed) to ${found% *}"
+    [ -n "$found" ] || fail "mysqlVersion '$MYSQL': the package archive has only $(list); nothing was changed: choose a listed version"
+    say "changing MySQL $(installed) to ${found% *}"
     systemctl stop mysqlha.service
     for i in $(seq "$WAIT"); do
         pid=$(server)
@@ -28,7 +28,7 @@ renew() {
     done
     if [ -n "$pid" ]; then
         systemctl start mysqlha.service
-        fail "its mysqld does not end within $WAIT s, so it keeps its version: raise waitSeconds, then run pulumi up again"
+        fail "mysqld did not stop within $WAIT s, so its version is unchanged: raise waitSeconds, then run pulumi up again"
     fi
     install_mysql "$found"
     keep
@@ -36,8 +36,8 @@ renew() {
 
 activate() {
     local release=/etc/mysqlha/releases/$RELEASE unit
-    [ -d "$release" ] || fail "release $RELEASE is not at hand: run pulumi up again"
-    say "starts release $RELEASE (agent $VERSION)"
+    [ -d "$release" ] || fail "release $RELEASE is not staged: run pulumi up again"
+    say "starting release $RELEASE (agent $VERSION)"
     # One that was laid down before there were tokens has no such file.
     if [ -e "$release/tokens" ]; then
         install -m 0644 "$release/tokens" /etc/mysqlha/tokens.new
@@ -71,7 +71,7 @@ activate() {
 registered() {
     local package=/opt/mysqlha/versions/$VERSION/mysqlha.deb why
     [ ! -e "$package" ] || why=$(dpkg -i "$package" 2>&1) ||
-        say "runs, but its package is not installed, which only the manual pages and dpkg miss: $(tail -n 1 <<<"$why")"
+        say "the agent is running, but its package failed to install (this affects only man pages and dpkg): $(tail -n 1 <<<"$why")"
 }
 
 answers() {
@@ -81,14 +81,14 @@ answers() {
         sleep 1
     done
     # What the agent itself has to say, not what systemd says of it.
-    fail "its agent does not answer after 60 s, so nothing is rolled out further; it said last: $(journalctl -u mysqlha.service -n 300 -o cat 2>/dev/null | grep -E ' crit: |^mysqlha: |^  [a-z-]+ |Unhandled exception' | tail -n 1 || true)"
+    fail "the agent did not respond within 60 s, so the rollout stopped: check journalctl -u mysqlha; last error: $(journalctl -u mysqlha.service -n 300 -o cat 2>/dev/null | grep -E ' crit: |^mysqlha: |^  [a-z-]+ |Unhandled exception' | tail -n 1 || true)"
 }
 
 in_order() {
     local why
     why=$("$mysqlha" wait --timeout "$WAIT" --address "$ADDRESS" 2>&1 >/dev/null) ||
-        fail "it is not in order in release $RELEASE, so nothing is rolled out further: ${why#mysqlha: }"
-    say "runs release $RELEASE as $(role)"
+        fail "the node is not healthy on release $RELEASE, so the rollout stopped: ${why#mysqlha: }; fix the cause, then run pulumi up again"
+    say "running release $RELEASE as $(role)"
 }
 
 follows() { # within a while; a change of leader is not over when the old one has stopped leading
@@ -102,7 +102,7 @@ follows() { # within a while; a change of leader is not over when the old one ha
 
 hand_over() {
     local why= to i
-    say "leads, and hands over"
+    say "switching over to another leader"
     # To a named node: left to itself the cluster may find this one best again. Who cannot take over now may in a moment.
     for i in 1 2 3; do
         for to in $SEEDS; do
@@ -111,7 +111,7 @@ hand_over() {
         done
         sleep 3
     done
-    fail "it leads and cannot hand over, so release $RELEASE does not start on it: ${why#mysqlha: }"
+    fail "the switchover failed, so release $RELEASE was not started on the leader: ${why#mysqlha: }; fix the cause, then run pulumi up again"
 }
 
 prune() { # what runs, and the two before it, stay
@@ -130,7 +130,7 @@ main() {
         first)
             if ! runs || ! fits; then
                 if [ "$(role)" = leader ] && ! alone; then
-                    say "leads: release $RELEASE comes to it last"
+                    say "the leader gets release $RELEASE last"
                     return
                 fi
                 fits || renew
@@ -138,7 +138,7 @@ main() {
             fi
             answers
             # Without a leader there is nothing to come back to yet: the second round waits.
-            if [ "$had_leader" = yes ]; then in_order; else say "runs release $RELEASE; the cluster has no leader yet"; fi
+            if [ "$had_leader" = yes ]; then in_order; else say "running release $RELEASE; the cluster has no leader yet"; fi
             ;;
         last)
             if ! runs || ! fits; then

@@ -14,8 +14,8 @@ format() {
     local found=0
     blkid -p "$1" >/dev/null 2>&1 || found=$?
     [ "$found" = 2 ] || [ "$(blkid -p -o value -s LABEL "$1" || true)" = "$LABEL" ] ||
-        fail "its scratch volume $VOLUME ($1) holds something that the stack did not put there: nothing was changed on it"
-    say "formats its scratch volume $VOLUME"
+        fail "scratch volume $VOLUME ($1) contains data that the stack did not write; it was not modified: wipe or replace the volume"
+    say "formatting scratch volume $VOLUME"
     mkfs.ext4 -q -F -m 0 -L "$LABEL" "$1"
 }
 
@@ -41,7 +41,7 @@ give_back() {
         done
         sleep 1
     done
-    fail "its scratch volume is still in use after $WAIT s, so it stays: end what uses $SCRATCH, then run pulumi up again"
+    fail "the scratch volume is still in use after $WAIT s, so it stays mounted: stop the processes that use $SCRATCH, then run pulumi up again"
 }
 
 take() {
@@ -53,9 +53,9 @@ take() {
         sleep 1
     done
     [ "$size" -ge $((GB << 30)) ] ||
-        fail "its scratch volume $VOLUME has not appeared with $GB GiB within 60 s: look at it in AWS, then run pulumi up again"
+        fail "scratch volume $VOLUME has not appeared with $GB GiB within 60 s: check the volume in AWS, then run pulumi up again"
     if mountpoint -q "$SCRATCH" && [ "$(mountpoint -d "$SCRATCH")" = "$(mountpoint -x "$d")" ]; then
-        why=$(resize2fs "$d" 2>&1) || fail "its scratch volume $VOLUME ($d) does not grow to $GB GiB: $(tr -s ' \n' ' ' <<<"$why")"
+        why=$(resize2fs "$d" 2>&1) || fail "scratch volume $VOLUME ($d) could not be grown to $GB GiB: $(tr -s ' \n' ' ' <<<"$why")"
     else
         give_back # an earlier volume
         format "$d"
@@ -74,9 +74,9 @@ take() {
 main() {
     if [ -n "$VOLUME" ]; then
         take
-        say "has $GB GiB for copies and proofs of backups in $SCRATCH"
+        say "scratch volume for backups ($GB GiB) mounted at $SCRATCH"
     else
         give_back
-        say "uses no scratch volume any more"
+        say "scratch volume unmounted"
     fi
 }

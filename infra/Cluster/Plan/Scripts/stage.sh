@@ -16,7 +16,7 @@ unpack() { # the agent's package, or an archive of its files alone
 main() {
     local alone='topology: standalone'
     if grep -qxF "$alone" <<<"$AGENT_YAML" && [ -e /etc/mysqlha/release ] && ! grep -qxF "$alone" /etc/mysqlha/agent.yaml; then
-        fail "nodes is 1, and it is a member of a cluster, which does not shrink to one node: set nodes to 3 or more; nothing was changed"
+        fail "nodes is 1, but this node belongs to a cluster, which cannot shrink to one node: set nodes to 3 or more; nothing was changed"
     fi
     local place=/opt/mysqlha/versions/$VERSION release=/etc/mysqlha/releases/$RELEASE
     if [ ! -x "$place/mysqlha" ]; then
@@ -24,9 +24,9 @@ main() {
         rm -rf "$place.new"
         mkdir "$place.new"
         unpack "$place.new" ||
-            fail "agent $VERSION cannot be unpacked ($(room) MiB are free on its root disk): make room there, then run pulumi up again"
+            fail "agent $VERSION cannot be unpacked ($(room) MiB are free on the root disk): free disk space, then run pulumi up again"
         chmod -R go-w,a+rX "$place.new"
-        "$place.new/mysqlha" version >/dev/null || fail "agent $VERSION does not run here: is it built for $(uname -m)?"
+        "$place.new/mysqlha" version >/dev/null || fail "agent $VERSION does not run on this machine: use a build for $(uname -m)"
         sync -f "$place.new"
         mv -T "$place.new" "$place"
     fi
@@ -40,11 +40,11 @@ main() {
     put 0644 "$release/tokens" "$TOKENS"
     local wrong
     wrong=$("$place/mysqlha" agent --config "$release/agent.yaml" --check 2>&1) ||
-        fail "the agent does not take its configuration, and nothing was changed: $(echo "$wrong" | tail -n +2 | tr -s ' \n' ' ')"
+        fail "the agent rejected its configuration, and nothing was changed: $(echo "$wrong" | tail -n +2 | tr -s ' \n' ' ')"
     # The step that fills it waits for more than the agent does.
     [ -e /etc/mysqlha/client-names ] || put 0644 /etc/mysqlha/client-names ''
     put 0644 "$release/mysqlha.service" "$AGENT_UNIT"
     put 0644 "$release/mysqlha-guard.service" "$GUARD_UNIT"
     put 0644 "$release/mysqlha-fence.service" "$FENCE_UNIT"
-    say "has release $RELEASE (agent $VERSION) at hand"
+    say "release $RELEASE (agent $VERSION) staged"
 }
