@@ -294,18 +294,18 @@ public static class AgentRunner
 
     private static ApiOptions ApiOptionsOf(
         AgentOptions options, RingKeys keys, NodeLoop loop) => new(options.HttpListen, options.Ports.Http)
-    {
-        Access = new AccessOptions
         {
-            RingTokens = [.. keys.All.Select(k => k.ApiToken)],
-            RingCertificate = ApiCertificateOf(options, keys.First),
-            RingServerName = ApiCertificate.ServerName,
-            TokensPath = options.Api.Tokens,
-            ReadNeedsToken = options.Api.ReadNeedsToken,
-            TlsRequired = options.Api.TlsRequired,
-            CertificatePath = options.Api.Certificate,
-            KeyPath = options.Api.Key,
-            OnProblem = problem => loop.PostOrWait(new AccessNoted(problem)),
-        },
-    };
+            Access = new AccessOptions
+            {
+                RingTokens = [.. keys.All.Select(k => k.ApiToken)],
+                RingCertificate = ApiCertificateOf(options, keys.First),
+                RingServerName = ApiCertificate.ServerName,
+                TokensPath = options.Api.Tokens,
+                ReadNeedsToken = options.Api.ReadNeedsToken,
+                TlsRequired = options.Api.TlsRequired,
+                CertificatePath = options.Api.Certificate,
+                KeyPath = options.Api.Key,
+                OnProblem = problem => loop.PostOrWait(new AccessNoted(problem)),
+            },
+        };
 }

@@ -34,7 +34,7 @@ public sealed class InstallCommandOnMachinesTests(InstallFixture room) : IClassF
 
         run.Expect(0);
         Assert.Contains(lines[2].Said, run.Output, StringComparison.Ordinal);
-        Assert.Contains("db2: installs MySQL ", run.Output, StringComparison.Ordinal);
+        Assert.Contains("db2: installing MySQL ", run.Output, StringComparison.Ordinal);
         // Use the client command from the output.
         var client = run.Output.Split('\n').First(l => l.Contains("ssh -t db1 sudo mysql", StringComparison.Ordinal)).Trim();
         const string Sql = "CREATE DATABASE shop; CREATE TABLE shop.a (id INT PRIMARY KEY); INSERT shop.a VALUES (7); TABLE shop.a";
@@ -57,8 +57,8 @@ public sealed class InstallCommandOnMachinesTests(InstallFixture room) : IClassF
         _ = await room.TypeAsync(room.Named("db2"), "mysqlha stop --yes; rm /etc/mysqlha/agent.yaml; rm -r /var/lib/mysqlha/*");
         var repaired = await TypeAsync("mysqlha install db1 db2 db3");
         repaired.Expect(0);
-        Assert.Contains("db2: has its configuration", repaired.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("installs", repaired.Output, StringComparison.Ordinal);
+        Assert.Contains("db2: configuration written", repaired.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("installing", repaired.Output, StringComparison.Ordinal);
     }
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]

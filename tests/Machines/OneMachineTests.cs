@@ -44,13 +44,13 @@ public sealed class OneMachineTests(StackFixture room) : IClassFixture<StackFixt
         {
             var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["dataGb"] = "13" });
             Assert.True(good, told);
-            Assert.Contains($"has grown its {Kind} to all 13 GiB of its data volume vol-", told, StringComparison.Ordinal);
+            Assert.Contains($"grew the {Kind} file system to 13 GiB on data volume vol-", told, StringComparison.Ordinal);
             Assert.InRange(await SizeAsync() - before, 2.7 * (1 << 30), 3.3 * (1 << 30));
 
             var prepare = room.State.Resources.Single(r => r.Name == "node1-prepare");
             var again = await room.SshAsync(machine, (string)prepare.Inputs["create"]!, (string)prepare.Inputs["stdin"]!);
             Assert.True(again.Good, again.Error);
-            Assert.DoesNotContain("has grown", again.Out, StringComparison.Ordinal);
+            Assert.DoesNotContain("grew the", again.Out, StringComparison.Ordinal);
             await writer.NothingIsLostAsync(atLeast: 10);
         }
 

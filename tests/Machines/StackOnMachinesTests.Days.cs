@@ -95,7 +95,7 @@ public sealed partial class StackOnMachinesTests
 
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = "9.99.1" });
         Assert.False(good, told);
-        Assert.Contains($"mysqlVersion '9.99.1': it has {old}", told, StringComparison.Ordinal);
+        Assert.Contains($"mysqlVersion '9.99.1': {old}", told, StringComparison.Ordinal);
 
         var leader = await LeaderAsync();
         await using var writer = await RowWriter.StartAsync(room);
@@ -120,7 +120,7 @@ public sealed partial class StackOnMachinesTests
         await writer.NothingIsLostAsync(atLeast: 100);
     }
 
-    [GeneratedRegex(@": (node\d): changes MySQL ")]
+    [GeneratedRegex(@": (node\d): changing MySQL ")]
     private static partial Regex Changes();
 
     private async Task<Machine> LeaderAsync()

@@ -40,7 +40,7 @@ public sealed partial class StackOnMachinesTests
         await using var watch = new MysqldWatch(room);
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = """{"max_conections": 500}""" });
         Assert.False(good, told);
-        Assert.Contains("nothing is rolled out further", told, StringComparison.Ordinal);
+        Assert.Contains("so the rollout stopped", told, StringComparison.Ordinal);
 
         (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlSettings"] = "{}" });
         Assert.True(good, told);

@@ -25,9 +25,9 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
         {
             ["node1"] = MachineFault.WrongArchitecture, ["node2"] = MachineFault.FullDisk, ["node3"] = MachineFault.NoNetwork,
         };
-        await FailsAsync(faults, "node1", "its processor is i686");
-        await FailsAsync(faults, "node2", "its root disk .* has .* MiB free");
-        await FailsAsync(faults, "node3", "the package archive cannot be reached");
+        await FailsAsync(faults, "node1", "the processor is i686");
+        await FailsAsync(faults, "node2", "the root disk .* has .* MiB free");
+        await FailsAsync(faults, "node3", "the package archive is unreachable");
     }
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
@@ -107,15 +107,15 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["agentArchive"] = room.AnotherVersion() });
         Assert.True(good, told);
 
-        // "starts release" and "runs release" of one node, then of the next; the one that led is the last.
+        // "starting release" and "running release" of one node, then of the next; the one that led is the last.
         var course = Course().Matches(told).Select(m => (Node: m.Groups[1].Value, Word: m.Groups[2].Value)).ToList();
-        var starts = course.Where(c => c.Word == "starts").Select(c => c.Node).ToList();
+        var starts = course.Where(c => c.Word == "starting").Select(c => c.Node).ToList();
         Assert.Equal(3, starts.Distinct().Count());
         Assert.Equal(3, starts.Count);
         Assert.Equal(leader, starts[^1]);
-        foreach (var (step, index) in course.Select((c, i) => (c, i)).Where(p => p.c.Word == "starts"))
+        foreach (var (step, index) in course.Select((c, i) => (c, i)).Where(p => p.c.Word == "starting"))
         {
-            Assert.Equal((step.Node, "runs"), course[index + 1]);
+            Assert.Equal((step.Node, "running"), course[index + 1]);
         }
 
         var versions = await Task.WhenAll(room.Machines.Select(m => room.ExecAsync(m, "readlink /opt/mysqlha/current")));
@@ -234,7 +234,7 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
         }
     }
 
-    [GeneratedRegex(@": (node\d): (starts|runs) release ")]
+    [GeneratedRegex(@": (node\d): (starting|running) release ")]
     private static partial Regex Course();
 
     private async Task FailsAsync(Dictionary<string, MachineFault> faults, string node, string sentence)

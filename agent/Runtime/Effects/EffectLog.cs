@@ -8,7 +8,7 @@ internal static partial class EffectLog
     [LoggerMessage(4100, LogLevel.Information, "mysqld {Pid} of an earlier agent is taken over; {How}")]
     public static partial void Adopted(ILogger logger, int pid, string how);
 
-    [LoggerMessage(4101, LogLevel.Warning, "The agent is killing mysqld: {Why}")]
+    [LoggerMessage(4101, LogLevel.Warning, "The agent kills mysqld: {Why}")]
     public static partial void Killing(ILogger logger, string why);
 
     [LoggerMessage(4102, LogLevel.Error, "{Effect} failed because of an internal error")]

@@ -70,7 +70,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         await tab.ShowsAsync("#verdict.ok", $"node{leader} leads and takes writes", within: 30);
 
         await tab.ClickAsync($"#members tr:nth-child({next}) .actions button");
-        await tab.ShowsAsync("#dialog-answer", "It can be done now", within: 20);
+        await tab.ShowsAsync("#dialog-answer", "The action is possible now", within: 20);
         var (from, to) = (SandboxCluster.AddressOf(leader), SandboxCluster.AddressOf(next));
         await tab.ShowsAsync("#dialog", $"node{next} ({to}) will lead; node{leader} ({from}) becomes its follower.");
         await tab.ClickAsync("#token");
@@ -82,7 +82,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         await tab.PressAsync("Escape");
 
         await tab.ShowsAsync("#verdict.ok", $"node{next} leads and takes writes", within: 30);
-        await tab.ShowsAsync("#phases", "from when it was asked for until a commit was acknowledged", within: 20);
+        await tab.ShowsAsync("#phases", "from when the change was requested until a commit was acknowledged", within: 20);
         output.WriteLine(await tab.TextAsync("#phases"));
         _ = await cluster.OtherLeaderAsync(leader, within: 40);
         PageMeasures.AssertClean(tab, address);

@@ -24,7 +24,7 @@ public sealed class SimulationTests
             var outcome = SeededRun.Play(seed, RaftRules.All);
             Assert.True(
                 outcome.Violation is null,
-                $"seed {seed}: {outcome.Violation}\nreplay: RAFT_SEED={seed} dotnet test tests/tests.csproj --filter "
+                $"seed {seed}: {outcome.Violation}\nreplay: RAFT_SEED={seed} dotnet test tests/Core --filter "
                     + nameof(Raft_keeps_its_promises_under_any_faults_and_recovers));
             total = new RunOutcome(
                 null,

@@ -23,7 +23,7 @@ internal static class GossipRuns
             var breaches = run(next);
             if (breaches.Count > 0)
             {
-                var replay = $"GOSSIP_SEED={next} dotnet test tests/tests.csproj --filter {test}";
+                var replay = $"GOSSIP_SEED={next} dotnet test tests/Core --filter {test}";
                 throw new Xunit.Sdk.XunitException($"seed {next}: {string.Join("; ", breaches.Take(5))}\nagain: {replay}");
             }
         }

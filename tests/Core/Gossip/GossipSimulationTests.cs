@@ -5,7 +5,7 @@ using Xunit;
 namespace MySqlHa.Tests.Core.Gossip;
 
 /// <summary>
-/// Seeded runs in virtual time. To repeat a seed: <c>GOSSIP_SEED=17 dotnet test tests/tests.csproj --filter NAME_OF_THE_TEST</c>.
+/// Seeded runs in virtual time. To repeat a seed: <c>GOSSIP_SEED=17 dotnet test tests/Core --filter NAME_OF_THE_TEST</c>.
 /// </summary>
 public sealed class GossipSimulationTests(ITestOutputHelper log)
 {

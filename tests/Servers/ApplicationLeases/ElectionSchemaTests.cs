@@ -31,7 +31,7 @@ public sealed class ElectionSchemaTests(ElectionServer server)
             await server.RunAsOwnerAsync("UPDATE version SET version = 99");
             Assert.Contains("version 99 is installed", (await Assert.ThrowsAsync<ElectionException>(session.InstallAsync)).Message);
             await server.RunAsOwnerAsync("UPDATE version SET version = 1", "CREATE TABLE theirs (a INT)");
-            Assert.Contains("something else (theirs)", (await Assert.ThrowsAsync<ElectionException>(session.UninstallAsync)).Message);
+            Assert.Contains("another table (theirs)", (await Assert.ThrowsAsync<ElectionException>(session.UninstallAsync)).Message);
         }
         finally
         {
