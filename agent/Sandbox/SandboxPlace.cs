@@ -52,11 +52,11 @@ public sealed class SandboxPlace
                 SandboxExit.Error, $"{SettingsFile} is damaged ({e.Message}); remove the folder {directory} after stopping its processes");
         }
 
-        if (Settings is { Nodes: not (1 or 3 or 5 or 7) } or { Timing: null } or { Mysqld: null } or { Group: null })
+        if (Settings is { Nodes: < 1 or > 7 } or { Timing: null } or { Mysqld: null } or { Group: null })
         {
             throw new SandboxException(
                 SandboxExit.Error,
-                $"{SettingsFile} is damaged (Nodes is {Settings.Nodes}; 1, 3, 5 or 7 is allowed, with a Timing, a Mysqld and a Group); "
+                $"{SettingsFile} is damaged (Nodes is {Settings.Nodes}; 1 to 7 is allowed, with a Timing, a Mysqld and a Group); "
                 + $"remove the folder {directory} after stopping its processes");
         }
     }

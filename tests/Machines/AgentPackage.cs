@@ -11,7 +11,7 @@ internal static class AgentPackage
     public static async Task<string> MakeAsync(string version, string folder)
     {
         // Builds the agent if necessary.
-        _ = await Shell.MustAsync(Path.Combine(Repository.Root, "sandbox"), "--help");
+        _ = await Shell.MustAsync("env", "MYSQLHA_SANDBOX_NATIVE=yes", Path.Combine(Repository.Root, "sandbox"), "--help");
         var architecture = (await Shell.MustAsync("dpkg", "--print-architecture")).Trim();
         return DebianPackage.Write(Path.Combine(Repository.Root, ".sandbox", "bin"), version, architecture, folder);
     }

@@ -8,6 +8,7 @@ using MySqlHa.Machines.Commands;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Machines;
@@ -17,6 +18,7 @@ public sealed class StackFixture : IAsyncLifetime
 {
     private readonly string _home = Directory.CreateTempSubdirectory("mha-stack-").FullName;
     private System.Net.IPNetwork _network;
+    private string? _package;
 
     public StackFixture() => Place = new MachinePlace(Path.Combine(_home, "machines"));
 
@@ -34,12 +36,16 @@ public sealed class StackFixture : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         ThreadPool.SetMinThreads(64, 64); // the driver blocks a thread for each server that hangs
-        _network = await MachineNetwork.FreeAsync();
+        _network = Has.Machines ? await MachineNetwork.FreeAsync() : default;
     }
 
     public async ValueTask DisposeAsync()
     {
-        await CleanUp.AllAsync(Place);
+        if (Has.Machines)
+        {
+            await CleanUp.AllAsync(Place);
+        }
+
         Directory.Delete(_home, recursive: true);
     }
 
@@ -54,6 +60,12 @@ public sealed class StackFixture : IAsyncLifetime
             ["waitSeconds"] = "90",
             ["clientsFrom"] = $"""["{MachineNetwork.Gateway(_network)}/32"]""",
         };
+        // The full tier has a native agent already. In any other run the stack builds its agent from the sources.
+        if (Environment.GetEnvironmentVariable("HA_TEST_TIER") == Tier.Full)
+        {
+            _ = given.TryAdd("agentArchive", _package ??= await AgentPackage.MakeAsync(Repository.Version, _home));
+        }
+
         var (exit, told) = await DeskAsync(desk => desk.UpAsync(
             new UpRequest(given, faults ?? new Dictionary<string, MachineFault>()), preview, default));
         return (exit == 0, told);

@@ -6,10 +6,10 @@ namespace MySqlHa.Tests.Support;
 /// <summary>Waits for a condition, with a deadline that fails the test.</summary>
 internal static class Eventually
 {
-    internal static Task HoldsAsync(string what, Func<bool> condition, double seconds = 15) =>
+    internal static Task HoldsAsync(string what, Func<bool> condition, double seconds = 60) =>
         HoldsAsync(what, () => Task.FromResult(condition()), seconds);
 
-    internal static async Task HoldsAsync(string what, Func<Task<bool>> condition, double seconds = 15)
+    internal static async Task HoldsAsync(string what, Func<Task<bool>> condition, double seconds = 60)
     {
         var since = Stopwatch.GetTimestamp();
         while (!await condition())

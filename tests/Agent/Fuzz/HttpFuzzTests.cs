@@ -6,6 +6,7 @@ using System.Text.RegularExpressions;
 using MySqlHa.Api;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Api;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Fuzz;
@@ -116,6 +117,7 @@ public sealed partial class HttpFuzzTests(ITestOutputHelper output)
 
     /// <summary>Exceeds the connection limit with idle connections, partial lines, headers and bodies, and unread responses.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Stalled_connections_do_not_block_other_clients()
     {
         await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);

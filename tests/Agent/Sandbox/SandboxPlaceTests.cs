@@ -140,6 +140,14 @@ public sealed class SandboxPlaceTests
     }
 
     [Fact]
+    public void A_sandbox_opens_after_an_interrupted_shrink()
+    {
+        using var sandbox = new TemporarySandbox("127.0.51.31");
+        sandbox.Place.Prepare(sandbox.Place.Settings! with { Nodes = 4 });
+        Assert.Equal(4, sandbox.Reopened().Nodes.Count);
+    }
+
+    [Fact]
     public void A_sandbox_that_grows_keeps_its_first_nodes_and_its_ring()
     {
         using var sandbox = new TemporarySandbox("127.0.51.31");

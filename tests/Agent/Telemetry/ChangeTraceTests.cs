@@ -6,6 +6,7 @@ using MySqlHa.Telemetry;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Telemetry;
 using MySqlHa.Tests.Fixtures.Transport;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Telemetry;
@@ -212,6 +213,7 @@ public sealed class ChangeTraceTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task An_unresponsive_collector_does_not_delay_shutdown(bool grpc)
     {
         var never = new TaskCompletionSource();

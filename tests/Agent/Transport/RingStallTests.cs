@@ -9,6 +9,7 @@ using Xunit;
 namespace MySqlHa.Tests.Agent.Transport;
 
 /// <summary>A peer that stops reading must neither block this node nor exhaust its memory.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RingStallTests
 {
     private static readonly RingKey Key = RingKey.Create("test");

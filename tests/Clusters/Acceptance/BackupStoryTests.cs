@@ -14,6 +14,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// shared cluster is idle.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 {
     private const string Source = "127.0.0.71";
@@ -44,7 +45,6 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task Restores_to_three_points_around_a_failover_contain_exactly_the_acknowledged_rows()
     {
         await BeginAsync();
@@ -68,7 +68,6 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// twenty points in time, chosen at random on each run.
     /// </summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_restore_to_any_point_in_time_contains_exactly_the_acknowledged_rows()
     {
         var minutes = double.Parse(Environment.GetEnvironmentVariable("MYSQLHA_BACKUP_MINUTES") ?? "10", CultureInfo.InvariantCulture);
@@ -116,7 +115,6 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// also restores a dropped table.
     /// </summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_cloned_leader_archives_what_only_others_have_in_their_logs()
     {
         await BeginAsync();
@@ -150,7 +148,6 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     /// immediate base copy covers it.
     /// </summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_gap_in_all_logs_is_reported_and_covered_by_an_immediate_base_copy()
     {
         await BeginAsync();

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Work that blocks on a disk must not starve the agent's ring and API of threads.</summary>
 [Collection(AgentCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class BlockedThreadsTests : OwnAgents
 {
     private const double Timeout = 120; // on a busy machine

@@ -12,10 +12,10 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Clients that forget their transactions, and clients whose statements take hours, while the leader of a real cluster changes.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
 {
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task Forgotten_transactions_on_both_followers_do_not_block_a_failover()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -53,7 +53,6 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task Stalled_runs_of_mysqldump_on_both_followers_do_not_block_a_failover()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -91,7 +90,6 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task An_account_statement_waits_for_followers_that_restart_and_the_leader_is_not_killed()
     {
         const string Held = "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_NAME = 'columns_priv'";
@@ -110,7 +108,6 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task A_switchover_leaves_a_long_statement_alone_unless_it_is_forced()
     {
         var began = Stopwatch.GetTimestamp();
@@ -146,7 +143,6 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_prepared_XA_transaction_is_named_and_waited_for_and_outlives_a_forced_switchover()
     {
         const string Named = "the prepared XA transaction ‹X'7431'";
@@ -172,7 +168,6 @@ public sealed class BlockingClientsStoryTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Restart_and_reinit_report_a_dump_on_a_follower_and_spare_it_with_the_wait_option()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

@@ -22,7 +22,7 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
     public ValueTask DisposeAsync() => new(Has.Partitions ? _packets.ClearAsync() : Task.CompletedTask);
 
     [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task Ten_percent_packet_loss_changes_no_leader() => LoseAsync(10, minutes: 0.5, written: 0.5);
 
     [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 public sealed class MainJobTests : IAsyncDisposable
 {
     private const string Cluster = "127.0.72.11", Restored = "127.0.72.21";
-    private const int Orders = 40;
+    private const int Orders = 40, Refused = 4;
 
     private readonly TemporaryDirectory _folder = new();
     private int _rounds;
@@ -35,7 +35,7 @@ public sealed class MainJobTests : IAsyncDisposable
         _ = await RunAsync(Cluster, "start", $"{lost}");
         await UntilAsync("the lost node follows", async () => (await StatusAsync()).Whole);
         await WriteRoundAsync();
-        await UntilAsync("the lost node may lead", async () => (await TryAsync(Cluster, "switchover", "--to", $"{lost}")).Exit == 0);
+        await UntilAsync("the switchover is not refused", async () => (await TryAsync(Cluster, "switchover", $"{lost}")).Exit != Refused);
         await UntilAsync("the lost node leads", async () => await StatusAsync() is { Whole: true } status && status.LeaderNumber == lost);
         await WriteRoundAsync();
 

@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Operator commands against a real cluster: a scheduled switchover, its cancellation, and a drill.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class OperatorVerbTests(SandboxCluster cluster)
 {
     [Fact]

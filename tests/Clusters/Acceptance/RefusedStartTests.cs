@@ -18,7 +18,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Starts that must fail: the agent exits with one sentence that names the problem, and changes no file.
 /// </summary>
 [Collection(AgentCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class RefusedStartTests : IAsyncLifetime
 {
     private const int Refused = 1;

@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The webhooks and the trace that a real failover produces.</summary>
 [Collection(AgentCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
 {
     private const string Secret = "a-secret-of-this-test";

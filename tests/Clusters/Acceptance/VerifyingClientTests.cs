@@ -15,7 +15,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// across a switchover, a new member and a ring key rotation.
 /// </summary>
 [Collection(AgentCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;

@@ -26,6 +26,8 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
 
     public static TheoryData<Release> Releases => [.. Release.All];
 
+    public static TheoryData<Release> OlderReleases => [.. Release.All.SkipLast(1)];
+
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
@@ -38,10 +40,16 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         Directory.Delete(_home, recursive: true);
     }
 
-    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
-    [MemberData(nameof(Releases))]
+    [Fact(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task A_cluster_is_upgraded_to_this_version_under_writes(Release release)
+    public Task A_cluster_of_the_newest_release_is_upgraded_under_writes() => UpgradeClusterAsync(Release.All[^1]);
+
+    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
+    [MemberData(nameof(OlderReleases))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public Task A_cluster_of_an_older_release_is_upgraded_under_writes(Release release) => UpgradeClusterAsync(release);
+
+    private async Task UpgradeClusterAsync(Release release)
     {
         await CreateClusterAsync(release);
         await using var writers = await WriteAsync();

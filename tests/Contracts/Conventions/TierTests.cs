@@ -41,7 +41,7 @@ public sealed partial class TierTests
     [Fact]
     public void One_nightly_command_runs_each_nightly_test()
     {
-        var words = Nightly.SelectMany(command => command.Split("./test --tier nightly ").Skip(1)).SelectMany(w => w.Split(' ')).ToList();
+        var words = Nightly.SelectMany(command => Words().Match(command).Groups[1].Captures).Select(word => word.Value).ToList();
         var nightly = Tests.Where(test => test.Tiers is [Tier.Nightly]).Select(test => test.Name).ToList();
         Assert.NotEmpty(nightly);
         Repository.None(nightly.Where(test => words.Count(test.Contains) != 1));
@@ -59,6 +59,9 @@ public sealed partial class TierTests
         var words = scripts.SelectMany(Repository.Lines).SelectMany(line => Filter().Matches(line)).Select(m => m.Groups[1].Value).ToList();
         Repository.None(Tests.Where(test => test.Tiers is [Tier.Script] && !words.Any(test.Name.Contains)).Select(test => test.Name));
     }
+
+    [GeneratedRegex(@"\./test(?: --tier nightly)?(?: (Tests\.\S+))+$")]
+    private static partial Regex Words();
 
     [GeneratedRegex(@"\b(tests|tools)/[a-z-]+")]
     private static partial Regex Script();

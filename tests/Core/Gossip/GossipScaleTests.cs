@@ -10,6 +10,7 @@ namespace MySqlHa.Tests.Core.Gossip;
 /// Rings with far more members than voters: how fast updates spread, and how an agent's cost grows. Timing is <c>lan</c>.
 /// </summary>
 [Collection(ScaleCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class GossipScaleTests(ITestOutputHelper log)
 {
     private const int Many = 1000;
@@ -18,13 +19,11 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     private static readonly Weather Lossy = Weather.Fair with { Loss = 0.02 };
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public void A_change_reaches_1000_members_within_three_seconds() => AssertSpreads(1);
 
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
-    [Trait(Tier.Name, Tier.Nightly)]
     public void A_change_reaches_1000_members_within_three_seconds_with_more_seeds(int seed) => AssertSpreads(seed);
 
     private void AssertSpreads(int seed)
@@ -46,7 +45,6 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
 
     /// <summary>All members use the same ten seed addresses.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public void A_thousand_members_that_start_at_once_find_each_other()
     {
         var world = new GossipWorld(1, Many, Lan, Lossy);
@@ -59,15 +57,12 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public void If_each_member_sends_an_update_only_once_some_miss_it() => AssertMissed(SwimFault.TellsOnce);
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public void If_updates_are_not_forwarded_members_miss_them() => AssertMissed(SwimFault.PassesNothingOn);
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public void If_all_members_probe_a_suspect_it_is_flooded()
     {
         var (_, _, perSecond) = Death(Settled(1, Many, Lan with { Fault = SwimFault.AllHearSuspects }));
@@ -75,7 +70,6 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public void The_cost_per_agent_does_not_grow_with_the_ring()
     {
         var costs = new[] { 10, 100, Many }.Select(n => CostIn(n, Lan, 60)).ToList();
@@ -90,12 +84,10 @@ public sealed class GossipScaleTests(ITestOutputHelper log)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public void Always_exchanging_whole_tables_is_detected() =>
         Assert.True(ExchangedAtOnce(Lan with { Fault = SwimFault.ComparesNothing }) > 100_000);
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public void Each_member_takes_little_memory()
     {
         var self = new MemberRecord(

@@ -34,7 +34,7 @@ public sealed class Chromium : IAsyncLifetime
             Args =
             [
                 "--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--no-proxy-server",
-                $"--host-resolver-rules=MAP {FarHost} {Host}, MAP * ~NOTFOUND, EXCLUDE 127.*, EXCLUDE localhost",
+                $"--host-resolver-rules=\"MAP {FarHost} {Host}, MAP * ~NOTFOUND, EXCLUDE 127.*, EXCLUDE localhost\"",
                 .. Environment.IsPrivilegedProcess ? (string[])["--no-sandbox"] : [], // as root Chromium does not start with its sandbox
             ],
         });

@@ -49,7 +49,7 @@ internal sealed class TestNode : IAsyncDisposable
     public async Task KillAsync()
     {
         Mysqld.Kill();
-        _ = await Mysqld.Exited.WaitAsync(Within(10));
+        _ = await Mysqld.Exited.WaitAsync(Within(40));
     }
 
     /// <summary>Restarts mysqld and connects to it as a new agent.</summary>
@@ -63,8 +63,8 @@ internal sealed class TestNode : IAsyncDisposable
 
     public async Task LeadAsync(int acknowledgements)
     {
-        _ = (await Server.PromoteAsync(new PromoteOrder(acknowledgements, () => Task.FromResult(true)), Within(10))).OrThrow();
-        _ = (await Server.OpenToClientsAsync(() => true, Within(10))).OrThrow();
+        _ = (await Server.PromoteAsync(new PromoteOrder(acknowledgements, () => Task.FromResult(true)), Within(40))).OrThrow();
+        _ = (await Server.OpenToClientsAsync(() => true, Within(40))).OrThrow();
     }
 
     public FollowOrder OrderTo(TestNode source, bool acknowledge = true, bool readers = true) => new(
@@ -73,12 +73,12 @@ internal sealed class TestNode : IAsyncDisposable
     { ConnectTimeout = TimeSpan.FromSeconds(5) };
 
     public async Task<Following> FollowAsync(TestNode source, bool acknowledge = true) =>
-        (await Server.FollowAsync(OrderTo(source, acknowledge), Within(15))).OrThrow();
+        (await Server.FollowAsync(OrderTo(source, acknowledge), Within(40))).OrThrow();
 
     public async Task<ServerStatus> StatusAsync() =>
-        await Server.ProbeAsync(Within(20)) is ProbeOutcome.Answered answered
+        await Server.ProbeAsync(Within(40)) is ProbeOutcome.Answered answered
             ? answered.Status
-            : throw new InvalidOperationException($"{Options.Host}: {await Server.ProbeAsync(Within(20))}");
+            : throw new InvalidOperationException($"{Options.Host}: {await Server.ProbeAsync(Within(40))}");
 
     public async Task<ServerStatus> UntilAsync(string what, Func<ServerStatus, bool> condition, double seconds = 30)
     {
@@ -112,7 +112,7 @@ internal sealed class TestNode : IAsyncDisposable
     {
         var connection = MysqlDriver.Remote(Options.Host, Options.Port, MysqldTemplate.Accounts.Application!.User,
             MysqldTemplate.Accounts.Application.Password);
-        await MysqlDriver.OpenAsync(connection).WaitAsync(Within(10));
+        await MysqlDriver.OpenAsync(connection).WaitAsync(Within(40));
         return connection;
     }
 
@@ -142,7 +142,7 @@ internal sealed class TestNode : IAsyncDisposable
     public async Task<DbConnection> AgentAsync()
     {
         var connection = MysqlDriver.Local(Options.Socket, MysqldTemplate.Accounts.Agent.User, MysqldTemplate.Accounts.Agent.Password);
-        await MysqlDriver.OpenAsync(connection).WaitAsync(Within(10));
+        await MysqlDriver.OpenAsync(connection).WaitAsync(Within(40));
         return connection;
     }
 

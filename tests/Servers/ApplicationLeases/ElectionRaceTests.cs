@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using MySqlHa.ApplicationLeases;
 using MySqlHa.Tests.Fixtures.ApplicationLeases;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
@@ -16,6 +17,7 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task One_of_64_concurrent_candidates_wins_each_of_20_services_without_a_deadlock()
     {
         var clients = new List<DbConnection>();
@@ -52,10 +54,12 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Leaders_never_overlap_if_candidates_resign_or_pause() => ElectSafelyAsync();
 
     /// <summary>Each answer takes longer than the first round's lease, as on a busy machine.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task Leaders_never_overlap_if_answers_are_late() =>
         WithChangedSqlAsync("CALL _tell(service, won,", "DO SLEEP(0.7); CALL _tell(service, won,", ElectSafelyAsync);
 
@@ -63,6 +67,7 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
     [InlineData("SET won = the_holder IS NULL;", "SET won = NOT the_holder <=> candidate;")] // gives it without comparing
     [InlineData("began_us + length_ms * 1000 <= now_us THEN", "began_us + length_ms * 500 <= now_us THEN")] // half the lease
     [InlineData("candidate, the_term + 1, lease_ms", "candidate, the_term, lease_ms")] // the same term for the next one
+    [Trait(Tier.Name, Tier.Full)]
     public Task The_belief_check_detects_a_faulty_procedure(string right, string wrong) =>
         WithChangedSqlAsync(right, wrong, async () =>
         {

@@ -8,6 +8,7 @@ namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
 /// <summary>Tests the sample code in docs/election.md.</summary>
 [Collection(ElectionServer.Name)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed partial class ElectionSampleTests(ElectionServer server)
 {
     [Fact]

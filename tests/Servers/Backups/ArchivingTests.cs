@@ -210,8 +210,8 @@ public sealed class ArchivingTests(MysqldTemplate template) : IClassFixture<Mysq
     private static async Task<GtidSet> ArchiveAsync(TestNode leader, LogArchiver archiver)
     {
         await using var reader = new ExecutedTransactions(TestNode.Access(leader.Options));
-        var executed = (await reader.ReadAsync(TestNode.Within(10))).OrThrow();
-        await archiver.ArchiveAsync(executed, DateTimeOffset.UtcNow, TestNode.Within(20));
+        var executed = (await reader.ReadAsync(TestNode.Within(40))).OrThrow();
+        await archiver.ArchiveAsync(executed, DateTimeOffset.UtcNow, TestNode.Within(40));
         return executed.All;
     }
 

@@ -5,6 +5,7 @@ using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Servers.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
@@ -27,6 +28,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_copy_made_under_writes_and_DDL_holds_exactly_its_transactions()
     {
         await using var nodes = await StartPairAsync();
@@ -58,6 +60,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
 
     /// <summary>The table's file size is not a multiple of the other tables' page size.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_small_table_with_compressed_rows_does_not_make_pages_of_others_look_broken()
     {
         await using var nodes = await StartPairAsync();
@@ -72,6 +75,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     [Theory]
     [InlineData("shop/orders.ibd", 40, "shop.orders ")]
     [InlineData("mysql.ibd", 4, "mysql.ibd ")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_corrupt_page_is_reported_and_the_copy_is_removed(string path, int page, string name)
     {
         await using var nodes = await StartPairAsync();
@@ -96,6 +100,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     [InlineData(CopyStep.Clone)]
     [InlineData(CopyStep.Open)]
     [InlineData(CopyStep.Send)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_cancelled_copy_leaves_nothing(CopyStep step)
     {
         await using var nodes = await StartPairAsync();
@@ -110,6 +115,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Leftovers_of_a_killed_agent_are_removed()
     {
         await using var nodes = await StartPairAsync();
@@ -119,18 +125,19 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
         await Vault.WriteAsync(ObjectNames.Part("20260301T000000Z-c0ffee", 0), new byte[9], CancellationToken.None);
         await using var killed = new DataCopying(order.Agent, account);
         var copying = killed.RunAsync(Path.Combine(Scratch, "data"), 1, CancellationToken.None);
-        var deadline = TestNode.Within(20);
+        var deadline = TestNode.Within(40);
         while (!Directory.Exists(Path.Combine(Scratch, "data")))
         {
             await Task.Delay(5, deadline);
         }
 
-        await BaseCopier.ClearAsync(order, Vault, TestNode.Within(20));
+        await BaseCopier.ClearAsync(order, Vault, TestNode.Within(40));
         Assert.IsNotType<Outcome<Nothing>.Done>(await copying);
         await AssertCleanedUpAsync(nodes[1]);
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_copy_is_aborted_if_disk_space_or_memory_runs_low()
     {
         await using var nodes = await StartPairAsync();
@@ -149,6 +156,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Transactions_that_no_leader_has_and_a_hole_before_the_log_are_refused()
     {
         await using var nodes = await StartPairAsync();
@@ -165,6 +173,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Tables_outside_the_data_directory_are_refused_by_name()
     {
         var elsewhere = Directory.CreateDirectory(Path.Combine(_root, "else")).FullName;

@@ -3,6 +3,7 @@ using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Servers.Backups.Restoring;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups;
@@ -19,6 +20,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Tables_of_all_kinds_are_equal_and_the_result_is_in_the_backups()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 75);
@@ -54,6 +56,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_row_that_differs_is_found_in_its_table_and_range()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 77);
@@ -87,6 +90,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Altering_a_table_during_a_proof_is_not_blocked_and_the_table_is_not_reported_equal()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 79);
@@ -117,6 +121,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_deleted_log_object_is_reported()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 81);
@@ -135,6 +140,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_cancelled_proof_is_cleaned_up_and_replication_continues()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 83);
@@ -163,6 +169,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Only_the_leftovers_of_a_killed_agent_are_removed()
     {
         await using var node = await TestNode.StartAsync(template, 85);
@@ -184,7 +191,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
                 RunDirectory = Path.Combine(Scratch, "run"),
             }, TestNode.Within(300));
         BackupProof.Clear(Scratch);
-        _ = await left.Exited.WaitAsync(TestNode.Within(10));
+        _ = await left.Exited.WaitAsync(TestNode.Within(40));
         Assert.False(Directory.Exists(Scratch));
     }
 

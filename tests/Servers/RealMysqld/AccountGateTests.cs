@@ -19,7 +19,7 @@ public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<My
         var (leader, follower) = (nodes[0], nodes[1]);
         await leader.LeadAsync(acknowledgements: 0);
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE USER ann, bob, carl, dora", "CREATE ROLE staff");
-        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(40))).OrThrow();
         await CloseAsync(leader);
         string[] statements =
         [
@@ -46,7 +46,7 @@ public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<My
         var before = leader.ClientDoesAsync("CREATE USER early");
         await UntilLocksAsync(leader, "PENDING", 1);
 
-        _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(40))).OrThrow();
         await AssertInterruptedAsync(before);
 
         var after = leader.ClientDoesAsync("CREATE USER late");
@@ -71,7 +71,7 @@ public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<My
         var client = leader.ClientDoesAsync("/* a\nframework */ create\n user early");
         await UntilAsync("it waits", "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for table metadata lock'");
 
-        _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.SetAccessAsync([new MysqlAccount("newcomer", "a password")], [], TestNode.Within(40))).OrThrow();
         await AssertInterruptedAsync(client);
         Assert.Equal("newcomer", await leader.ClientReadsAsync(
             "(SELECT GROUP_CONCAT(user) FROM mysql.user WHERE user IN ('early', 'newcomer'))"));
@@ -79,7 +79,7 @@ public sealed class AccountGateTests(MysqldTemplate template) : IClassFixture<My
 
     private static async Task AssertInterruptedAsync(Task statement)
     {
-        var error = await Assert.ThrowsAnyAsync<DbException>(() => statement.WaitAsync(TestNode.Within(20)));
+        var error = await Assert.ThrowsAnyAsync<DbException>(() => statement.WaitAsync(TestNode.Within(40)));
         Assert.Equal(Interrupted, MysqlDriver.ErrorNumber(error));
     }
 

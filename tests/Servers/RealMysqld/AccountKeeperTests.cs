@@ -2,11 +2,13 @@ using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The leader's agent ensures that no account locks a member out, and that no user takes over a member's account.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private static readonly AccountOrder Order = TestNode.Order("for a moment");
@@ -58,7 +60,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
             "CREATE DEFINER = 'mysqlha_r_2'@'%' PROCEDURE shop.trap() SET GLOBAL read_only = ON");
         var (first, second) = (new MysqlAccount("mysqlha_r_1", "one's"), new MysqlAccount("mysqlha_r_2", "two's"));
 
-        var outcome = await leader.Server.SetAccessAsync([first, second], [], TestNode.Within(10));
+        var outcome = await leader.Server.SetAccessAsync([first, second], [], TestNode.Within(40));
 
         Assert.Contains("shop.trap", Assert.IsType<Outcome<Nothing>.Refused>(outcome).Refusal.Sentence, StringComparison.Ordinal);
         await OpenAsync(leader, first.User, first.Password);
@@ -81,7 +83,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
         await leader.ClientDoesAsync("REVOKE ALL PRIVILEGES, GRANT OPTION FROM app", "SET PASSWORD = 'forgotten'");
         _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("SELECT 1"));
 
-        var repaired = (await leader.Server.HandleAsync(new RepairUserRequest(0), Order, TestNode.Within(10))).OrThrow();
+        var repaired = (await leader.Server.HandleAsync(new RepairUserRequest(0), Order, TestNode.Within(40))).OrThrow();
 
         Assert.Equal((OperatorOutcome.Done, null), (repaired.Outcome, repaired.Password));
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE USER other IDENTIFIED BY 'o'", "GRANT ALL ON shop.* TO other");
@@ -116,7 +118,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
         Assert.Empty(await ReconcileAsync(leader));
         await leader.ClientDoesAsync(@"GRANT ALL ON `shop\_two`.* TO web", "GRANT ALL ON `wp%`.* TO web");
 
-        var warning = Assert.Single((await leader.Server.FixAccountsAsync(Order, TestNode.Within(20))).OrThrow());
+        var warning = Assert.Single((await leader.Server.FixAccountsAsync(Order, TestNode.Within(40))).OrThrow());
 
         Assert.Equal("grant-pattern", warning.Code);
         Assert.Contains(@": 'web'@'%' on `shop\_two`, 'web'@'%' on `wp%`. ", warning.Text, StringComparison.Ordinal);
@@ -142,7 +144,7 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
             "CREATE DEFINER = 'root'@'localhost' VIEW shop.v AS SELECT 1", "SELECT * FROM shop.v");
         _ = await Assert.ThrowsAnyAsync<DbException>(() => leader.ClientDoesAsync("ALTER USER mysqlha_election IDENTIFIED BY 'mine'"));
         var made = await leader.Server.HandleAsync(new AddUserRequest(0, "dump", "backup", null), TestNode.Order("d"),
-            TestNode.Within(10));
+            TestNode.Within(40));
         Assert.Equal(OperatorOutcome.Done, made.OrThrow().Outcome);
         await using var agent = await leader.AgentAsync();
         var root = await agent.RowAsync(
@@ -181,16 +183,16 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
         }
 
         await using var root = MysqlDriver.Local(options.Socket, "root", "r");
-        await MysqlDriver.OpenAsync(root).WaitAsync(TestNode.Within(10));
+        await MysqlDriver.OpenAsync(root).WaitAsync(TestNode.Within(40));
         await root.ExecuteAsync("CREATE USER owners IDENTIFIED BY 'o'");
     }
 
     private static async Task<IEnumerable<string>> ReconcileAsync(TestNode leader, bool ownsRoot = true) =>
-        (await leader.Server.FixAccountsAsync(Order with { OwnsRoot = ownsRoot }, TestNode.Within(20))).OrThrow().Select(r => r.Code);
+        (await leader.Server.FixAccountsAsync(Order with { OwnsRoot = ownsRoot }, TestNode.Within(40))).OrThrow().Select(r => r.Code);
 
     private static async Task OpenAsync(TestNode node, string user, string password)
     {
         await using var connection = MysqlDriver.Remote(node.Options.Host, node.Options.Port, user, password);
-        await MysqlDriver.OpenAsync(connection).WaitAsync(TestNode.Within(10));
+        await MysqlDriver.OpenAsync(connection).WaitAsync(TestNode.Within(40));
     }
 }

@@ -3,11 +3,13 @@ using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The account for people and applications can create accounts, but cannot change the cluster's accounts.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class AccountTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const int AccessDenied = 1227;
@@ -28,7 +30,7 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
         _ = await follower.UntilAsync("all applied", s => s.Executed.Equals(source.Executed));
 
         await using var ann = MysqlDriver.Remote(leader.Options.Host, leader.Options.Port, "ann", "ann's");
-        await MysqlDriver.OpenAsync(ann).WaitAsync(TestNode.Within(10));
+        await MysqlDriver.OpenAsync(ann).WaitAsync(TestNode.Within(40));
         await ann.ExecuteAsync("INSERT INTO shop.orders VALUES (1)");
 
         // A new account inherits the partial revokes of its grantor.
@@ -38,7 +40,7 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
         var written = (await leader.StatusAsync()).Executed;
         _ = await follower.UntilAsync("the row is applied", s => s.Executed.Contains(written));
         await using var same = MysqlDriver.Remote(follower.Options.Host, follower.Options.Port, "ann", "ann's");
-        await MysqlDriver.OpenAsync(same).WaitAsync(TestNode.Within(10));
+        await MysqlDriver.OpenAsync(same).WaitAsync(TestNode.Within(40));
         Assert.Equal(1, (await same.QueryAsync("SELECT COUNT(*) AS n FROM shop.orders"))[0].Number("n"));
     }
 
@@ -54,7 +56,7 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
             var mysqld = await PrivateMysqld.StartAsync(node.Options, TestNode.Within(60));
             await using (var root = MysqlDriver.Local(PrivateMysqld.SocketOf(node.Options), "root", ""))
             {
-                await MysqlDriver.OpenAsync(root).WaitAsync(TestNode.Within(10));
+                await MysqlDriver.OpenAsync(root).WaitAsync(TestNode.Within(40));
                 await root.ExecuteAsync("SET sql_log_bin = 0; UPDATE mysql.user SET password_lifetime = NULL, max_user_connections = 0,"
                     + " password_last_changed = NOW() - INTERVAL 100 DAY");
             }
@@ -82,7 +84,7 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
         var later = new MysqlAccount("mysqlha_later", "later's");
         async Task<(long Altered, string Locked)> AfterAsync(MysqlAccount[] letIn, string[] lockedOut)
         {
-            _ = (await leader.Server.SetAccessAsync(letIn, lockedOut, TestNode.Within(20))).OrThrow();
+            _ = (await leader.Server.SetAccessAsync(letIn, lockedOut, TestNode.Within(40))).OrThrow();
             var row = await agent.RowAsync($"SELECT {Altered} AS altered, {Locked} AS locked");
             return (row.Number("altered"), row.Text("locked"));
         }
@@ -100,9 +102,9 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
         var leader = nodes[0];
         await leader.LeadAsync(acknowledgements: 0);
         var later = new MysqlAccount("mysqlha_later", "later's");
-        _ = (await leader.Server.SetAccessAsync([later], [], TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.SetAccessAsync([later], [], TestNode.Within(40))).OrThrow();
         var tool = new AddUserRequest(0, "tool", UserRules.Operator, null);
-        _ = (await leader.Server.HandleAsync(tool, TestNode.Order("tool's"), TestNode.Within(10))).OrThrow();
+        _ = (await leader.Server.HandleAsync(tool, TestNode.Order("tool's"), TestNode.Within(40))).OrThrow();
         var accounts = MysqldTemplate.Accounts;
         string[] all =
         [

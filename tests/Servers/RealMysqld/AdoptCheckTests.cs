@@ -1,10 +1,12 @@
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary><c>mysqlha adopt-check</c> against a user's running server.</summary>
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class AdoptCheckTests
 {
     [Fact]

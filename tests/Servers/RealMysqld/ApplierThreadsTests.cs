@@ -1,11 +1,13 @@
 using System.Globalization;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 using static MySqlHa.Tests.Fixtures.RealMysqld.ServerThreads;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ApplierThreadsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
@@ -21,7 +23,7 @@ public sealed class ApplierThreadsTests(MysqldTemplate template) : IClassFixture
             // No status shows the applier as stopped in between.
             await follower.AgentDoesAsync("STOP REPLICA SQL_THREAD; START REPLICA SQL_THREAD");
             await leader.ClientDoesAsync($"CREATE DATABASE d{start}");
-            _ = (await follower.Server.WaitForAsync((await leader.StatusAsync()).Executed, TestNode.Within(20))).OrThrow();
+            _ = (await follower.Server.WaitForAsync((await leader.StatusAsync()).Executed, TestNode.Within(40))).OrThrow();
             Assert.Empty(BatchThreads(pid));
 
             await threads.Update(pid, applierRuns: true, awaited: false);

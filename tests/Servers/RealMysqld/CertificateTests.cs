@@ -3,6 +3,7 @@ using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using MySqlHa.Transport;
 using Xunit;
 using static MySqlHa.Tests.Fixtures.RealMysqld.TlsErrors;
@@ -10,6 +11,7 @@ using static MySqlHa.Tests.Fixtures.RealMysqld.TlsErrors;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The certificate that a real mysqld presents to clients: at start, while running, and if its owner supplied one.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class CertificateTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private static readonly RingKey ClusterKey = RingKey.Create("cluster");
@@ -103,7 +105,7 @@ public sealed class CertificateTests(MysqldTemplate template) : IClassFixture<My
         files.CertificateFile,
         files.AuthorityFile,
         present => present is "" or ShownCertificate.Usual && !ShownCertificate.IsOwners(node.Options),
-        TestNode.Within(10))).OrThrow();
+        TestNode.Within(40))).OrThrow();
 
     /// <summary>Whether a client that verifies the CA and the host name accepts the server.</summary>
     private static async Task<bool> VerifiesAsync(
@@ -126,7 +128,7 @@ public sealed class CertificateTests(MysqldTemplate template) : IClassFixture<My
         client.ConnectionString = text.ConnectionString;
         try
         {
-            await MysqlDriver.OpenAsync(client).WaitAsync(TestNode.Within(10));
+            await MysqlDriver.OpenAsync(client).WaitAsync(TestNode.Within(40));
             return true;
         }
         catch (DbException e) when (IsAboutCertificate(e))

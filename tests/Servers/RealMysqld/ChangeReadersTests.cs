@@ -1,11 +1,13 @@
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A user's replica with a change data capture account cannot acknowledge commits in place of a member.</summary>
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string MayRead = "Repl_slave_priv FROM mysql.user WHERE User = 'reader'";
@@ -25,7 +27,7 @@ public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<
 
         await ReadAsync(reader, leader, acknowledge: false);
         Assert.Empty(await ReconcileAsync(leader));
-        _ = await reader.Server.PromiseAsync(TestNode.Within(10));
+        _ = await reader.Server.PromiseAsync(TestNode.Within(40));
         await ReadAsync(reader, leader, acknowledge: true);
         _ = await leader.UntilAsync("the reader counts", s => s.SemiSync.SourceClients == 2);
 
@@ -38,9 +40,9 @@ public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<
         _ = await follower.UntilAsync("all applied", s => s.Executed.Contains(status.Executed));
         Assert.Equal("N", await follower.ClientReadsAsync(MayRead));
 
-        _ = (await leader.Server.HandleAsync(new RemoveUserRequest(0, "reader"), Order, TestNode.Within(10))).OrThrow();
+        _ = (await leader.Server.HandleAsync(new RemoveUserRequest(0, "reader"), Order, TestNode.Within(40))).OrThrow();
         await AddAccountAsync(leader);
-        _ = await reader.Server.PromiseAsync(TestNode.Within(10));
+        _ = await reader.Server.PromiseAsync(TestNode.Within(40));
         await ReadAsync(reader, leader, acknowledge: false);
     }
 
@@ -67,7 +69,7 @@ public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<
 
     private static async Task AddAccountAsync(TestNode leader)
     {
-        var made = await leader.Server.HandleAsync(new AddUserRequest(0, "reader", "cdc", null), Order, TestNode.Within(20));
+        var made = await leader.Server.HandleAsync(new AddUserRequest(0, "reader", "cdc", null), Order, TestNode.Within(40));
         Assert.Equal(OperatorOutcome.Done, made.OrThrow().Outcome);
     }
 
@@ -75,10 +77,10 @@ public sealed class ChangeReadersTests(MysqldTemplate template) : IClassFixture<
     {
         var all = (await source.StatusAsync()).Executed;
         _ = await reader.Server.FollowAsync(
-            reader.OrderTo(source, acknowledge) with { User = "reader", Password = "reader's" }, TestNode.Within(15));
+            reader.OrderTo(source, acknowledge) with { User = "reader", Password = "reader's" }, TestNode.Within(40));
         _ = await reader.UntilAsync("it has read everything", s => s.Executed.Contains(all));
     }
 
     private static async Task<IEnumerable<string>> ReconcileAsync(TestNode leader) =>
-        (await leader.Server.FixAccountsAsync(Order, TestNode.Within(20))).OrThrow().Select(r => r.Code);
+        (await leader.Server.FixAccountsAsync(Order, TestNode.Within(40))).OrThrow().Select(r => r.Code);
 }

@@ -1,9 +1,11 @@
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ClassicHashingTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]

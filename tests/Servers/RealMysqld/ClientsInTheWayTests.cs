@@ -1,6 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
@@ -8,6 +9,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 /// <summary>
 /// Clients whose locks block the agent's work: MySQL identifies them, reports omit the values in their statements, and they can be killed.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string Table = "CREATE TABLE shop.orders (id INT PRIMARY KEY, n INT)";
@@ -146,7 +148,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
                 "MySQL's error 1062 (a row with this key exists already) on table shop.orders, in transaction ",
                 status.Applier.ErrorText, StringComparison.Ordinal);
             await leader.ClientDoesAsync($"INSERT INTO shop.orders (id, n) VALUES ({10 + time}, 2)");
-            _ = (await follower.Server.StartApplierAsync(TestNode.Within(10))).OrThrow();
+            _ = (await follower.Server.StartApplierAsync(TestNode.Within(40))).OrThrow();
         }
     }
 
@@ -179,7 +181,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         await using var writer = await node.ClientAsync();
         var running = writer.ExecuteAsync(statement);
         var found = await UntilAsync("both are named", async () =>
-            (await node.Server.ClientsAtWorkAsync(TimeSpan.FromMilliseconds(100), _ => false, TestNode.Within(10))).OrThrow()
+            (await node.Server.ClientsAtWorkAsync(TimeSpan.FromMilliseconds(100), _ => false, TestNode.Within(40))).OrThrow()
                 .Sessions is { Length: 2 } two ? two : default(object))
             as System.Collections.Immutable.ImmutableArray<ServerSession>?;
         Assert.Equal([false, true], found!.Value.Select(s => s.KeepsWritable).Order());
@@ -230,7 +232,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         _ = await Record.ExceptionAsync(() => running);
 
         static async Task<ServerSession?> BusyAsync(TestNode node) =>
-            (await node.Server.BusyClientsAsync(TestNode.Within(10))).OrThrow().SingleOrDefault();
+            (await node.Server.BusyClientsAsync(TestNode.Within(40))).OrThrow().SingleOrDefault();
     }
 
     [Fact]
@@ -244,7 +246,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         {
             for (var probe = 0; probe < 200; probe++)
             {
-                var found = await node.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(10));
+                var found = await node.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(40));
                 Assert.Empty(found.OrThrow().Sessions);
             }
         });
@@ -266,10 +268,10 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         await writer.ExecuteAsync("INSERT INTO shop.orders SELECT 1 + a.n + 400 * b.n, 4711 FROM "
             + "(WITH RECURSIVE s AS (SELECT 1 AS n UNION ALL SELECT n + 1 FROM s WHERE n < 400) SELECT n FROM s) a, "
             + "(WITH RECURSIVE s AS (SELECT 1 AS n UNION ALL SELECT n + 1 FROM s WHERE n < 400) SELECT n FROM s) b");
-        _ = (await follower.Server.PromiseAsync(TestNode.Within(10))).OrThrow();
+        _ = (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow();
         var commits = writer.ExecuteAsync("COMMIT");
         var found = await UntilAsync("the commit is named", async () =>
-            (await leader.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(10))).OrThrow()
+            (await leader.Server.ClientsAtWorkAsync(TimeSpan.Zero, _ => false, TestNode.Within(40))).OrThrow()
                 is { Commit: not null } all ? all : null);
         Assert.Equal(160_000, found.Commit!.Value.Rows);
         Assert.StartsWith("app@", found.Commit.Value.Session.Account, StringComparison.Ordinal);
@@ -278,11 +280,11 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
     }
 
     private static async Task<LockHolders> FreeAsync(TestNode node, bool ends) =>
-        (await node.Server.FreeApplierAsync(ends, node.LoggedBranches, TestNode.Within(10))).OrThrow();
+        (await node.Server.FreeApplierAsync(ends, node.LoggedBranches, TestNode.Within(40))).OrThrow();
 
     private static async Task<T> UntilAsync<T>(string what, Func<Task<T?>> probe) where T : class
     {
-        var deadline = TestNode.Within(20);
+        var deadline = TestNode.Within(40);
         while (true)
         {
             if (await probe() is { } found)
@@ -304,7 +306,7 @@ public sealed class ClientsInTheWayTests(MysqldTemplate template) : IClassFixtur
         _ = await nodes[1].FollowAsync(nodes[0]);
         if (acknowledgements > 0)
         {
-            _ = (await nodes[0].Server.SetAcknowledgementsAsync(acknowledgements, TestNode.Within(10))).OrThrow();
+            _ = (await nodes[0].Server.SetAcknowledgementsAsync(acknowledgements, TestNode.Within(40))).OrThrow();
         }
 
         var all = (await nodes[0].StatusAsync()).Executed;

@@ -4,6 +4,7 @@ using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
@@ -11,6 +12,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_diverged_node_archives_its_transactions_and_is_cloned_with_a_new_uuid()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
@@ -33,17 +35,17 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
         var stages = new ConcurrentQueue<CloneProgress>();
         var account = MysqldTemplate.Accounts.Cloning;
         var order = new CloneOrder(donor.Options.Host, donor.Options.Port, account.User, account.Password);
-        var wrong = await node.Server.CloneAsync(order with { Password = "wrong" }, new Reports(stages), TestNode.Within(20));
+        var wrong = await node.Server.CloneAsync(order with { Password = "wrong" }, new Reports(stages), TestNode.Within(40));
         _ = Assert.IsType<Outcome<Nothing>.Failed>(wrong);
         Assert.True((await node.StatusAsync()).SuperReadOnly);
         _ = (await node.Server.CloneAsync(order, new Reports(stages), TestNode.Within(60))).OrThrow();
-        var exit = await node.Mysqld.Exited.WaitAsync(TestNode.Within(20));
+        var exit = await node.Mysqld.Exited.WaitAsync(TestNode.Within(40));
         Assert.NotEqual(9, exit.Signal);
 
         DataDirectory.ForgetReplacedData(node.Options.DataDirectory);
         DataDirectory.MarkComplete(node.Options.DataDirectory);
         await node.StartAgainAsync();
-        var result = (await node.Server.CloneResultAsync(TestNode.Within(20))).OrThrow();
+        var result = (await node.Server.CloneResultAsync(TestNode.Within(40))).OrThrow();
         Assert.True(result is { Succeeded: true, ErrorNumber: 0 }, $"{result}");
         var after = await node.StatusAsync();
         Assert.NotEqual(before.ServerUuid, after.ServerUuid);
@@ -51,12 +53,13 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
         _ = await node.FollowAsync(donor);
         await donor.ClientDoesAsync("INSERT INTO shop.orders VALUES (2)");
         var all = (await donor.StatusAsync()).Executed;
-        _ = (await node.Server.WaitForAsync(all, TestNode.Within(20))).OrThrow();
+        _ = (await node.Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
         Assert.Equal("2", await node.ClientReadsAsync("COUNT(*) FROM shop.orders"));
         Assert.Equal("0", await node.ClientReadsAsync("COUNT(*) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = 'stray'"));
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_cloned_follower_applies_nothing_of_its_former_relay_log()
     {
         await using var nodes = await TestNodes.StartAsync(template, 3);
@@ -88,6 +91,7 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_clone_that_MySQL_refuses_leaves_the_data_as_it_was()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
@@ -109,6 +113,7 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
 
     /// <summary>The transaction holds a lock for which MySQL would wait for lock_wait_timeout, which is a year for the agent.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_clone_does_not_wait_for_an_abandoned_XA_transaction()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
@@ -131,7 +136,7 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
     {
         var destination = Path.Combine(Path.GetDirectoryName(node.Options.DataDirectory)!, "archive");
         var (directory, manifest) = await BinlogArchive.ArchiveAsync(node.Options.DataDirectory, extra, destination,
-            DateTimeOffset.UnixEpoch, TestNode.Within(10));
+            DateTimeOffset.UnixEpoch, TestNode.Within(40));
         Assert.True(manifest.NotFound.IsEmpty, manifest.NotFound.ToString());
         Assert.NotEmpty(manifest.Files);
         Assert.True(File.Exists(Path.Combine(directory, "manifest.json")));
@@ -139,8 +144,8 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
             .. manifest.Files.Select(f => Path.Combine(directory, f.Name))];
         using var reader = Process.Start(
             new ProcessStartInfo(MysqldOnThisMachine.Mysqlbinlog, arguments) { RedirectStandardOutput = true })!;
-        var text = await reader.StandardOutput.ReadToEndAsync(TestNode.Within(10));
-        await reader.WaitForExitAsync(TestNode.Within(10));
+        var text = await reader.StandardOutput.ReadToEndAsync(TestNode.Within(40));
+        await reader.WaitForExitAsync(TestNode.Within(40));
         Assert.Equal(0, reader.ExitCode);
         Assert.Contains("to be undone", text, StringComparison.Ordinal);
         Assert.Equal(3, text.Split("GTID_NEXT= '").Length - 1 - text.Split("GTID_NEXT= 'AUTOMATIC'").Length + 1);

@@ -35,8 +35,8 @@ public sealed class DeathTests(MysqldTemplate template) : IClassFixture<MysqldTe
             Assert.Equal(0, await traced.Task);
             node.Mysqld.Kill();
 
-            Assert.Equal(9, (await node.Mysqld.Died.WaitAsync(TestNode.Within(20))).Signal);
-            Assert.Null((await adopted.Died.WaitAsync(TestNode.Within(20))).Signal);
+            Assert.Equal(9, (await node.Mysqld.Died.WaitAsync(TestNode.Within(40))).Signal);
+            Assert.Null((await adopted.Died.WaitAsync(TestNode.Within(40))).Signal);
             Assert.False(node.Mysqld.Exited.IsCompleted);
         }
         finally
@@ -44,7 +44,7 @@ public sealed class DeathTests(MysqldTemplate template) : IClassFixture<MysqldTe
             collect.Set();
         }
 
-        Assert.Equal(9, (await node.Mysqld.Exited.WaitAsync(TestNode.Within(20))).Signal);
+        Assert.Equal(9, (await node.Mysqld.Exited.WaitAsync(TestNode.Within(40))).Signal);
     }
 
     [Fact]

@@ -9,6 +9,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A proxy client logs in to the next leader before that server is writable.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class EarlyLoginTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
@@ -21,7 +22,7 @@ public sealed class EarlyLoginTests(MysqldTemplate template) : IClassFixture<Mys
     public async Task The_account_is_authenticated_before_the_leader_is_writable(bool announced)
     {
         await using var next = await TestNode.StartAsync(template, 1);
-        _ = (await next.Server.OpenToClientsAsync(() => true, TestNode.Within(10))).OrThrow();
+        _ = (await next.Server.OpenToClientsAsync(() => true, TestNode.Within(40))).OrThrow();
         using var proxy = ClientProxy.Start(
             new ProxyOptions("127.0.0.1", 0, 0) { Timeout = TimeSpan.FromSeconds(15) }, NullLogger.Instance);
         var (id, account) = (NodeId.Parse(new string('a', 32)), MysqldTemplate.Accounts.Application!);
@@ -33,7 +34,7 @@ public sealed class EarlyLoginTests(MysqldTemplate template) : IClassFixture<Mys
         var login = MysqlDriver.OpenAsync(client);
         await using var agent = MysqlDriver.Local(
             next.Options.Socket, MysqldTemplate.Accounts.Agent.User, MysqldTemplate.Accounts.Agent.Password);
-        await MysqlDriver.OpenAsync(agent).WaitAsync(TestNode.Within(10));
+        await MysqlDriver.OpenAsync(agent).WaitAsync(TestNode.Within(40));
 
         // A session in the middle of its login has no user yet, or the command "Connect".
         await Eventually.HoldsAsync("the client is logged in", async () => (await agent.RowAsync(
@@ -42,7 +43,7 @@ public sealed class EarlyLoginTests(MysqldTemplate template) : IClassFixture<Mys
             .Number("n") == 1);
         Assert.True(announced || !login.IsCompleted);
         proxy.Follow(new ClientRoutes(1, target, [], [id]));
-        await login.WaitAsync(TestNode.Within(10));
+        await login.WaitAsync(TestNode.Within(40));
         Assert.Equal(1, (await client.RowAsync("SELECT 1 AS n")).Number("n"));
     }
 }

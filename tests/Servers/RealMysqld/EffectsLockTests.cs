@@ -24,10 +24,10 @@ public sealed class EffectsLockTests(MysqldTemplate template) : IClassFixture<My
         _ = Assert.IsType<Outcome<Nothing>.Unknown>(await agent.TakeLockAsync(TestNode.Within(5)));
         follower.Mysqld = await MysqldProcess.StartAsync(follower.Options, TestNode.Within(30));
 
-        var following = await agent.FollowAsync(follower.OrderTo(leader), TestNode.Within(15));
+        var following = await agent.FollowAsync(follower.OrderTo(leader), TestNode.Within(40));
         _ = Assert.IsType<Outcome<Following>.Done>(following);
-        _ = (await agent.PromiseAsync(TestNode.Within(20))).OrThrow();
-        _ = (await agent.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
+        _ = (await agent.PromiseAsync(TestNode.Within(40))).OrThrow();
+        _ = (await agent.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(40))).OrThrow();
     }
 
     /// <summary>Any account may request any lock, and gets it as soon as the previous agent releases it.</summary>
@@ -35,7 +35,7 @@ public sealed class EffectsLockTests(MysqldTemplate template) : IClassFixture<My
     public async Task Clients_that_wait_for_the_lock_do_not_block_an_agent()
     {
         await using var node = await TestNode.StartAsync(template, 1);
-        _ = (await node.Server.OpenToClientsAsync(() => true, TestNode.Within(20))).OrThrow();
+        _ = (await node.Server.OpenToClientsAsync(() => true, TestNode.Within(40))).OrThrow();
         await using var first = await node.ClientAsync();
         await using var second = await node.ClientAsync();
         Task[] asking = [AskForLockAsync(first), AskForLockAsync(second)];
@@ -44,8 +44,8 @@ public sealed class EffectsLockTests(MysqldTemplate template) : IClassFixture<My
         await node.Server.DisposeAsync();
 
         await using var agent = new LocalServer(TestNode.Access(node.Options));
-        _ = (await agent.TakeLockAsync(TestNode.Within(20))).OrThrow();
-        _ = (await agent.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
+        _ = (await agent.TakeLockAsync(TestNode.Within(40))).OrThrow();
+        _ = (await agent.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(40))).OrThrow();
         await Task.WhenAll(asking);
         await other.ExecuteAsync("SELECT 1");
     }
@@ -55,14 +55,14 @@ public sealed class EffectsLockTests(MysqldTemplate template) : IClassFixture<My
     public async Task A_client_that_got_the_lock_meanwhile_loses_it_again()
     {
         await using var node = await TestNode.StartAsync(template, 1);
-        _ = (await node.Server.OpenToClientsAsync(() => true, TestNode.Within(20))).OrThrow();
+        _ = (await node.Server.OpenToClientsAsync(() => true, TestNode.Within(40))).OrThrow();
         await using var client = await node.ClientAsync();
         var holder = (await client.RowAsync($"SELECT IS_USED_LOCK('{Statements.LockName}') AS id")).Number("id");
         await node.AgentDoesAsync(Statements.Kill(holder));
         _ = await client.RowAsync($"SELECT GET_LOCK('{Statements.LockName}', 5) AS got");
 
-        _ = await node.Server.OpenToClientsAsync(() => true, TestNode.Within(20)); // finds its connection broken
-        _ = (await node.Server.OpenToClientsAsync(() => true, TestNode.Within(20))).OrThrow();
+        _ = await node.Server.OpenToClientsAsync(() => true, TestNode.Within(40)); // finds its connection broken
+        _ = (await node.Server.OpenToClientsAsync(() => true, TestNode.Within(40))).OrThrow();
     }
 
     private static async Task AskForLockAsync(DbConnection client)

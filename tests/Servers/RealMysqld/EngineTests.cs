@@ -1,10 +1,12 @@
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Tables for which an application requests an engine other than InnoDB.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class EngineTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]

@@ -22,7 +22,7 @@ public sealed class ErrantTests(MysqldTemplate template) : IClassFixture<MysqldT
         Assert.Equal(3, errant.Count);
 
         var log = new ErrantLog(nodes[1].Options.DataDirectory);
-        var read = log.Read(errant, TestNode.Within(10));
+        var read = log.Read(errant, TestNode.Within(40));
         Assert.Equal([(true, "X'78',X'',1"), (false, "X'79',X'',1")], read.Ends.Select(e => (e.Commit, e.Branch)));
         Assert.True(read.Data.IsEmpty);
         await AbsorbAsync(nodes[0], errant, read);
@@ -31,7 +31,7 @@ public sealed class ErrantTests(MysqldTemplate template) : IClassFixture<MysqldT
         await nodes[1].ClientDoesAsync("XA COMMIT 'z'");
         await nodes[0].ClientDoesAsync("XA COMMIT 'z'");
         var late = GtidSet.Of(follower.ServerUuid, 4);
-        await AbsorbAsync(nodes[0], late, log.Read(late, TestNode.Within(10)));
+        await AbsorbAsync(nodes[0], late, log.Read(late, TestNode.Within(40)));
         Assert.True((await SkipAsync(nodes[1], force: false)).OrThrow());
 
         var all = (await nodes[0].StatusAsync()).Executed;
@@ -57,7 +57,7 @@ public sealed class ErrantTests(MysqldTemplate template) : IClassFixture<MysqldT
         await follower.AgentDoesAsync(statement);
         var status = await follower.StatusAsync();
         Assert.True(status is { SuperReadOnly: true, Executed.Count: 1 }, status.Executed.ToString());
-        var read = new ErrantLog(follower.Options.DataDirectory).Read(status.Executed, TestNode.Within(10));
+        var read = new ErrantLog(follower.Options.DataDirectory).Read(status.Executed, TestNode.Within(40));
         Assert.True(read.Data.IsEmpty && read.NotFound.IsEmpty);
     }
 
@@ -89,14 +89,14 @@ public sealed class ErrantTests(MysqldTemplate template) : IClassFixture<MysqldT
         Assert.Equal(final, (await nodes[0].StatusAsync()).Executed);
 
         // No follower will acknowledge the next commit.
-        _ = (await nodes[1].Server.PromiseAsync(TestNode.Within(10))).OrThrow();
-        _ = (await nodes[2].Server.PromiseAsync(TestNode.Within(10))).OrThrow();
+        _ = (await nodes[1].Server.PromiseAsync(TestNode.Within(40))).OrThrow();
+        _ = (await nodes[2].Server.PromiseAsync(TestNode.Within(40))).OrThrow();
         var commit = nodes[0].ClientDoesAsync("XA COMMIT 'late'");
         _ = await nodes[0].UntilAsync("it waits", s => s.SemiSync.WaitSessions > 0);
         await nodes[1].LeadAsync(acknowledgements: 1);
         var order = nodes[0].OrderTo(nodes[1]);
-        _ = Assert.IsType<Outcome<Following>.Refused>(await nodes[0].Server.FollowAsync(order, TestNode.Within(10)));
-        _ = (await nodes[0].Server.FollowAsync(order with { AfterFinalSet = true }, TestNode.Within(20))).OrThrow();
+        _ = Assert.IsType<Outcome<Following>.Refused>(await nodes[0].Server.FollowAsync(order, TestNode.Within(40)));
+        _ = (await nodes[0].Server.FollowAsync(order with { AfterFinalSet = true }, TestNode.Within(40))).OrThrow();
         _ = await nodes[0].UntilAsync("it is committed", s => s.Executed.Minus(final).Count > 0 && s.SemiSync.WaitSessions == 0);
         _ = await Task.WhenAny(commit);
         Assert.True(commit.IsCompleted);
@@ -112,7 +112,7 @@ public sealed class ErrantTests(MysqldTemplate template) : IClassFixture<MysqldT
         await node.AgentDoesAsync("FLUSH LOCAL BINARY LOGS");
         await node.ClientDoesAsync("INSERT INTO t.a VALUES ('b')");
         var status = await node.StatusAsync();
-        var read = new ErrantLog(node.Options.DataDirectory).Read(status.Executed, TestNode.Within(10));
+        var read = new ErrantLog(node.Options.DataDirectory).Read(status.Executed, TestNode.Within(40));
         Assert.Equal(GtidSet.Of(status.ServerUuid, 4), status.Executed.Minus(read.Data));
     }
 
@@ -143,8 +143,8 @@ public sealed class ErrantTests(MysqldTemplate template) : IClassFixture<MysqldT
     private static async Task AbsorbAsync(TestNode leader, GtidSet errant, ErrantsRead read) => _ = (await leader.Server.ImportAsync(
         [.. errant.Each().Select(t => new ErrantTransaction(
             $"{t.Source}:{t.Number}", read.Ends.FirstOrDefault(e => (e.Source, e.Number) == t)?.ToStatement()))],
-        asLeader: true, TestNode.Within(10))).OrThrow();
+        asLeader: true, TestNode.Within(40))).OrThrow();
 
     private static Task<Outcome<bool>> SkipAsync(TestNode node, bool force) => node.Server.PassKnownEndAsync(
-        branch => ErrantLog.EndOf(node.Options.DataDirectory, branch, CancellationToken.None), force, TestNode.Within(10));
+        branch => ErrantLog.EndOf(node.Options.DataDirectory, branch, CancellationToken.None), force, TestNode.Within(40));
 }

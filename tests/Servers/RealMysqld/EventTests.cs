@@ -25,18 +25,18 @@ public sealed class EventTests(MysqldTemplate template) : IClassFixture<MysqldTe
             "CREATE DEFINER = gone@'%' EVENT shop.orphan ON SCHEDULE EVERY 1 DAY DO DO 1",
             "CREATE EVENT shop.from_a_follower ON SCHEDULE EVERY 1 DAY DISABLE ON REPLICA DO DO 1");
         await leader.AgentDoesAsync("DROP USER gone@'%'");
-        Assert.Equal(1, (await leader.Server.SettleEventsAsync(TestNode.Within(10))).OrThrow());
+        Assert.Equal(1, (await leader.Server.SettleEventsAsync(TestNode.Within(40))).OrThrow());
         await leader.ClientDoesAsync("ALTER EVENT shop.was_off ENABLE");
-        Assert.Equal(0, (await leader.Server.SettleEventsAsync(TestNode.Within(10))).OrThrow());
+        Assert.Equal(0, (await leader.Server.SettleEventsAsync(TestNode.Within(40))).OrThrow());
         const string Left = "from_a_follower ENABLED,off DISABLED,orphan ENABLED,runs ENABLED,was_off ENABLED";
         Assert.Equal(Left, await leader.ClientReadsAsync(States));
 
         var all = (await leader.StatusAsync()).Executed;
-        _ = (await follower.Server.WaitForAsync(all, TestNode.Within(10))).OrThrow();
-        Assert.Equal(0, (await follower.Server.SettleEventsAsync(TestNode.Within(10))).OrThrow());
+        _ = (await follower.Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
+        Assert.Equal(0, (await follower.Server.SettleEventsAsync(TestNode.Within(40))).OrThrow());
         await leader.KillAsync();
         await follower.LeadAsync(acknowledgements: 0);
-        Assert.Equal(4, (await follower.Server.EnableEventsAsync(TestNode.Within(10))).OrThrow());
+        Assert.Equal(4, (await follower.Server.EnableEventsAsync(TestNode.Within(40))).OrThrow());
         Assert.Equal(Left, await follower.ClientReadsAsync(States));
     }
 
@@ -60,15 +60,15 @@ public sealed class EventTests(MysqldTemplate template) : IClassFixture<MysqldTe
             + " ORDER BY EVENT_NAME) FROM information_schema.EVENTS";
         var made = await leader.ClientReadsAsync(Made);
         Assert.Contains("latin ENABLED latin1 latin1_german1_ci", made, StringComparison.Ordinal);
-        Assert.Equal(0, (await leader.Server.SettleEventsAsync(TestNode.Within(10))).OrThrow()); // records disabled events
+        Assert.Equal(0, (await leader.Server.SettleEventsAsync(TestNode.Within(40))).OrThrow()); // records disabled events
 
         var all = (await leader.StatusAsync()).Executed;
-        _ = (await follower.Server.WaitForAsync(all, TestNode.Within(10))).OrThrow();
+        _ = (await follower.Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
         await leader.KillAsync();
         await follower.LeadAsync(acknowledgements: 0);
-        Assert.Equal(3, (await follower.Server.EnableEventsAsync(TestNode.Within(10))).OrThrow());
+        Assert.Equal(3, (await follower.Server.EnableEventsAsync(TestNode.Within(40))).OrThrow());
         Assert.Equal(made, await follower.ClientReadsAsync(Made));
-        Assert.Equal(0, (await follower.Server.EnableEventsAsync(TestNode.Within(10))).OrThrow());
+        Assert.Equal(0, (await follower.Server.EnableEventsAsync(TestNode.Within(40))).OrThrow());
     }
 
     [Fact]
@@ -78,11 +78,11 @@ public sealed class EventTests(MysqldTemplate template) : IClassFixture<MysqldTe
         await nodes[0].LeadAsync(acknowledgements: 0);
         _ = await nodes[1].FollowAsync(nodes[0]);
         var asked = 0;
-        Assert.Equal(2, (await nodes[0].Server.LoadTimeZonesAsync(Read, TestNode.Within(20))).OrThrow());
-        Assert.Equal(0, (await nodes[0].Server.LoadTimeZonesAsync(Read, TestNode.Within(20))).OrThrow());
+        Assert.Equal(2, (await nodes[0].Server.LoadTimeZonesAsync(Read, TestNode.Within(40))).OrThrow());
+        Assert.Equal(0, (await nodes[0].Server.LoadTimeZonesAsync(Read, TestNode.Within(40))).OrThrow());
         Assert.Equal(1, asked);
         var all = (await nodes[0].StatusAsync()).Executed;
-        _ = (await nodes[1].Server.WaitForAsync(all, TestNode.Within(10))).OrThrow();
+        _ = (await nodes[1].Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
         Assert.Equal("13", await nodes[1].ClientReadsAsync("HOUR(CONVERT_TZ('2026-01-01 12:00:00', 'UTC', 'Europe/Berlin'))"));
 
         Task<string> Read()

@@ -2,11 +2,13 @@ using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Checks of data that no agent created: first on its files alone, then through a private server.</summary>
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class ForeignDataTests : IAsyncLifetime
 {
     private static readonly ClusterAccounts Accounts = MysqldTemplate.Accounts;
@@ -27,7 +29,7 @@ public sealed class ForeignDataTests : IAsyncLifetime
     };
 
     public async ValueTask InitializeAsync() =>
-        _server = (await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(20))).Version;
+        _server = (await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(40))).Version;
 
     public ValueTask DisposeAsync()
     {
@@ -110,8 +112,8 @@ public sealed class ForeignDataTests : IAsyncLifetime
         try
         {
             await using var server = new LocalServer(TestNode.Access(Options));
-            _ = (await server.TakeLockAsync(TestNode.Within(10))).OrThrow();
-            var status = Assert.IsType<ProbeOutcome.Answered>(await server.ProbeAsync(TestNode.Within(10))).Status;
+            _ = (await server.TakeLockAsync(TestNode.Within(40))).OrThrow();
+            var status = Assert.IsType<ProbeOutcome.Answered>(await server.ProbeAsync(TestNode.Within(40))).Status;
             Assert.True(status is { SuperReadOnly: true, OfflineMode: true });
             Assert.True(status.Purged.Count >= 2 && status.Executed.Contains(status.Purged), $"{status.Executed}, purged {status.Purged}");
             foreach (var (user, password) in ((string, string)[])[("root", ""), ("admin", "secret")])
@@ -172,7 +174,7 @@ public sealed class ForeignDataTests : IAsyncLifetime
         {
             return await Adopting.AdoptAsync(
                 PrivateMysqld.SocketOf(Options), BootstrapSql.Statements(Accounts), Accounts.Application!, Guid.NewGuid(), _notes.Add,
-                TestNode.Within(20));
+                TestNode.Within(40));
         }
         finally
         {

@@ -3,11 +3,13 @@ using System.Globalization;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A new leader removes its replication channel to the previous leader.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHelper output) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
@@ -26,13 +28,13 @@ public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHel
         try
         {
             _ = (await now.Server.PromoteAsync(
-                new PromoteOrder(0, () => Task.FromResult(true)) { After = last }, TestNode.Within(20))).OrThrow();
+                new PromoteOrder(0, () => Task.FromResult(true)) { After = last }, TestNode.Within(40))).OrThrow();
             _ = await now.UntilAsync("the receiver tries to connect", s => s.Receiver.State == ReplicationState.Connecting);
-            var deadline = TestNode.Within(15);
+            var deadline = TestNode.Within(40);
             while (true)
             {
                 var started = Stopwatch.GetTimestamp();
-                var outcome = await now.Server.ForgetSourceAsync(TestNode.Within(10));
+                var outcome = await now.Server.ForgetSourceAsync(TestNode.Within(40));
                 var took = Stopwatch.GetElapsedTime(started).TotalSeconds;
                 output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{took:0.000} s: {outcome}"));
                 // MySQL itself would wait for two seconds.
@@ -62,7 +64,7 @@ public sealed class ForgottenSourceTests(MysqldTemplate template, ITestOutputHel
         var (before, now) = (nodes[0], nodes[1]);
         await before.LeadAsync(acknowledgements: 0);
         _ = await now.FollowAsync(before);
-        _ = (await now.Server.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
+        _ = (await now.Server.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(40))).OrThrow();
 
         var slow = LiveProcess.Read(now.Mysqld.Pid)!;
         _ = Signal.Send(slow, Signal.Stop);

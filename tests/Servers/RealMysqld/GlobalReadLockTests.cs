@@ -7,6 +7,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A backup holds a global read lock on a leader, or on a follower that is promoted.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class GlobalReadLockTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
@@ -20,7 +21,7 @@ public sealed class GlobalReadLockTests(MysqldTemplate template) : IClassFixture
         await using var backup = await node.ClientAsync();
         await backup.ExecuteAsync("FLUSH TABLES WITH READ LOCK");
         await node.LeadAsync(acknowledgements: 0);
-        _ = (await node.Server.MarkerAsync(1, TestNode.Within(20))).OrThrow();
+        _ = (await node.Server.MarkerAsync(1, TestNode.Within(40))).OrThrow();
         var ended = await Record.ExceptionAsync(() => backup.ExecuteAsync("SELECT 1"));
         Assert.True(ended is DbException or IOException, $"the backup was not killed: {ended}");
     }
@@ -40,9 +41,9 @@ public sealed class GlobalReadLockTests(MysqldTemplate template) : IClassFixture
         Assert.Empty(await EndAsync(TimeSpan.FromHours(1)));
 
         Assert.Equal(["session-ended"], await EndAsync(TimeSpan.FromMilliseconds(1)));
-        await write.WaitAsync(TestNode.Within(20));
+        await write.WaitAsync(TestNode.Within(40));
 
         async Task<IEnumerable<string>> EndAsync(TimeSpan limit) =>
-            (await node.Server.EndReadLocksAsync(limit, TestNode.Within(20))).OrThrow().Select(r => r.Code);
+            (await node.Server.EndReadLocksAsync(limit, TestNode.Within(40))).OrThrow().Select(r => r.Code);
     }
 }

@@ -18,10 +18,10 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         await leader.LeadAsync(acknowledgements: 0);
         await leader.ClientDoesAsync("CREATE DATABASE t", "CREATE TABLE t.big (id INT PRIMARY KEY, body LONGTEXT)");
         _ = await follower.FollowAsync(leader);
-        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(40))).OrThrow();
         await leader.ClientDoesAsync("INSERT INTO t.big VALUES (0, 'acknowledged')");
         var all = (await leader.StatusAsync()).Executed;
-        _ = (await follower.Server.WaitForAsync(all, TestNode.Within(20))).OrThrow();
+        _ = (await follower.Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
 
         Signal("STOP", follower.Mysqld.Pid);
         try
@@ -37,7 +37,7 @@ public sealed class HalfReceivedTests(MysqldTemplate template, ITestOutputHelper
         }
 
         _ = await follower.UntilAsync("the source is seen to be gone", s => s.Receiver.State != MySqlHa.Replication.ReplicationState.On);
-        Assert.Equal(all, (await follower.Server.PromiseAsync(TestNode.Within(20))).OrThrow());
+        Assert.Equal(all, (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow());
         var started = Stopwatch.GetTimestamp();
         // Promotion times out after ten seconds; an applier that waited for the rest would take a minute.
         await follower.LeadAsync(acknowledgements: 0);

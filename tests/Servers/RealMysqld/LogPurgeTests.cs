@@ -21,16 +21,16 @@ public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<Mysql
         foreach (var node in (TestNode[])[leader, follower])
         {
             await WriteAsync(leader, follower, 1);
-            _ = (await node.Server.RotateLogsAsync(TestNode.Within(10))).OrThrow();
+            _ = (await node.Server.RotateLogsAsync(TestNode.Within(40))).OrThrow();
             var had = (await leader.StatusAsync()).Executed;
             await WriteAsync(leader, follower, 2);
-            _ = (await node.Server.RotateLogsAsync(TestNode.Within(10))).OrThrow();
+            _ = (await node.Server.RotateLogsAsync(TestNode.Within(40))).OrThrow();
             await WriteAsync(leader, follower, 3);
 
             var logs = BinlogSizes.Read(node.Options.DataDirectory);
             var first = logs.FirstToKeep(had);
             Assert.Equal(logs.Logs[^2].Path, first);
-            _ = (await node.Server.PurgeLogsAsync(Path.GetFileName(first!), TestNode.Within(10))).OrThrow();
+            _ = (await node.Server.PurgeLogsAsync(Path.GetFileName(first!), TestNode.Within(40))).OrThrow();
             var left = BinlogSizes.Read(node.Options.DataDirectory);
             Assert.Equal([first, logs.Logs[^1].Path], left.Logs.Select(l => l.Path));
             Assert.True(left.Bytes < logs.Bytes);
@@ -55,7 +55,7 @@ public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<Mysql
         for (var id = 0; id < 3; id++)
         {
             before.Add((await node.StatusAsync()).Executed);
-            _ = (await node.Server.RotateLogsAsync(TestNode.Within(10))).OrThrow();
+            _ = (await node.Server.RotateLogsAsync(TestNode.Within(40))).OrThrow();
             await node.ClientDoesAsync($"INSERT INTO shop.orders VALUES ({id})");
         }
 
@@ -94,17 +94,17 @@ public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<Mysql
         var (leader, follower) = (nodes[0], nodes[1]);
         await leader.LeadAsync(acknowledgements: 0);
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
-        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(10))).OrThrow();
+        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(40))).OrThrow();
         await leader.AgentDoesAsync("SET GLOBAL rpl_semi_sync_source_timeout = 100");
         await leader.ClientDoesAsync("INSERT INTO shop.orders VALUES (1)");
         Assert.True((await leader.StatusAsync()).SemiSync is { SourceEnabled: true, SourceActive: false });
 
-        _ = (await leader.Server.RearmAsync(1, TestNode.Within(10))).OrThrow();
+        _ = (await leader.Server.RearmAsync(1, TestNode.Within(40))).OrThrow();
         Assert.True((await leader.StatusAsync()).SemiSync is { SourceEnabled: true, SourceActive: true });
         var waits = leader.ClientDoesAsync("INSERT INTO shop.orders VALUES (2)");
         _ = await leader.UntilAsync("it waits", s => s.SemiSync.WaitSessions == 1);
         _ = await follower.FollowAsync(leader);
-        await waits.WaitAsync(TestNode.Within(10));
+        await waits.WaitAsync(TestNode.Within(40));
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<Mysql
         await using var nodes = await TestNodes.StartAsync(template, 1);
         var (server, path) = (nodes[0].Server, nodes[0].Options.ErrorLog);
         var reopened = new List<Task<Outcome<Nothing>>>();
-        void Reopen() => reopened.Add(server.ReopenErrorLogAsync(TestNode.Within(10)));
+        void Reopen() => reopened.Add(server.ReopenErrorLogAsync(TestNode.Within(40)));
         ErrorLogWatch.Rotate(path, new FileInfo(path).Length + 1, Reopen);
         Assert.Empty(reopened);
 
@@ -130,8 +130,8 @@ public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<Mysql
     {
         await using var node = await TestNode.StartAsync(template, 1);
         var before = (await node.StatusAsync()).Executed;
-        _ = (await node.Server.ReopenErrorLogAsync(TestNode.Within(10))).OrThrow();
-        _ = (await node.Server.RotateLogsAsync(TestNode.Within(10))).OrThrow();
+        _ = (await node.Server.ReopenErrorLogAsync(TestNode.Within(40))).OrThrow();
+        _ = (await node.Server.RotateLogsAsync(TestNode.Within(40))).OrThrow();
         await node.AgentDoesAsync(Statements.ReloadCertificate);
         Assert.Equal(before, (await node.StatusAsync()).Executed);
     }

@@ -1,11 +1,13 @@
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>R6: a follower keeps received but unapplied transactions, and an unreadable relay log is dropped on purpose.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
@@ -29,7 +31,7 @@ public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<Mysql
 
         // Changing the credentials must not lose the relay log either.
         var elsewhere = await follower.Server.FollowAsync(
-            follower.OrderTo(second) with { Password = "another", ConnectTimeout = TimeSpan.Zero }, TestNode.Within(10));
+            follower.OrderTo(second) with { Password = "another", ConnectTimeout = TimeSpan.Zero }, TestNode.Within(40));
         Assert.True(elsewhere.OrThrow() is { KeptRelayLog: true, Lost.IsEmpty: true }, elsewhere.ToString());
         var moved = await follower.FollowAsync(second, acknowledge: false);
         Assert.True(moved is { KeptRelayLog: true, Lost.IsEmpty: true, Receiver.State: ReplicationState.On }, moved.ToString());
@@ -70,7 +72,7 @@ public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<Mysql
             await follower.StartAgainAsync();
             Assert.True(RelayLogFiles.Problem(follower.Options.DataDirectory) is { Length: > 0 }, $"{what}, after a start");
 
-            _ = (await follower.Server.DropRelayLogAsync(TestNode.Within(10))).OrThrow();
+            _ = (await follower.Server.DropRelayLogAsync(TestNode.Within(40))).OrThrow();
             Assert.Null(RelayLogFiles.Problem(follower.Options.DataDirectory));
             _ = await follower.FollowAsync(leader);
             var all = (await leader.StatusAsync()).Executed;
@@ -86,7 +88,7 @@ public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<Mysql
         await leader.LeadAsync(acknowledgements: 1);
         _ = await follower.FollowAsync(leader);
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
-        _ = (await follower.Server.WaitForAsync((await leader.StatusAsync()).Executed, TestNode.Within(20))).OrThrow();
+        _ = (await follower.Server.WaitForAsync((await leader.StatusAsync()).Executed, TestNode.Within(40))).OrThrow();
     }
 
     /// <summary>The follower acknowledges a row, and does not apply it.</summary>

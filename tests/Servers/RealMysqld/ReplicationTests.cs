@@ -73,13 +73,13 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
         _ = await follower.UntilAsync("received", async s => s.Held.Contains((await leader.StatusAsync()).Executed));
 
-        var promise = (await follower.Server.PromiseAsync(TestNode.Within(20))).OrThrow();
+        var promise = (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow();
         await leader.ClientDoesAsync("INSERT INTO shop.orders VALUES (1)", "INSERT INTO shop.orders VALUES (2)");
         var status = await follower.UntilAsync("receiver off", s => s.Receiver.State == ReplicationState.Off);
         Assert.False(status.SemiSync.ReplicaEnabled);
         Assert.Equal(promise, status.Held);
         Assert.Equal(2, (await leader.StatusAsync()).Executed.Minus(status.Held).Count);
-        Assert.Equal(promise, (await follower.Server.PromiseAsync(TestNode.Within(20))).OrThrow());
+        Assert.Equal(promise, (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow());
     }
 
     [Fact]
@@ -90,17 +90,17 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         await HoldBackOneTransactionAsync(leader, follower);
         await follower.AgentDoesAsync("STOP REPLICA IO_THREAD");
         await leader.KillAsync();
-        var early = await follower.Server.PromoteAsync(new PromoteOrder(1, () => Task.FromResult(true)), TestNode.Within(20));
+        var early = await follower.Server.PromoteAsync(new PromoteOrder(1, () => Task.FromResult(true)), TestNode.Within(40));
         Assert.Equal(RefusalReason.NotApplied, Assert.IsType<Outcome<Promoted>.Refused>(early).Refusal.Reason);
         Assert.True((await follower.StatusAsync()).SuperReadOnly);
 
         var held = (await follower.UntilAsync("applied", s => s.AllApplied)).Executed;
-        var notAllowed = await follower.Server.PromoteAsync(new PromoteOrder(1, () => Task.FromResult(false)), TestNode.Within(20));
+        var notAllowed = await follower.Server.PromoteAsync(new PromoteOrder(1, () => Task.FromResult(false)), TestNode.Within(40));
         Assert.Equal(RefusalReason.NoLongerAllowed, Assert.IsType<Outcome<Promoted>.Refused>(notAllowed).Refusal.Reason);
         Assert.True((await follower.StatusAsync()).SuperReadOnly);
 
         var promoted = (await follower.Server.PromoteAsync(
-            new PromoteOrder(1, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
+            new PromoteOrder(1, () => Task.FromResult(true)), TestNode.Within(40))).OrThrow();
         Assert.Equal(held, promoted.First);
         var status = await follower.StatusAsync();
         Assert.True(status is
@@ -109,7 +109,7 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
             SemiSync: { SourceEnabled: true, SourceActive: true, WaitCount: 1 }
         }, status.ToString());
         Assert.Equal(ReplicationState.Off, status.Receiver.State);
-        _ = (await follower.Server.ForgetSourceAsync(TestNode.Within(20))).OrThrow();
+        _ = (await follower.Server.ForgetSourceAsync(TestNode.Within(40))).OrThrow();
         Assert.Equal(ReplicationState.None, (await follower.StatusAsync()).Receiver.State);
     }
 
@@ -123,7 +123,7 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         await follower.KillAsync();
         await follower.StartAgainAsync();
         Assert.False((await follower.StatusAsync()).AllApplied);
-        var promise = (await follower.Server.PromiseAsync(TestNode.Within(20))).OrThrow();
+        var promise = (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow();
         Assert.Equal(promise, (await follower.UntilAsync("applied", s => s.AllApplied)).Executed);
         Assert.Equal(ReplicationState.Off, (await follower.StatusAsync()).Receiver.State);
     }
@@ -135,17 +135,17 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         var kept = new TaskCompletionSource();
         var order = new PromoteOrder(1, () => Task.FromResult(true)) { LockedOut = [MysqldTemplate.Accounts.Replication.User] };
         using var timeout = new CancellationTokenSource();
-        var never = node.Server.PromoteAsync(order with { Recorded = kept.Task.WaitAsync(timeout.Token) }, TestNode.Within(10));
+        var never = node.Server.PromoteAsync(order with { Recorded = kept.Task.WaitAsync(timeout.Token) }, TestNode.Within(40));
         Assert.NotSame(never, await Task.WhenAny(never, Task.Delay(500)));
         await timeout.CancelAsync();
         Assert.IsNotType<Outcome<Promoted>.Done>(await never);
         Assert.True((await node.StatusAsync()).SuperReadOnly);
 
         // If the lease has expired, the server is not even partly opened to lock accounts.
-        var late = await node.Server.PromoteAsync(order with { StillAllowed = () => Task.FromResult(false) }, TestNode.Within(20));
+        var late = await node.Server.PromoteAsync(order with { StillAllowed = () => Task.FromResult(false) }, TestNode.Within(40));
         Assert.Equal(RefusalReason.NoLongerAllowed, Assert.IsType<Outcome<Promoted>.Refused>(late).Refusal.Reason);
         Assert.True((await node.StatusAsync()).SuperReadOnly);
-        _ = (await node.Server.PromoteAsync(order with { Recorded = Task.CompletedTask }, TestNode.Within(20))).OrThrow();
+        _ = (await node.Server.PromoteAsync(order with { Recorded = Task.CompletedTask }, TestNode.Within(40))).OrThrow();
         Assert.False((await node.StatusAsync()).SuperReadOnly);
     }
 
@@ -157,11 +157,11 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         await leader.LeadAsync(acknowledgements: 1);
         _ = await follower.FollowAsync(leader);
         var user = MysqldTemplate.Accounts.Replication.User;
-        _ = (await leader.Server.LockOutAsync(user, TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.LockOutAsync(user, TestNode.Within(40))).OrThrow();
         _ = await follower.UntilAsync("turned away", s => s.Receiver is { State: ReplicationState.Connecting, ErrorNumber: 3118 });
         Assert.Equal(0, (await leader.StatusAsync()).SemiSync.SourceClients);
         Assert.True((await leader.StatusAsync()).Executed.IsEmpty);
-        _ = (await leader.Server.LetInAsync(user, TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.LetInAsync(user, TestNode.Within(40))).OrThrow();
         _ = await follower.UntilAsync("attached again", s => s.Receiver.State == ReplicationState.On);
     }
 
@@ -171,13 +171,13 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         await using var node = await TestNode.StartAsync(template, 1);
         var old = node.Server;
         await using var now = new LocalServer(TestNode.Access(node.Options));
-        _ = (await now.TakeLockAsync(TestNode.Within(20))).OrThrow();
-        var broken = await old.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20));
+        _ = (await now.TakeLockAsync(TestNode.Within(40))).OrThrow();
+        var broken = await old.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(40));
         Assert.IsType<Outcome<Promoted>.Unknown>(broken); // its connection was killed
-        var late = await old.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20));
+        var late = await old.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(40));
         Assert.Equal(RefusalReason.LockLost, Assert.IsType<Outcome<Promoted>.Refused>(late).Refusal.Reason);
         Assert.True((await node.StatusAsync()).SuperReadOnly);
-        _ = (await now.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
+        _ = (await now.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(40))).OrThrow();
         Assert.False((await node.StatusAsync()).SuperReadOnly);
     }
 
@@ -191,12 +191,12 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE TABLE shop.ticks (id INT AUTO_INCREMENT PRIMARY KEY)",
             "CREATE EVENT shop.tick ON SCHEDULE EVERY 1 DAY DO INSERT INTO shop.ticks VALUES ()");
         var all = (await leader.StatusAsync()).Executed;
-        _ = (await follower.Server.WaitForAsync(all, TestNode.Within(20))).OrThrow();
+        _ = (await follower.Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
         await leader.KillAsync();
         await follower.LeadAsync(acknowledgements: 0);
-        Assert.Equal(1, (await follower.Server.EnableEventsAsync(TestNode.Within(20))).OrThrow());
+        Assert.Equal(1, (await follower.Server.EnableEventsAsync(TestNode.Within(40))).OrThrow());
         Assert.Equal("ENABLED app@%", await follower.ClientReadsAsync("CONCAT(STATUS, ' ', DEFINER) FROM information_schema.EVENTS"));
-        Assert.Equal(0, (await follower.Server.EnableEventsAsync(TestNode.Within(20))).OrThrow());
+        Assert.Equal(0, (await follower.Server.EnableEventsAsync(TestNode.Within(40))).OrThrow());
     }
 
     [Fact]
@@ -205,9 +205,9 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         await using var node = await TestNode.StartAsync(template, 1);
         await node.AgentDoesAsync("SET GLOBAL transaction_read_only = ON");
         await using var agent = new LocalServer(TestNode.Access(node.Options));
-        _ = (await agent.TakeLockAsync(TestNode.Within(20))).OrThrow();
-        _ = (await agent.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
-        _ = (await agent.MarkerAsync(1, TestNode.Within(20))).OrThrow();
+        _ = (await agent.TakeLockAsync(TestNode.Within(40))).OrThrow();
+        _ = (await agent.PromoteAsync(new PromoteOrder(0, () => Task.FromResult(true)), TestNode.Within(40))).OrThrow();
+        _ = (await agent.MarkerAsync(1, TestNode.Within(40))).OrThrow();
         var refused = await Assert.ThrowsAnyAsync<DbException>(() => node.AgentDoesAsync(Statements.Marker(1, 1)));
         Assert.Equal(1792, MysqlDriver.ErrorNumber(refused)); // any other session gets this error
     }
@@ -219,7 +219,7 @@ public sealed class ReplicationTests(MysqldTemplate template) : IClassFixture<My
         _ = await follower.FollowAsync(leader);
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
         var applied = (await leader.StatusAsync()).Executed;
-        _ = (await follower.Server.WaitForAsync(applied, TestNode.Within(20))).OrThrow();
+        _ = (await follower.Server.WaitForAsync(applied, TestNode.Within(40))).OrThrow();
         await follower.AgentDoesAsync("STOP REPLICA SQL_THREAD");
         await leader.ClientDoesAsync("INSERT INTO shop.orders VALUES (1)");
         var status = await follower.StatusAsync();

@@ -3,6 +3,7 @@ using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
@@ -11,6 +12,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed partial class RewindTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task An_undone_schema_leaves_a_folder_on_MySQL_8_and_an_undone_account_leaves_nothing()
     {
         await using var leader = await LeadAsync();
@@ -32,6 +34,7 @@ public sealed partial class RewindTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task XA_transactions_before_the_tail_stay_committed_or_prepared()
     {
         static string[] Prepare(int n) => [$"XA START '{n}'", $"INSERT INTO t.a VALUES ({n})", $"XA END '{n}'", $"XA PREPARE '{n}'"];
@@ -48,5 +51,5 @@ public sealed partial class RewindTests
     }
 
     private static async Task RemoveFoldersAsync(TestNode node) =>
-        _ = SchemaFolders.RemoveUnowned(node.Options.DataDirectory, (await node.Server.SchemasAsync(TestNode.Within(20))).OrThrow(), []);
+        _ = SchemaFolders.RemoveUnowned(node.Options.DataDirectory, (await node.Server.SchemasAsync(TestNode.Within(40))).OrThrow(), []);
 }

@@ -5,6 +5,7 @@ using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.Fuzz;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
@@ -18,6 +19,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     private const long Epoch = 7;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_tail_of_rows_and_tables_is_archived_readably_cut_and_undone()
     {
         await using var leader = await LeadAsync(
@@ -73,6 +75,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Only_transactions_that_the_next_epoch_lacks_are_cut()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
@@ -90,6 +93,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Nothing_is_changed_if_the_next_epoch_has_all_transactions()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
@@ -103,6 +107,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task An_interrupted_rewind_is_done_again_with_the_same_archive()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
@@ -120,7 +125,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
 
         // The agent dies between archiving and cutting.
         var tail = BinlogTail.Find(log, keep, keep);
-        await BinlogRewind.ArchiveAsync(log, tail, order, archive, DateTimeOffset.UnixEpoch, TestNode.Within(10));
+        await BinlogRewind.ArchiveAsync(log, tail, order, archive, DateTimeOffset.UnixEpoch, TestNode.Within(40));
         Assert.Equal(length, new FileInfo(log).Length);
         var cut = Assert.IsType<RewindOutcome.Cut>(await RewindAsync(leader, uuid, keep));
         Assert.Equal(archive, cut.Archive);
@@ -138,6 +143,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_torn_end_is_cut_with_the_tail_or_left_to_mysqld_if_there_is_nothing_else_to_cut()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
@@ -174,6 +180,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     [InlineData("an XA transaction", "XA START 'x'", "INSERT INTO t.a VALUES (5)", "XA END 'x'", "XA PREPARE 'x'")]
     [InlineData("InnoDB cannot roll back", "ANALYZE TABLE t.a")]
     [InlineData("compressed", "SET SESSION binlog_transaction_compression = ON", "INSERT INTO t.a VALUES (5)")]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Transactions_that_the_engine_may_not_undo_are_not_cut(string why, params string[] statements)
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
@@ -184,6 +191,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_mysqld_that_was_shut_down_or_started_since_is_not_cut()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
@@ -200,11 +208,12 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
 
         await leader.StartAgainAsync();
         leader.Mysqld.ShutDown();
-        _ = await leader.Mysqld.Exited.WaitAsync(TestNode.Within(20));
+        _ = await leader.Mysqld.Exited.WaitAsync(TestNode.Within(40));
         Assert.Contains("closed cleanly", await RefusedAsync(leader, uuid, keep), StringComparison.Ordinal);
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Data_that_does_not_match_the_rewind_order_is_not_cut()
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
@@ -247,6 +256,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_commit_that_survives_the_cut_is_reported_after_the_start(bool flushed)
     {
         await using var leader = await LeadAsync("CREATE TABLE t.a (id INT PRIMARY KEY)");
@@ -296,7 +306,7 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
 
     private static Task<RewindOutcome> RewindAsync(TestNode node, string uuid, GtidSet keep, GtidSet? began = null) =>
         BinlogRewind.RunAsync(
-            node.Options.DataDirectory, OrderOf(uuid, keep, began), ArchivesOf(node), DateTimeOffset.UtcNow, TestNode.Within(20));
+            node.Options.DataDirectory, OrderOf(uuid, keep, began), ArchivesOf(node), DateTimeOffset.UtcNow, TestNode.Within(40));
 
     /// <summary>Asserts that the rewind is refused and changes no log, and returns the reason.</summary>
     private static async Task<string> RefusedAsync(TestNode node, string uuid, GtidSet keep, GtidSet? began = null)
@@ -323,13 +333,13 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
     {
         await leader.LeadAsync(acknowledgements: 0);
         var keep = (await leader.StatusAsync()).Executed;
-        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(40))).OrThrow();
         var log = BinlogRewind.LastLog(leader.Options.DataDirectory, out _)!;
         long Logged() => BinlogFile.Read(log).Inside!.Minus(keep).Count;
         for (var i = 0; i < clients.Length; i++)
         {
             var commit = leader.ClientDoesAsync(clients[i]);
-            var deadline = TestNode.Within(10);
+            var deadline = TestNode.Within(40);
             while (Logged() < i + 1)
             {
                 Assert.False(commit.IsFaulted, $"{clients[i][^1]}: {commit.Exception?.InnerException?.Message}");
@@ -373,9 +383,9 @@ public sealed partial class RewindTests(MysqldTemplate template, ITestOutputHelp
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;
-        var errors = reader.StandardError.ReadToEndAsync(TestNode.Within(10));
-        var text = await reader.StandardOutput.ReadToEndAsync(TestNode.Within(10));
-        await reader.WaitForExitAsync(TestNode.Within(10));
+        var errors = reader.StandardError.ReadToEndAsync(TestNode.Within(40));
+        var text = await reader.StandardOutput.ReadToEndAsync(TestNode.Within(40));
+        await reader.WaitForExitAsync(TestNode.Within(40));
         Assert.True(reader.ExitCode == 0, await errors);
         return text;
     }

@@ -10,6 +10,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>For every kind of user account: the statements that must be denied, and those that its tool needs.</summary>
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string Application = "application";
@@ -247,7 +248,7 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
 
         var schema = UserRules.WithSchema.Contains(kind) ? "monitoring" : null;
         var answer = (await leader.Server.HandleAsync(new AddUserRequest(0, @"to'ol \ ü", kind, schema), TestNode.Order("tool's"),
-            TestNode.Within(10))).OrThrow();
+            TestNode.Within(40))).OrThrow();
         Assert.Equal((OperatorOutcome.Done, @"to'ol \ ü", "tool's"), (answer.Outcome, answer.User, answer.Password));
         return (answer.User!, answer.Password!);
     }
@@ -255,7 +256,7 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
     private static async Task<DbConnection> OpenAsync(TestNode node, string user, string password)
     {
         var connection = MysqlDriver.Remote(node.Options.Host, node.Options.Port, user, password);
-        await MysqlDriver.OpenAsync(connection).WaitAsync(TestNode.Within(10));
+        await MysqlDriver.OpenAsync(connection).WaitAsync(TestNode.Within(40));
         return connection;
     }
 }

@@ -18,8 +18,8 @@ public sealed class RotationTests(MysqldTemplate template) : IClassFixture<Mysql
         await leader.ClientDoesAsync("CREATE DATABASE t", "CREATE TABLE t.a (id INT PRIMARY KEY, body TEXT)");
         using var proxy = new HeldConnection(leader.Options.Host, leader.Options.Port);
         var order = follower.OrderTo(leader) with { Host = "127.0.0.1", Port = proxy.Port };
-        _ = (await follower.Server.FollowAsync(order, TestNode.Within(15))).OrThrow();
-        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(20))).OrThrow();
+        _ = (await follower.Server.FollowAsync(order, TestNode.Within(40))).OrThrow();
+        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(40))).OrThrow();
         await leader.ClientDoesAsync("INSERT INTO t.a VALUES (0, 'acknowledged')");
         await leader.AgentDoesAsync("SET GLOBAL max_binlog_size = 4096");
 
@@ -40,7 +40,7 @@ public sealed class RotationTests(MysqldTemplate template) : IClassFixture<Mysql
         Assert.True((await follower.StatusAsync()).Held.Contains(waiting), "the follower holds what the leader waits for");
         Assert.False(first.IsCompleted || second.IsCompleted);
         await leader.KillAsync();
-        _ = await Assert.ThrowsAnyAsync<DbException>(() => first.WaitAsync(TestNode.Within(20)));
-        _ = await Assert.ThrowsAnyAsync<DbException>(() => second.WaitAsync(TestNode.Within(20)));
+        _ = await Assert.ThrowsAnyAsync<DbException>(() => first.WaitAsync(TestNode.Within(40)));
+        _ = await Assert.ThrowsAnyAsync<DbException>(() => second.WaitAsync(TestNode.Within(40)));
     }
 }

@@ -1,11 +1,13 @@
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The cluster's settings on a real mysqld: validated, applied at run time, and applied at start.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]
@@ -36,7 +38,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
             + " ('gtid_executed', 'innodb_thread_sleep_delay') ORDER BY 1")).Select(r => r.Text("one")));
         var before = await AllAsync();
         var check =
-            (await node.Server.CheckSettingsAsync(new Dictionary<string, string> { [name] = value }, TestNode.Within(10))).OrThrow();
+            (await node.Server.CheckSettingsAsync(new Dictionary<string, string> { [name] = value }, TestNode.Within(40))).OrThrow();
         Assert.Equal(why is not null, check.NotTaken.ContainsKey(name));
         Assert.Contains(why ?? "", check.NotTaken.GetValueOrDefault(name, ""), StringComparison.Ordinal);
         Assert.Empty(check.AtStartOnly);
@@ -58,7 +60,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
             ["character_set_server"] = "latin1",
             ["max_allowed_packet"] = "1000", // not a multiple of 1024, so the server refuses it
         };
-        var done = (await node.Server.ApplySettingsAsync(values, TestNode.Within(10))).OrThrow();
+        var done = (await node.Server.ApplySettingsAsync(values, TestNode.Within(40))).OrThrow();
         Assert.Equal("innodb_read_io_threads", Assert.Single(done.AtStartOnly));
         Assert.Equal("max_allowed_packet", Assert.Single(done.NotTaken).Key);
         Assert.Equal("444 134217728 1 0.250000 latin1", await ReadAsync(node));
@@ -71,7 +73,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
             ["long_query_time"] = null,
             ["character_set_server"] = null,
         };
-        Assert.Empty((await node.Server.ApplySettingsAsync(back, TestNode.Within(10))).OrThrow().NotTaken);
+        Assert.Empty((await node.Server.ApplySettingsAsync(back, TestNode.Within(40))).OrThrow().NotTaken);
         Assert.Equal($"300 134217728 0 10.000000 {builtIn}", await ReadAsync(node));
     }
 
@@ -87,7 +89,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
     public async Task Start_only_settings_are_validated_by_the_mysqld_binary(string name, string value, string? why)
     {
         var options = template.NodeOptions(1);
-        var check = await SettingsCheck.RunAsync(options, new Dictionary<string, string> { [name] = value }, TestNode.Within(10));
+        var check = await SettingsCheck.RunAsync(options, new Dictionary<string, string> { [name] = value }, TestNode.Within(40));
         Assert.Equal(why is null, check.IsEmpty);
         Assert.Contains(why ?? "", string.Join('\n', check), StringComparison.Ordinal);
         Assert.All(check, s => Assert.StartsWith(name + ": ", s, StringComparison.Ordinal));

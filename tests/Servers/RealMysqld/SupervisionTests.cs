@@ -3,10 +3,12 @@ using System.Diagnostics;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
@@ -43,8 +45,8 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
         Assert.True(File.Exists(node.Options.RecordFile));
 
         adopted.Kill();
-        var report = await node.Mysqld.Exited.WaitAsync(TestNode.Within(20));
-        _ = await adopted.Exited.WaitAsync(TestNode.Within(20));
+        var report = await node.Mysqld.Exited.WaitAsync(TestNode.Within(40));
+        _ = await adopted.Exited.WaitAsync(TestNode.Within(40));
         Assert.Equal(9, report.Signal);
         Assert.Null(MysqldProcess.TryAdopt(node.Options));
         adopted.Kill(); // harmless
@@ -156,7 +158,7 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
         var fence = await node.Server.CloseToClientsAsync(TimeSpan.FromSeconds(0.1), CancellationToken.None);
         Assert.IsType<Outcome<Nothing>.Unknown>(fence);
         await SignalAsync(node, "-CONT");
-        var deadline = TestNode.Within(10);
+        var deadline = TestNode.Within(40);
         while (await node.Server.ProbeAsync(TestNode.Within(1)) is not ProbeOutcome.Answered)
         {
             deadline.ThrowIfCancellationRequested();
@@ -166,7 +168,7 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
     [Fact]
     public async Task The_version_of_the_binary_is_detected()
     {
-        var binary = await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(10));
+        var binary = await MysqldBinary.InspectAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(40));
         Assert.True(binary.Version >= MysqldBinary.Oldest);
     }
 

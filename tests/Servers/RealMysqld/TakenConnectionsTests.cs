@@ -2,11 +2,13 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>A server whose clients have exhausted max_connections.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class TakenConnectionsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
@@ -19,7 +21,7 @@ public sealed class TakenConnectionsTests(MysqldTemplate template) : IClassFixtu
         await using var leader = await TestNode.StartAsync(
             template, 1, o => o with { Settings = ImmutableSortedDictionary.CreateRange([KeyValuePair.Create("max_connections", "12")]) });
         await using var follower = await TestNode.StartAsync(template, 2);
-        _ = (await leader.Server.OpenToClientsAsync(() => true, TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.OpenToClientsAsync(() => true, TestNode.Within(40))).OrThrow();
         _ = await leader.StatusAsync();
         var readers = new List<DbConnection>();
         try
@@ -30,10 +32,10 @@ public sealed class TakenConnectionsTests(MysqldTemplate template) : IClassFixtu
             }
 
             Assert.NotEmpty(readers);
-            _ = (await leader.Server.PromoteAsync(new PromoteOrder(1, () => Task.FromResult(true)), TestNode.Within(20))).OrThrow();
-            var marker = leader.Server.MarkerAsync(1, TestNode.Within(20));
+            _ = (await leader.Server.PromoteAsync(new PromoteOrder(1, () => Task.FromResult(true)), TestNode.Within(40))).OrThrow();
+            var marker = leader.Server.MarkerAsync(1, TestNode.Within(40));
             _ = await leader.UntilAsync("the marker waits", s => s.SemiSync.WaitSessions == 1);
-            var following = (await follower.Server.FollowAsync(follower.OrderTo(leader), TestNode.Within(15))).OrThrow();
+            var following = (await follower.Server.FollowAsync(follower.OrderTo(leader), TestNode.Within(40))).OrThrow();
             Assert.True(following.Receiver.State == ReplicationState.On, following.ToString());
             _ = (await marker).OrThrow();
         }

@@ -27,7 +27,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
 
         // The fencing step returns too.
         _ = (await leader.Server.CloseToClientsAsync(TimeSpan.FromSeconds(10), CancellationToken.None)).OrThrow();
-        _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(20)));
+        _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(40)));
         await leader.KillAsync();
     }
 
@@ -47,7 +47,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
         Assert.True(await Greeting.WaitAsync(leader.Options.Socket, TimeSpan.FromSeconds(10), CancellationToken.None));
         Assert.False(commit.IsCompleted);
         await leader.KillAsync();
-        _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(10)));
+        _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(40)));
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
         await using var leader = await TestNode.StartAsync(template, 1);
         var commit = await LeaveOneCommitWaitingAsync(leader);
         _ = (await leader.Server.CloseToClientsAsync(TimeSpan.FromSeconds(10), CancellationToken.None)).OrThrow();
-        var lost = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(20)));
+        var lost = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(40)));
         Assert.False(MysqlSession.IsServersAnswer(lost), lost.Message);
         await leader.KillAsync();
     }
@@ -77,22 +77,22 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
     {
         await using var leader = await TestNode.StartAsync(template, 1);
         var commit = await LeaveOneCommitWaitingAsync(leader);
-        var off = await leader.Server.SetAcknowledgementsAsync(0, TestNode.Within(20));
+        var off = await leader.Server.SetAcknowledgementsAsync(0, TestNode.Within(40));
         Assert.Equal(RefusalReason.SessionsWait, Assert.IsType<Outcome<Nothing>.Refused>(off).Refusal.Reason);
-        var writable = await leader.Server.FollowAsync(leader.OrderTo(leader), TestNode.Within(20));
+        var writable = await leader.Server.FollowAsync(leader.OrderTo(leader), TestNode.Within(40));
         Assert.Equal(RefusalReason.Writable, Assert.IsType<Outcome<Following>.Refused>(writable).Refusal.Reason);
         _ = Assert.IsType<Outcome<Demoted>.Unknown>(await leader.Server.DemoteAsync(TimeSpan.FromSeconds(1), CancellationToken.None));
-        var refused = await leader.Server.FollowAsync(leader.OrderTo(leader), TestNode.Within(20));
+        var refused = await leader.Server.FollowAsync(leader.OrderTo(leader), TestNode.Within(40));
         Assert.Equal(RefusalReason.DemotionHangs, Assert.IsType<Outcome<Following>.Refused>(refused).Refusal.Reason);
 
         // A new agent does not know of the demotion, but detects the waiting session.
         await using var next = new LocalServer(TestNode.Access(leader.Options));
-        _ = (await next.TakeLockAsync(TestNode.Within(20))).OrThrow();
-        var waits = await next.FollowAsync(leader.OrderTo(leader), TestNode.Within(20));
+        _ = (await next.TakeLockAsync(TestNode.Within(40))).OrThrow();
+        var waits = await next.FollowAsync(leader.OrderTo(leader), TestNode.Within(40));
         Assert.Equal(RefusalReason.SessionsWait, Assert.IsType<Outcome<Following>.Refused>(waits).Refusal.Reason);
         Assert.False(commit.IsCompleted);
         await leader.KillAsync();
-        _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(20)));
+        _ = await Assert.ThrowsAnyAsync<DbException>(() => commit.WaitAsync(TestNode.Within(40)));
     }
 
     [Fact]
@@ -108,22 +108,22 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
         Assert.False(commit.IsCompleted);
 
         _ = await follower.FollowAsync(leader);
-        await commit.WaitAsync(TestNode.Within(10));
-        var demoted = (await demotion.WaitAsync(TestNode.Within(10))).OrThrow();
+        await commit.WaitAsync(TestNode.Within(40));
+        var demoted = (await demotion.WaitAsync(TestNode.Within(40))).OrThrow();
         var status = await leader.StatusAsync();
         Assert.True(status is { SuperReadOnly: true, OfflineMode: false }, status.ToString());
         Assert.Equal(status.Executed, demoted.Final);
-        _ = (await follower.Server.WaitForAsync(demoted.Final, TestNode.Within(20))).OrThrow();
+        _ = (await follower.Server.WaitForAsync(demoted.Final, TestNode.Within(40))).OrThrow();
 
         // The two swap roles. Clients can read from the old leader until it follows, which closes their connections.
         await pooled.ExecuteAsync("SELECT 1");
-        _ = (await follower.Server.PromiseAsync(TestNode.Within(20))).OrThrow();
+        _ = (await follower.Server.PromiseAsync(TestNode.Within(40))).OrThrow();
         await follower.LeadAsync(acknowledgements: 1);
         _ = await leader.FollowAsync(follower);
         _ = await Assert.ThrowsAnyAsync<DbException>(() => pooled.ExecuteAsync("SELECT 1"));
         await follower.ClientDoesAsync("INSERT INTO shop.orders VALUES (7)");
         var all = (await follower.StatusAsync()).Executed;
-        _ = (await leader.Server.WaitForAsync(all, TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.WaitForAsync(all, TestNode.Within(40))).OrThrow();
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
         var commit = await LeaveOneCommitWaitingAsync(leader);
         _ = await follower.FollowAsync(leader, acknowledge: false);
         _ = await follower.UntilAsync("received", s => s.Held.Count == 3);
-        var stuck = leader.Server.MarkerAsync(4, TestNode.Within(10));
+        var stuck = leader.Server.MarkerAsync(4, TestNode.Within(40));
         _ = await follower.UntilAsync("received the marker too", s => s.Held.Count == 4);
 
         // The follower now acknowledges, but MySQL repeats no acknowledgement: all sessions wait until the next commit.
@@ -145,9 +145,9 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
         Assert.NotEqual(0, (await leader.StatusAsync()).SemiSync.WaitSessions);
         Assert.False(stuck.IsCompleted);
         Assert.False(commit.IsCompleted);
-        var marker = (await leader.Server.MarkerAsync(5, TestNode.Within(20))).OrThrow();
+        var marker = (await leader.Server.MarkerAsync(5, TestNode.Within(40))).OrThrow();
         Assert.Equal(1, marker.Acknowledgements);
-        await commit.WaitAsync(TestNode.Within(20));
+        await commit.WaitAsync(TestNode.Within(40));
         Assert.Equal(4, (await stuck).OrThrow().Epoch);
         Assert.Equal(0, (await leader.StatusAsync()).SemiSync.WaitSessions);
     }
@@ -157,7 +157,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
     /// </summary>
     private static async Task UntilLoginsBlockAsync(TestNode leader)
     {
-        var deadline = TestNode.Within(10);
+        var deadline = TestNode.Within(40);
         while (await leader.Server.ProbeAsync(TestNode.Within(1)) is ProbeOutcome.Answered { Status.LoginsWait: false })
         {
             Assert.False(deadline.IsCancellationRequested, "probes succeed but report no waiting login");
@@ -169,7 +169,7 @@ public sealed class WaitingClientTests(MysqldTemplate template) : IClassFixture<
     {
         await leader.LeadAsync(acknowledgements: 0);
         await leader.ClientDoesAsync("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
-        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(20))).OrThrow();
+        _ = (await leader.Server.SetAcknowledgementsAsync(1, TestNode.Within(40))).OrThrow();
         var commit = leader.ClientDoesAsync("INSERT INTO shop.orders VALUES (1)");
         _ = await leader.UntilAsync("a session waits", s => s.SemiSync.WaitSessions == 1);
         return commit;

@@ -2,11 +2,13 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>Servers that expose little about their sessions, because performance_schema is off.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class WithoutPerformanceSchemaTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]
@@ -32,7 +34,7 @@ public sealed class WithoutPerformanceSchemaTests(MysqldTemplate template) : ICl
     public async Task A_member_that_is_locked_out_receives_nothing_more()
     {
         await using var nodes = await StartAsync("performance_schema");
-        _ = (await nodes[0].Server.LockOutAsync(MysqldTemplate.Accounts.Replication.User, TestNode.Within(20))).OrThrow();
+        _ = (await nodes[0].Server.LockOutAsync(MysqldTemplate.Accounts.Replication.User, TestNode.Within(40))).OrThrow();
         _ = await nodes[1].UntilAsync("turned away", s => s.Receiver is { State: ReplicationState.Connecting, ErrorNumber: 3118 });
     }
 

@@ -5,11 +5,13 @@ using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>Point-in-time restores from a real server's archived log. The data must match, and a gap must never be skipped.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string Sums = "CHECKSUM TABLE shop.orders, shop.large";

@@ -1,10 +1,12 @@
 using MySqlHa.Backups;
 using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>Restores one schema or table from the backups into a running server.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
@@ -80,7 +82,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
 
     private static async Task<int> RestoreAsync(ArchivedServer server, RestorePlan plan, SchemaOrder order)
     {
-        var (programs, within) = (await MysqlPrograms.FindAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(10)), TestNode.Within(300));
+        var (programs, within) = (await MysqlPrograms.FindAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(40)), TestNode.Within(300));
         var (cluster, restored) = (Path.Combine(server.Home, "cluster.cnf"), Path.Combine(server.Home, "restored.cnf"));
         var access = TestNode.Access(server.Node.Options);
         MysqlPrograms.WriteOptions(cluster, ("socket", access.Socket), ("user", access.User), ("password", access.Password));

@@ -17,6 +17,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
     /// <summary>Runs as many fixed seeds as fit in a minute. Seed 0 is <see cref="Course.WithRewind"/>.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task The_first_courses_end_the_same_on_real_servers_and_in_the_model() =>
         PlayAsync(seed: 0, TimeSpan.FromMinutes(1), one: false);
 
@@ -50,6 +51,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
     /// <summary>Uses the model alone to find the first seed for which the mutation makes a difference.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Comparison_detects_an_agent_that_loses_its_relay_log_when_it_changes_the_source()
     {
         var careless = new Mutation { Effects = new EffectFaults { MovesWithBothOff = true } };
@@ -71,6 +73,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
     /// <summary>At its end, CLONE waits for each commit in progress on the donor, and such a commit may wait for the recipient.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Comparison_detects_clones_that_do_not_wait_for_commits()
     {
         Act[] course =
@@ -132,7 +135,7 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
             }
 
             var expected = await model.DescribeAsync();
-            var deadline = TestNode.Within(20);
+            var deadline = TestNode.Within(40);
             string actual;
             while ((actual = await mysql.DescribeAsync()) != expected && !deadline.IsCancellationRequested)
             {

@@ -49,7 +49,7 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
                 await FollowAsync(node, nodes[act.Other]);
                 break;
             case Verb.Promise:
-                _ = (await node.Server.PromiseAsync(TestNode.Within(20))).OrThrow();
+                _ = (await node.Server.PromiseAsync(TestNode.Within(40))).OrThrow();
                 break;
             case Verb.StopApplier:
                 await node.AgentDoesAsync(Statements.StopApplier);
@@ -65,7 +65,7 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
                 await _readers[act.Node].DisposeAsync();
                 break;
             case Verb.Free:
-                _ = (await node.Server.FreeApplierAsync(ends: true, node.LoggedBranches, TestNode.Within(20))).OrThrow();
+                _ = (await node.Server.FreeApplierAsync(ends: true, node.LoggedBranches, TestNode.Within(40))).OrThrow();
                 break;
             case Verb.Kill:
                 _down[act.Node] = await node.StatusAsync();
@@ -85,7 +85,7 @@ internal sealed class MysqlSide(TestNodes nodes, MysqldTemplate template, bool m
                 Directory.GetFiles(node.Options.DataDirectory, "relay.0*").ToList().ForEach(f => File.WriteAllBytes(f, []));
                 break;
             case Verb.DropRelayLog:
-                _ = (await node.Server.DropRelayLogAsync(TestNode.Within(20))).OrThrow();
+                _ = (await node.Server.DropRelayLogAsync(TestNode.Within(40))).OrThrow();
                 break;
             case Verb.Expire:
                 await ExpireAsync(node);
