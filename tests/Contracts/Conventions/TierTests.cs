@@ -35,8 +35,7 @@ public sealed partial class TierTests
     [Fact]
     public void The_test_command_runs_each_project_once() => Assert.Equal(
         Projects.Order(),
-        Repository.Lines("test").Select(line => line.Trim().Split(' ')).Where(words => words[0] == "tests").SelectMany(
-            w => w[1..]).Order());
+        Repository.Lines("test").SelectMany(line => Stage().Match(line).Groups[1].Captures).Select(project => project.Value).Order());
 
     [Fact]
     public void One_nightly_command_runs_each_nightly_test()
@@ -62,6 +61,9 @@ public sealed partial class TierTests
 
     [GeneratedRegex(@"\./test(?: --tier nightly)?(?: (Tests\.\S+))+$")]
     private static partial Regex Words();
+
+    [GeneratedRegex(@"^[^#]* tests(?: ([A-Z]\w+))+$")]
+    private static partial Regex Stage();
 
     [GeneratedRegex(@"\b(tests|tools)/[a-z-]+")]
     private static partial Regex Script();
