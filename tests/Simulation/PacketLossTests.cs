@@ -11,6 +11,7 @@ public sealed class PacketLossTests(ITestOutputHelper output)
 {
     /// <summary>With 10 % packet loss the leader does not change.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Ten_percent_loss_changes_no_leader() => Lose(0.1, seeds: 2, TimeSpan.FromMinutes(3), changes: 0, written: 0.95);
 
     [Fact]
@@ -20,6 +21,7 @@ public sealed class PacketLossTests(ITestOutputHelper output)
 
     /// <summary>With 25 % packet loss clients can still write most of the time.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Most_writes_survive_25_percent_loss() => Lose(0.25, seeds: 2, TimeSpan.FromMinutes(3), changes: 6, written: 0.7);
 
     private void Lose(double share, int seeds, TimeSpan time, int changes, double written)

@@ -25,7 +25,7 @@ public sealed class RingOfGroupsTests(ITestOutputHelper output)
     };
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public void Two_groups_in_one_ring_each_keep_the_invariants_on_every_seed()
     {
         var only = int.TryParse(Environment.GetEnvironmentVariable("GROUPS_SEED"), out var one) ? one : 0;

@@ -51,7 +51,7 @@ public sealed class FuzzTests(ITestOutputHelper output)
     /// that must not crash an agent. The cluster's guarantees are not checked, because they do not cover members that lie.
     /// </summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public void No_message_from_a_member_crashes_an_agent()
     {
         var changed = 0;

@@ -1,8 +1,10 @@
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Supervision;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RelayLogFilesTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ha-relay").FullName;

@@ -21,6 +21,7 @@ public sealed class MainJobTests : IAsyncDisposable
         var backups = _folder.File("backups");
         _ = await RunAsync(Cluster, "down");
         _ = await RunAsync(Cluster, "up", "--timing", "balanced", "--backup", backups);
+        _ = await TryAsync(Cluster, "backup", "now"); // refused if the first copy has begun by itself
         await UntilAsync("a base copy exists", async () => (await BackupsAsync())?.GetProperty("copies").GetArrayLength() > 0);
         _ = await SqlAsync(Cluster, "leader", "CREATE DATABASE shop CHARSET utf8mb4");
         await WriteRoundAsync();
@@ -84,8 +85,9 @@ public sealed class MainJobTests : IAsyncDisposable
         what,
         async () =>
         {
-            await Task.Delay(300); // each poll starts a process
-            return await condition();
+            var holds = await condition();
+            await Task.Delay(holds ? 0 : 1500); // each poll starts a process
+            return holds;
         },
         seconds: 300);
 

@@ -1,5 +1,6 @@
 using MySqlHa.Gossip;
 using MySqlHa.Model;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Core.Gossip;
@@ -7,6 +8,7 @@ namespace MySqlHa.Tests.Core.Gossip;
 /// <summary>
 /// Seeded runs in virtual time. To repeat a seed: <c>GOSSIP_SEED=17 dotnet test tests/Core --filter NAME_OF_THE_TEST</c>.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class GossipSimulationTests(ITestOutputHelper log)
 {
     private static readonly SwimOptions Lan = GossipRuns.Lan;

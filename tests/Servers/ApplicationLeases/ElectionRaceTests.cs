@@ -67,7 +67,7 @@ public sealed class ElectionRaceTests(ElectionServer server, ITestOutputHelper o
     [InlineData("SET won = the_holder IS NULL;", "SET won = NOT the_holder <=> candidate;")] // gives it without comparing
     [InlineData("began_us + length_ms * 1000 <= now_us THEN", "began_us + length_ms * 500 <= now_us THEN")] // half the lease
     [InlineData("candidate, the_term + 1, lease_ms", "candidate, the_term, lease_ms")] // the same term for the next one
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task The_belief_check_detects_a_faulty_procedure(string right, string wrong) =>
         WithChangedSqlAsync(right, wrong, async () =>
         {

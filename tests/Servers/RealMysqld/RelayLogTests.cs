@@ -7,7 +7,6 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>R6: a follower keeps received but unapplied transactions, and an unreadable relay log is dropped on purpose.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     /// <summary>
@@ -15,6 +14,7 @@ public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<Mysql
     /// row.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_restarted_follower_keeps_its_relay_log_when_it_changes_source()
     {
         await using var nodes = await TestNodes.StartAsync(template, 3);
@@ -44,6 +44,7 @@ public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<Mysql
     /// Covers a last file damaged by a power cut, and a missing earlier file, without which mysqld starts neither thread.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task An_unreadable_relay_log_is_detected_dropped_and_fetched_again()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);

@@ -7,7 +7,6 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The cluster's settings on a real mysqld: validated, applied at run time, and applied at start.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Theory]
@@ -27,6 +26,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
     [InlineData("nonsense", "1", "knows no such variable")]
     [InlineData("max_conn", "1", "knows no such variable")] // a prefix of a name is not accepted
     [InlineData("timestamp", "1", "SESSION variable")]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_running_server_validates_a_value_without_applying_it(string name, string value, string? why)
     {
         await using var node = await TestNode.StartAsync(template, 1);
@@ -46,6 +46,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Dynamic_settings_are_applied_and_the_rest_are_reported()
     {
         await using var node = await TestNode.StartAsync(template, 1);
@@ -86,6 +87,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
     [InlineData("performance_schema", "maybe", "'maybe' was not recognized")]
     [InlineData("innodb_buffer_pool_size", "2X", "'2X'")]
     [InlineData("thread_handling", "foo", "'foo'")]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Start_only_settings_are_validated_by_the_mysqld_binary(string name, string value, string? why)
     {
         var options = template.NodeOptions(1);
@@ -97,6 +99,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_start_that_fails_on_a_setting_reports_the_value()
     {
         await using var node = await TestNode.StartAsync(template, 1);

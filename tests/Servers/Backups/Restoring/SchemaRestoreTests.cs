@@ -6,10 +6,10 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>Restores one schema or table from the backups into a running server.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_dropped_schema_is_restored_under_a_new_name_with_every_kind_of_row_and_definition()
     {
         await using var server = await ArchivedServer.StartAsync(template, 75);
@@ -52,6 +52,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_failed_restore_reports_the_cause_and_leaves_no_schema()
     {
         await using var server = await ArchivedServer.StartAsync(template, 76);
