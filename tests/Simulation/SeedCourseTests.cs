@@ -17,11 +17,11 @@ public sealed class SeedCourseTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public void Seeds_101_to_400_keep_the_invariants_and_their_courses() => Play(101, 400);
+    public void Seeds_101_to_200_keep_the_invariants_and_their_courses() => Play(101, 200);
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public void Seeds_401_to_2000_keep_the_invariants_and_their_courses() => Play(401, 2000);
+    public void Seeds_201_to_2000_keep_the_invariants_and_their_courses() => Play(201, 2000);
 
     private static void Play(int first, int last)
     {

@@ -34,7 +34,7 @@ public sealed class LongMessageTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public void A_snapshot_fits_into_a_frame_after_five_thousand_leader_changes()
     {
         NodeId[] nodes = [ThreeNodes.A, ThreeNodes.B, ThreeNodes.C];

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Agent.Supervision;
 
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class RelayLogFilesTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ha-relay").FullName;

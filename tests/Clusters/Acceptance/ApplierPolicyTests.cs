@@ -6,7 +6,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class ApplierPolicyTests(SandboxCluster cluster)
 {
     [Fact]

@@ -13,7 +13,7 @@ public sealed class ProxyTests(SandboxCluster cluster, ITestOutputHelper output)
     private const int ReadOnly = 6447;
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Writers_on_one_port_continue_through_switchovers_and_a_failover_and_lose_nothing()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

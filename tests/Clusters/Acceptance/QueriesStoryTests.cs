@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The commands that show a server's load and its blocking sessions, on a real cluster.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class QueriesStoryTests(SandboxCluster cluster)
 {
     [Fact]

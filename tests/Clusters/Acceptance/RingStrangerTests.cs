@@ -12,7 +12,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A peer without the ring key gets nothing from a running cluster; it is only counted.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class RingStrangerTests(SandboxCluster cluster)
 {
     private const string StrangersHost = "127.0.0.49";

@@ -60,7 +60,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
 
     /// <summary>The table's file size is not a multiple of the other tables' page size.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_small_table_with_compressed_rows_does_not_make_pages_of_others_look_broken()
     {
         await using var nodes = await StartPairAsync();
@@ -115,7 +115,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Leftovers_of_a_killed_agent_are_removed()
     {
         await using var nodes = await StartPairAsync();
@@ -137,7 +137,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_copy_is_aborted_if_disk_space_or_memory_runs_low()
     {
         await using var nodes = await StartPairAsync();
@@ -173,7 +173,7 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Tables_outside_the_data_directory_are_refused_by_name()
     {
         var elsewhere = Directory.CreateDirectory(Path.Combine(_root, "else")).FullName;

@@ -20,7 +20,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Tables_of_all_kinds_are_equal_and_the_result_is_in_the_backups()
     {
         await using var leader = await ArchivedServer.StartAsync(template, 75);

@@ -8,6 +8,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The leader's agent ensures that no account locks a member out, and that no user takes over a member's account.</summary>
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private static readonly AccountOrder Order = TestNode.Order("for a moment");
@@ -15,7 +16,6 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
     [Theory]
     [InlineData("CREATE USER ''@'127.41.%'")]
     [InlineData("CREATE USER 'mysqlha_repl'@'127.41.0.0/255.255.0.0' IDENTIFIED BY 'mine'")]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task An_account_that_locks_a_follower_out_is_dropped_and_commits_resume(string statement)
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
@@ -49,7 +49,6 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task An_account_created_in_advance_under_a_members_name_is_not_adopted()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
@@ -76,7 +75,6 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
     /// An account with the grant option can revoke privileges from its own grantor, and no other user could restore them.
     /// </summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task Repair_restores_the_privileges_and_password_of_the_application_account()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
@@ -93,7 +91,6 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
 
     /// <summary>A stored password would leak to backups, clones and readers of the mysql schema.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task No_server_stores_its_replication_password()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
@@ -113,7 +110,6 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task A_grant_with_a_pattern_is_reported_once()
     {
         await using var leader = await TestNode.StartAsync(template, 1);
@@ -130,7 +126,6 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_cluster_created_by_an_earlier_release_gets_the_current_privileges()
     {
         var options = template.NodeOptions(1) with
@@ -164,7 +159,6 @@ public sealed class AccountKeeperTests(MysqldTemplate template) : IClassFixture<
     /// start.
     /// </summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Data_adopted_by_an_earlier_release_keeps_its_root_account()
     {
         var options = template.NodeOptions(1);

@@ -9,13 +9,13 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
 /// <summary>The account for people and applications can create accounts, but cannot change the cluster's accounts.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class AccountTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const int AccessDenied = 1227;
     private const int TableAccessDenied = 1142;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Application_accounts_created_on_the_leader_replicate_to_the_follower()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
@@ -46,6 +46,7 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
 
     /// <summary>Simulates a cluster that an earlier version created months ago, with the settings of a hardening guide.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Password_expiry_and_connection_limits_lock_out_neither_agents_nor_followers()
     {
         var rules = new Dictionary<string, string> { ["default_password_lifetime"] = "1", ["max_user_connections"] = "2" };
@@ -72,6 +73,7 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_members_account_is_changed_only_if_it_is_locked()
     {
         const string Altered = "(SELECT COUNT_STAR FROM performance_schema.events_statements_summary_global_by_event_name"
@@ -96,6 +98,7 @@ public sealed class AccountTests(MysqldTemplate template) : IClassFixture<Mysqld
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task The_application_cannot_change_the_clusters_accounts()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);

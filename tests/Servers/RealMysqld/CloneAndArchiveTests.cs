@@ -59,7 +59,7 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_cloned_follower_applies_nothing_of_its_former_relay_log()
     {
         await using var nodes = await TestNodes.StartAsync(template, 3);

@@ -38,7 +38,7 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Names))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public void More_seeds_of_a_scenario_hold(string name)
     {
         var scenario = All.Single(s => s.Name == name);

@@ -11,13 +11,13 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
 /// <summary>Point-in-time restores from a real server's archived log. The data must match, and a gap must never be skipped.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     private const string Sums = "CHECKSUM TABLE shop.orders, shop.large";
     private const string Mebibytes60 = "62914560";
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Each_moment_is_restored_as_it_was_and_a_new_cluster_can_begin_with_it()
     {
         await using var server = await ArchivedServer.StartAsync(template, 71);
@@ -66,6 +66,7 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_restore_drops_the_former_clusters_state_and_keeps_user_objects()
     {
         await using var server = await ArchivedServer.StartAsync(template, 72);
@@ -142,6 +143,7 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
 
     /// <summary>Each binary log restarts its transaction numbering, and a parallel applier must be notified of that.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Transactions_of_several_binary_logs_are_replayed()
     {
         await using var server = await ArchivedServer.StartAsync(template, 76);
@@ -159,6 +161,7 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
 
     /// <summary>Such statements are in the log as clients wrote them.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_table_for_which_the_cluster_chose_InnoDB_is_restored_as_such()
     {
         await using var server = await ArchivedServer.StartAsync(template, 77);
@@ -170,6 +173,7 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Every_fault_is_reported_and_nothing_is_restored()
     {
         await using var server = await ArchivedServer.StartAsync(template, 74);
@@ -250,6 +254,7 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_directory_with_data_is_refused_and_leftovers_of_a_killed_restore_are_removed()
     {
         await using var server = await ArchivedServer.StartAsync(template, 75);

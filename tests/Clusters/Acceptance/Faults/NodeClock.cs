@@ -45,7 +45,7 @@ internal sealed class NodeClock : IDisposable
     private static string Compile()
     {
         var library = Path.Combine(AppContext.BaseDirectory, "node-clock.so");
-        var source = Path.Combine(Repository.Root, "tests", "Clusters", "Acceptance", "node-clock.c");
+        var source = Path.Combine(Repository.Root, "tests", "Clusters", "Acceptance", "Faults", "node-clock.c");
         using var compiler = Process.Start(Compiler!, ["-O2", "-shared", "-fPIC", "-o", library, source, "-ldl", "-pthread"]);
         compiler.WaitForExit();
         return compiler.ExitCode == 0 ? library : throw new InvalidOperationException($"{Compiler} does not compile {source}");
