@@ -212,7 +212,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             return (Done("can-be-planned", $"nothing is in the way of {what} now. Nothing was changed"), null);
         }
 
-        var hint = now.IsEmpty ? "" : $". At present it could not begin: {string.Join("; ", now.Select(r => r.Text))}";
+        var hint = now.IsEmpty ? "" : $". At this time it could not begin: {string.Join("; ", now.Select(r => r.Text))}";
         return (Done("planned", $"{what} is planned{hint}"), new PlanSwitchover(plan));
     }
 

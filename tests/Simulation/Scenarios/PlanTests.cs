@@ -53,7 +53,7 @@ public sealed class PlanTests
         Assert.Equal("mysqld-down", Ask(script, Plan(script[1], 60_000) with { DryRun = true }).Reason.Code);
         var answer = Ask(script, Plan(script[1], 60_000));
         Assert.Equal("planned", answer.Reason.Code);
-        Assert.Contains("At present it could not begin: mysqld on n1", answer.Reason.Text, StringComparison.Ordinal);
+        Assert.Contains("At this time it could not begin: mysqld on n1", answer.Reason.Text, StringComparison.Ordinal);
     }
 
     [Fact]
