@@ -39,7 +39,9 @@ internal sealed class Tab : IAsyncDisposable
 
     public async Task SizeAsync(int width, int height, bool dark = false, bool still = false)
     {
-        await _page.SetViewportAsync(new ViewPortOptions { Width = width, Height = height, IsMobile = width < 500 });
+        // SetViewportAsync would reload the page at each change between desktop and phone.
+        _ = await _page.Client.SendAsync(
+            "Emulation.setDeviceMetricsOverride", new { width, height, deviceScaleFactor = 1, mobile = width < 500 });
         await _page.EmulateMediaFeaturesAsync(
         [
             new() { MediaFeature = MediaFeature.PrefersColorScheme, Value = dark ? "dark" : "light" },
