@@ -12,10 +12,10 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// the failed node returns as a follower, and every node has every acknowledged row exactly once.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
 public sealed class AvailabilityTests(SandboxCluster cluster)
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Rows_written_on_the_leader_reach_both_followers_and_followers_refuse_writes()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -31,18 +31,23 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task The_leaders_mysqld_is_killed() => FailLeaderAsync("--mysqld", startAgain: false);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task The_leaders_agent_is_killed_and_started_again() => FailLeaderAsync("--agent", startAgain: true);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task The_leaders_node_is_killed_and_started_again() => FailLeaderAsync("--machine", startAgain: true);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task The_leaders_node_freezes_and_thaws() => FailLeaderAsync("--freeze", startAgain: true);
 
     [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task The_leader_is_cut_off_and_comes_back()
     {
         var (leader, epoch, probe) = await BeginAsync();
@@ -59,6 +64,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     }
 
     [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_follower_is_cut_off_and_returns_without_affecting_the_leader_or_clients()
     {
         var (leader, epoch, probe) = await BeginAsync();
@@ -77,6 +83,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task All_nodes_are_killed_and_started_in_another_order()
     {
         var (leader, _, probe) = await BeginAsync();
@@ -94,6 +101,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task The_agent_restarts_within_its_lease_and_no_client_notices()
     {
         var (leader, epoch, probe) = await BeginAsync();
@@ -113,6 +121,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Events_run_only_on_the_current_leader()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

@@ -12,12 +12,12 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// The guard on real nodes: however a leader's agent fails, clients cannot read stale data there once another node leads.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
 public sealed class GuardTests(SandboxCluster cluster)
 {
     [Theory]
     [InlineData("--agent")]
     [InlineData("--machine")]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_frozen_leaders_mysqld_is_dead_when_another_leads_and_cannot_be_read(string what)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -36,6 +36,7 @@ public sealed class GuardTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_killed_or_frozen_guard_is_replaced_without_a_leader_change()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
@@ -52,6 +53,7 @@ public sealed class GuardTests(SandboxCluster cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_guard_outlives_its_agent_and_continues_with_the_next_one()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

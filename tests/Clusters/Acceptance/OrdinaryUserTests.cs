@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>
 /// Runs the README's commands as a non-root user, with this build, to find problems that root does not have.
 /// </summary>
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class OrdinaryUserTests
 {
     [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]

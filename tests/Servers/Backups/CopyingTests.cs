@@ -11,6 +11,7 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.Backups;
 
 /// <summary>Creates, restores and opens base copies of a real follower, and tests copies that fail.</summary>
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassFixture<MysqldTemplate>
 {
     private readonly string _root = Directory.CreateTempSubdirectory("ha-copy").FullName;
@@ -28,7 +29,6 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public async Task A_copy_made_under_writes_and_DDL_holds_exactly_its_transactions()
     {
         await using var nodes = await StartPairAsync();
@@ -60,7 +60,6 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
 
     /// <summary>The table's file size is not a multiple of the other tables' page size.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_small_table_with_compressed_rows_does_not_make_pages_of_others_look_broken()
     {
         await using var nodes = await StartPairAsync();
@@ -75,7 +74,6 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     [Theory]
     [InlineData("shop/orders.ibd", 40, "shop.orders ")]
     [InlineData("mysql.ibd", 4, "mysql.ibd ")]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_corrupt_page_is_reported_and_the_copy_is_removed(string path, int page, string name)
     {
         await using var nodes = await StartPairAsync();
@@ -100,7 +98,6 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     [InlineData(CopyStep.Clone)]
     [InlineData(CopyStep.Open)]
     [InlineData(CopyStep.Send)]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_cancelled_copy_leaves_nothing(CopyStep step)
     {
         await using var nodes = await StartPairAsync();
@@ -115,7 +112,6 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Leftovers_of_a_killed_agent_are_removed()
     {
         await using var nodes = await StartPairAsync();
@@ -137,7 +133,6 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_copy_is_aborted_if_disk_space_or_memory_runs_low()
     {
         await using var nodes = await StartPairAsync();
@@ -156,7 +151,6 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Transactions_that_no_leader_has_and_a_hole_before_the_log_are_refused()
     {
         await using var nodes = await StartPairAsync();
@@ -173,7 +167,6 @@ public sealed class CopyingTests(MysqldTemplate template) : IDisposable, IClassF
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Tables_outside_the_data_directory_are_refused_by_name()
     {
         var elsewhere = Directory.CreateDirectory(Path.Combine(_root, "else")).FullName;

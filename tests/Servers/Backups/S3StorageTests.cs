@@ -8,7 +8,6 @@ using Xunit;
 namespace MySqlHa.Tests.Servers.Backups;
 
 /// <summary>Tests backups in a real object store through a fault-injecting proxy. Both run on 127.0.0.1.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, IAsyncLifetime, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -30,6 +29,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     public void Dispose() => _directory.Dispose();
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task An_object_is_written_once_read_listed_and_deleted()
     {
         await using var storage = Open();
@@ -48,6 +48,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Large_and_empty_objects_are_sent_as_one_signed_body()
     {
         await using var storage = Open();
@@ -62,6 +63,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Paginated_listings_are_in_byte_order()
     {
         string[] names = ["a-b", "a.b", "a/b", "a/c", "a0", "b/0000000002", "b/0000000010", "b/0000000011", "c"];
@@ -79,6 +81,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_write_whose_response_was_lost_is_recognised_on_retry()
     {
         await using var storage = Open();
@@ -96,6 +99,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     [InlineData(503, "SlowDown")]
     [InlineData(500, "InternalError")]
     [InlineData(409, "ConditionalRequestConflict")]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Transient_errors_are_retried(int status, string code)
     {
         await using var storage = Open();
@@ -113,6 +117,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     [InlineData(507, "XMinioStorageFull", StorageProblem.Full, "no space is left")]
     [InlineData(403, "QuotaExceeded", StorageProblem.Full, "no space is left")]
     [InlineData(404, "NoSuchBucket", StorageProblem.Missing, "there is no bucket 'shop-backups'")]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Persistent_errors_are_reported_with_a_clear_message(int status, string code, StorageProblem problem, string sentence)
     {
         await using var storage = Open();
@@ -135,6 +140,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Credentials_that_were_refused_are_read_again()
     {
         await using var storage = Open();
@@ -153,6 +159,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Expired_credentials_are_reloaded_without_an_error()
     {
         await using var storage = Open();
@@ -165,6 +172,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_truncated_body_is_read_again_and_never_returned()
     {
         await using var storage = Open();
@@ -177,6 +185,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Calls_to_an_unresponsive_service_time_out()
     {
         await using (var first = Open())
@@ -204,6 +213,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_pending_call_can_be_cancelled()
     {
         await using var storage = Open();
@@ -218,6 +228,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     [Theory(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Nothing_is_overwritten_if_the_service_lacks_conditional_writes(bool refuses)
     {
         await using var storage = Open();
@@ -232,6 +243,7 @@ public sealed class S3StorageTests(S3Server server) : IClassFixture<S3Server>, I
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_refused_connection_is_reported_at_once()
     {
         var address = Proxy.Address;

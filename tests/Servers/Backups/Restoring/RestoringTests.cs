@@ -17,7 +17,7 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
     private const string Mebibytes60 = "62914560";
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Each_moment_is_restored_as_it_was_and_a_new_cluster_can_begin_with_it()
     {
         await using var server = await ArchivedServer.StartAsync(template, 71);

@@ -11,18 +11,17 @@ namespace MySqlHa.Tests.Servers.RealMysqld.Beliefs;
 /// Compares the simulated MySQL with real MySQL: both run the same random sequence, and their states must match after each step.
 /// Repeat a seed: <c>BELIEF_SEED=17 ./test A_random_course</c>. Run more seeds: <c>BELIEF_SECONDS=1800 ./test A_random_course</c>.
 /// </summary>
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper output) : IClassFixture<MysqldTemplate>
 {
     private const int Length = 24;
 
     /// <summary>Runs as many fixed seeds as fit in a minute. Seed 0 is <see cref="Course.WithRewind"/>.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public Task The_first_courses_end_the_same_on_real_servers_and_in_the_model() =>
         PlayAsync(seed: 0, TimeSpan.FromMinutes(1), one: false);
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public Task A_random_course_ends_the_same_on_real_servers_and_in_the_model()
     {
         var one = Environment.GetEnvironmentVariable("BELIEF_SEED") is not null;
@@ -51,7 +50,6 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
     /// <summary>Uses the model alone to find the first seed for which the mutation makes a difference.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Comparison_detects_an_agent_that_loses_its_relay_log_when_it_changes_the_source()
     {
         var careless = new Mutation { Effects = new EffectFaults { MovesWithBothOff = true } };
@@ -73,7 +71,6 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
     /// <summary>At its end, CLONE waits for each commit in progress on the donor, and such a commit may wait for the recipient.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
     public async Task Comparison_detects_clones_that_do_not_wait_for_commits()
     {
         Act[] course =
