@@ -62,6 +62,7 @@ public static class MysqlhaCommand
         UserCommand.Build(),
         QueriesCommand.Build(),
         QueriesCommand.BuildKill(),
+        CompareCommand.Build(),
         RestartCommand.Build(),
         ReinitCommand.Build(),
         VotersCommand.Build(),
@@ -84,6 +85,7 @@ public static class MysqlhaCommand
         sandbox.Subcommands.Add(ElectionCommand.BuildForSandbox());
         sandbox.Subcommands.Add(UserCommand.BuildForSandbox());
         sandbox.Subcommands.Add(BackupCommand.BuildForSandbox());
+        sandbox.Subcommands.Add(CompareCommand.BuildForSandbox());
         return sandbox;
     }
 

@@ -81,6 +81,11 @@ public sealed record AgentOptions
     /// <summary>How long a client's session may block the applier of this node as a follower. Default: 30 s.</summary>
     public TimeSpan ReaderPatience { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>The share of the time that the background checks of rows and of pages may each work; 0: they are off.</summary>
+    public int CheckPercent { get; init; } = UsualCheckPercent;
+
+    public const int UsualCheckPercent = 1;
+
     /// <summary>The operator's preferences for this node compared with the others. Default: none.</summary>
     public NodeTags Tags { get; init; } = NodeTags.None;
 

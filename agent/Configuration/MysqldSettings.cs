@@ -17,8 +17,7 @@ internal static class MysqldSettings
         "keyring_operations", "large_pages", "lower_case_table_names", "mandatory_roles", "max_user_connections", "named_pipe",
         "partial_revokes", "password_require_current", "performance_schema", "persisted_globals_load", "secure_file_priv", "server_id_bits",
         "slow_query_log_file", "sql_log_bin",
-        "sql_replica_skip_counter", "sql_require_primary_key", "sql_slave_skip_counter", "tmpdir", "transaction_isolation",
-        "transaction_read_only",
+        "sql_replica_skip_counter", "sql_slave_skip_counter", "tmpdir", "transaction_read_only",
     ];
 
     private static readonly string[] FamiliesNotForAll =

@@ -186,4 +186,9 @@ internal static partial class ValueText
 
     [GeneratedRegex(@"\A[A-Za-z][A-Za-z0-9_]{0,31}\z")]
     private static partial Regex User();
+
+    public const string Percents = "a whole number from 0 to 100";
+
+    public static bool TryPercent(string text, out int percent) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out percent) && percent <= 100;
 }

@@ -80,7 +80,19 @@ public sealed record BackupsNoted(string Problem, string Gap = "", BackupsStatus
 public sealed record RingKeysNoted(ImmutableArray<string> Fingerprints, string Problem) : CoreInput;
 
 /// <summary>The certificate that this node's mysqld shows to clients: see <see cref="MemberView.Certificate"/>.</summary>
-public sealed record CertificateNoted(string Of) : CoreInput;
+public sealed record CertificateNoted(string Of, DateTimeOffset? Expires = null) : CoreInput;
+
+/// <summary>A check has found something wrong with this node's data.</summary>
+public sealed record DefectFound(DataDefect Defect) : CoreInput;
+
+/// <summary>A new check of all files has found no damage, for example because the table was dropped.</summary>
+public sealed record DamageGone : CoreInput;
+
+/// <summary>How far this node's data is verified. Sent at each change.</summary>
+public sealed record ChecksNoted(DataChecks Checks) : CoreInput;
+
+/// <summary>See <see cref="MemberView.SyncMilliseconds"/>. Sent at each change.</summary>
+public sealed record SyncMeasured(int Milliseconds) : CoreInput;
 
 /// <summary>The agent is asked to stop: it hands a leadership of Raft over first.</summary>
 public sealed record StopAsked : CoreInput

@@ -62,7 +62,20 @@ public sealed record MeasureReach(long Id, ImmutableArray<MemberInfo> Others, Ti
 public sealed record StopReceiving(long Id, long Epoch) : Effect(Id);
 
 /// <summary>The relay log cannot be read: stop both replication threads, delete it and forget the source.</summary>
-public sealed record DropRelayLog(long Id) : Effect(Id);
+public sealed record DropRelayLog(long Id) : Effect(Id)
+{
+    /// <summary>Transactions in it that are archived first.</summary>
+    public GtidSet Extra { get; init; } = GtidSet.Empty;
+}
+
+/// <summary>
+/// Make these tables equal to the leader's, and those at which the applier stops meanwhile. Then purge the binary logs, which may have
+/// wrong rows. The effect fails at once when the epoch ends; <see cref="EffectResult.DataLost"/> tells whether it had changed anything.
+/// </summary>
+public sealed record RepairTables(long Id, long Epoch, MemberInfo Leader, ImmutableArray<TableName> Tables) : Effect(Id);
+
+/// <summary>While mysqld is down: archive the transactions beyond <paramref name="Keep"/>, and mark the data as incomplete.</summary>
+public sealed record DiscardData(long Id, GtidSet Keep) : Effect(Id);
 
 public sealed record FollowSource(long Id, long Epoch, MemberInfo Leader, bool SemiSync) : Effect(Id)
 {

@@ -58,6 +58,8 @@ internal sealed class NodeContext
         Errants = new ErrantReconciler(this);
         Reach = new ReplicationReachability(this);
         Host = new HostConditions(this);
+        Repairs = new DataRepairs(this);
+        Receiver = new ReceiverFailures(this);
         Operators = new OperatorRequests(this);
         Delegated = new DelegatedRequests(this);
         Server = new ServerRequests(this);
@@ -118,6 +120,10 @@ internal sealed class NodeContext
     public MysqldReconciler Mysql { get; }
     public MysqldEffects Effects { get; }
     public CloneCoordination Clones { get; }
+
+    public DataRepairs Repairs { get; }
+
+    public ReceiverFailures Receiver { get; }
     public ApplierUnblocker Applier { get; }
     public LeaderClients Clients { get; }
     public BusyClients Busy { get; }

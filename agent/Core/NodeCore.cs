@@ -161,6 +161,19 @@ public sealed class NodeCore
             case CertificateNoted noted:
                 _node.Host.Noted(noted);
                 break;
+            case DefectFound found:
+                _node.Repairs.Found(found.Defect);
+                break;
+            case DamageGone:
+                _node.Repairs.DamageIsGone();
+                break;
+            case ChecksNoted noted:
+                _node.Host.Checks = noted.Checks;
+                _node.Reporter.ReportSoon();
+                break;
+            case SyncMeasured measured:
+                _node.Host.SyncMilliseconds = measured.Milliseconds;
+                break;
             case AccountsNoted noted:
                 _node.Out.Event(noted.What.Code, noted.What.Text);
                 break;
@@ -319,6 +332,7 @@ public sealed class NodeCore
         _node.Switchover.WatchHandOver();
         _node.Mysql.ForgetNamedArchive();
         _node.Mysql.WatchDifference();
+        _node.Receiver.Watch();
         _node.Clones.WatchAckers();
         _node.Clones.WatchDonor();
         var changed = _node.Mysql.Advance();

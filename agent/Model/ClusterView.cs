@@ -160,6 +160,27 @@ public sealed record MemberView
 
     /// <summary>Its maintenance; null: none.</summary>
     public MaintenanceView? Maintenance { get; init; }
+
+    /// <summary>What is wrong with its data; null: nothing is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DataDefect? Defect { get; init; }
+
+    /// <summary>How far its data is verified; null: it is not heard, or its agent is older.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DataChecks? Checks { get; init; }
+
+    /// <summary>How long a sync of its disk takes, as a median; null: unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? SyncMilliseconds { get; init; }
+
+    /// <summary>When the certificate of its mysqld expires; null: unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CertificateExpires { get; init; }
+
+    /// <summary>Since when all its data is verified: the pages, and on a follower also the rows. Null: it is not.</summary>
+    public DateTimeOffset? VerifiedAt() => Defect is not null || Checks is not { PagesAt: { } pages } ? null
+        : Role == MemberRole.Leader || Checks.RowsAt > pages ? pages
+        : Checks.RowsAt;
 }
 
 /// <summary>A node in maintenance: its mysqld is not started if it is down, and the node does not lead and gets no readers.</summary>

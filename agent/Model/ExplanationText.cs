@@ -16,7 +16,8 @@ public static class ExplanationText
         if (explained.FailoverPossible && explained.Members.FirstOrDefault(m => m.Id == explained.Next) is { } next)
         {
             var first = explained.NextBehindSeconds is >= 2 and var seconds
-                ? string.Create(CultureInfo.InvariantCulture, $", after it has applied a backlog of {seconds:0} s")
+                ? string.Create(
+                    CultureInfo.InvariantCulture, $", after it has applied a backlog that is {seconds:0} s old; that may take longer")
                 : "";
             var leads = explained.Leader is null ? $"{Name(next)} will lead next" : $"if it were lost now, {Name(next)} would lead next";
             Line(0, leads + first);

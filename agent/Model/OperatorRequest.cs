@@ -35,6 +35,7 @@ namespace MySqlHa.Model;
 [JsonDerivedType(typeof(ListBackupsRequest), "list-backups")]
 [JsonDerivedType(typeof(KeepKeyRequest), "keep-backup-key")]
 [JsonDerivedType(typeof(VerifyBackupsRequest), "verify-backups")]
+[JsonDerivedType(typeof(CompareRequest), "compare")]
 public abstract record OperatorRequest(long SeenEpoch);
 
 /// <summary>A planned change of leader, which loses nothing. <paramref name="To"/> null: to the best follower.</summary>
@@ -183,6 +184,13 @@ public sealed record KeepKeyRequest(long SeenEpoch, NodeId Node, string Answer) 
 /// <summary>Compares this node's tables with the restored backups now. Done when the comparison has begun.</summary>
 public sealed record VerifyBackupsRequest(long SeenEpoch, NodeId Node) : ServerRequest(SeenEpoch);
 
+/// <summary>Compares a follower's rows and definitions with the leader's. After a few seconds it is answered with the progress.</summary>
+/// <param name="Schema">Null: all schemas.</param>
+/// <param name="Table">Null: all objects of the schema.</param>
+/// <param name="Comparison">The <see cref="ComparisonView.Id"/> to wait for; null: a new comparison begins.</param>
+public sealed record CompareRequest(long SeenEpoch, NodeId Node, string? Schema, string? Table, long? Comparison)
+    : ServerRequest(SeenEpoch);
+
 /// <summary>A request about MySQL accounts for tools (<see cref="UserRules"/>); the leader's agent carries it out.</summary>
 public abstract record UserRequest(long SeenEpoch) : ServerRequest(SeenEpoch);
 
@@ -233,6 +241,10 @@ public sealed record OperatorAnswer(OperatorOutcome Outcome, Reason Reason)
     /// <summary>The backups, if they were requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BackupsView? Backups { get; init; }
+
+    /// <summary>The comparison, if one was requested.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ComparisonView? Comparison { get; init; }
 
     /// <summary>Leaves the password out, because this text is logged.</summary>
     public override string ToString() => $"{Outcome}: {Reason.Text} [{Reason.Code}]";

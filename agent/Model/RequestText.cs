@@ -42,6 +42,7 @@ public static class RequestText
         ListBackupsRequest => "backup list",
         KeepKeyRequest => "backup key check",
         VerifyBackupsRequest verify => $"backup verify {name(verify.Node)}",
+        CompareRequest compare => $"compare {name(compare.Node)}",
         KillRequest kill => string.Create(CultureInfo.InvariantCulture, $"kill {kill.Session} on {name(kill.Node)}"),
         _ => request.GetType().Name,
     };

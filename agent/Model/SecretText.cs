@@ -8,11 +8,8 @@ namespace MySqlHa.Model;
 /// </summary>
 public static partial class SecretText
 {
-    private static readonly string[] Settings = ["_password", "_pwd"];
-
     /// <summary>Whether the value of this setting of mysqld is a password.</summary>
-    public static bool IsSetting(string name) =>
-        Settings.Any(s => name.Replace('-', '_').EndsWith(s, StringComparison.OrdinalIgnoreCase));
+    public static bool IsSetting(string name) => Setting().IsMatch(name.Replace('-', '_'));
 
     /// <summary>
     /// Whether the text is a secret that was written in a wrong place: a token, a ring or backup key, a PEM key, or an address with a
@@ -29,4 +26,9 @@ public static partial class SecretText
 
     [GeneratedRegex("mh[ar]_[0-9a-f]{8}|MYSQLHA-(RING|BACKUP)-KEY-|://[^/@]*:[^/@]*@|-----BEGIN ")]
     private static partial Regex Known();
+
+    // The exceptions are switches, most of them named after a plugin.
+    [GeneratedRegex(@"(?:(?<!mysql_native|sha256|caching_sha2|validate|disconnect_on_expired)_password|_pwd)\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Setting();
 }

@@ -23,6 +23,7 @@ namespace MySqlHa.Model;
 [JsonSerializable(typeof(GroupView))]
 [JsonSerializable(typeof(ImmutableArray<GroupView>))]
 [JsonSerializable(typeof(OperatorAnswer))]
+[JsonSerializable(typeof(ComparedMember[]))]
 [JsonSerializable(typeof(ClusterEvent))]
 [JsonSerializable(typeof(ClusterEvent[]))]
 [JsonSerializable(typeof(Explanation))]

@@ -13,7 +13,7 @@ namespace MySqlHa.Replication;
 public sealed class LocalServer : IAsyncDisposable
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(100);
-    private readonly LocalServerAccess _access;
+    private readonly ServerAccess _access;
     private readonly MysqlSession _effects;
     private readonly MysqlSession _fence;
     private readonly MysqlSession _demotion;
@@ -32,7 +32,7 @@ public sealed class LocalServer : IAsyncDisposable
     private readonly ReadLockWatch _readLocks = new();
     private volatile bool _demotionHangs;
 
-    public LocalServer(LocalServerAccess access)
+    public LocalServer(ServerAccess access)
     {
         _access = access;
         _effects = new MysqlSession(access) { OnOpen = _lock.RetakeAsync };
@@ -52,6 +52,9 @@ public sealed class LocalServer : IAsyncDisposable
     }
 
     internal AccountGate AccountGate { get; }
+
+    /// <summary>MySQL waits for each client's thread in turn, which takes long on a busy machine.</summary>
+    public bool IsDisconnectingClients => _effects.LastSql == "SET GLOBAL offline_mode";
 
     /// <summary>
     /// Takes the effects lock, killing the connection that holds it, and opens the connections that must be ready at once. Call it once

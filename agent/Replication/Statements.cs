@@ -15,7 +15,7 @@ internal static class Statements
     public const string NewSession =
         "SET SESSION sql_mode = 'STRICT_TRANS_TABLES', wait_timeout = 31536000, lock_wait_timeout = 31536000, autocommit = 1,"
         + " max_execution_time = 0, sql_big_selects = 1, sql_select_limit = 18446744073709551615, sql_safe_updates = 0,"
-        + " transaction_read_only = 0";
+        + " transaction_read_only = 0, transaction_isolation = 'REPEATABLE-READ'";
 
     // -- the effects lock ---------------------------------------------------------------------------------------------
 
@@ -37,17 +37,6 @@ internal static class Statements
     public static string KillQuery(long connection) => string.Create(CultureInfo.InvariantCulture, $"KILL QUERY {connection}");
 
     // -- status -------------------------------------------------------------------------------------------------------
-
-    public const string Certificate = "SELECT @@global.ssl_cert AS certificate";
-
-    public static string UseCertificate(string certificate, string authority) =>
-        $"SET GLOBAL ssl_cert = {Sql.Quoted(certificate)}, GLOBAL ssl_key = {Sql.Quoted(certificate)},"
-        + $" GLOBAL ssl_ca = {Sql.Quoted(authority)}";
-
-    /// <summary>
-    /// Existing connections continue with the old certificate. If the new one cannot be used, new connections get the old one too.
-    /// </summary>
-    public const string ReloadCertificate = "ALTER INSTANCE RELOAD TLS";
 
     /// <summary>
     /// The probe: one round trip, six results. (Drivers read CHAR(36) as a Guid and fail on an empty one, so a space is appended.) No
@@ -82,7 +71,9 @@ internal static class Statements
         SELECT a.SERVICE_STATE AS state, COALESCE(NULLIF(w.error_number, 0), c.LAST_ERROR_NUMBER, 0) AS error_number,
           COALESCE(NULLIF(w.error_text, ''), c.LAST_ERROR_MESSAGE, '') AS error_text,
           TIMESTAMPDIFF(MICROSECOND, c.PROCESSING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP, NOW(6)) AS queued_age,
-          w.applying_age, w.applied_age
+          w.applying_age, w.applied_age, IF(w.applying_age > 1000000, (SELECT CONCAT(COALESCE(PROCESSLIST_DB, ''), '\0', PROCESSLIST_INFO)
+            FROM performance_schema.threads WHERE NAME = 'thread/sql/replica_worker'
+              AND PROCESSLIST_INFO NOT IN ('BEGIN', 'COMMIT') LIMIT 1), NULL) AS applying
           FROM performance_schema.replication_applier_status a
           LEFT JOIN performance_schema.replication_applier_status_by_coordinator c USING (CHANNEL_NAME)
           LEFT JOIN (SELECT CHANNEL_NAME, MAX(IF(LAST_ERROR_NUMBER = 3030, 0, LAST_ERROR_NUMBER)) AS error_number,

@@ -141,11 +141,13 @@ public static class AgentRunner
             DiskWatch.WatchAsync(options.Data, DiskWatch.Free, loop.PostOrWait, logger, ends.Token),
             RoomWatch.WatchAsync(options.Data, RoomWatch.Measure, loop.PostOrWait, logger, ends.Token),
             SizeWatch.WatchAsync(options.MysqldDirectory, loop.PostOrWait, logger, ends.Token),
+            SyncWatch.WatchAsync(Path.Combine(options.StateDirectory, "sync-probe"), loop.PostOrWait, logger, ends.Token),
             ErrorLogWatch.WatchAsync(effects.ErrorLog, effects.Upkeep.ReopenErrorLog, logger, ends.Token),
             Watching.UntilCancelledAsync("the system's certificates", CertificatesEvery, SystemCertificates.Refresh, logger, ends.Token),
             guard.WatchAsync(loop, ends.Token),
             effects.Upkeep.RunAsync(ends.Token),
             effects.Backups.RunAsync(ends.Token),
+            effects.Verifier.RunAsync(ends.Token),
             RunHooksAsync(options, loop, logger, ends.Token));
         try
         {

@@ -10,6 +10,9 @@ internal sealed class Initialisation(MysqldOptions options)
 {
     private readonly string _building = DataDirectory.Building(options.DataDirectory);
 
+    // The owner's certificate is not part of the data, and no clone brings it back.
+    private readonly string _certificates = options.DataDirectory + ".certificates";
+
     private string BuildingArgument => $"--datadir={Path.Combine(_building, "data")}";
 
     public async Task RunAsync(string initSql, CancellationToken cancellation)
@@ -50,6 +53,11 @@ internal sealed class Initialisation(MysqldOptions options)
         Remove(_building);
         if (DataDirectory.Inspect(options.DataDirectory) == DataDirectoryState.HalfInitialised)
         {
+            if (Directory.Exists(options.DataDirectory) && ShownCertificate.IsOwners(options))
+            {
+                MoveCertificates(options.DataDirectory, _certificates);
+            }
+
             Remove(options.DataDirectory);
         }
 
@@ -100,6 +108,12 @@ internal sealed class Initialisation(MysqldOptions options)
     private void Publish()
     {
         var data = Path.Combine(_building, "data");
+        if (Directory.Exists(_certificates))
+        {
+            MoveCertificates(_certificates, data);
+            Remove(_certificates);
+        }
+
         DataDirectory.MarkComplete(data, options.Cluster, options.Node);
         if (Directory.Exists(options.DataDirectory))
         {
@@ -116,6 +130,15 @@ internal sealed class Initialisation(MysqldOptions options)
         if (Directory.Exists(directory))
         {
             Directory.Delete(directory, recursive: true);
+        }
+    }
+
+    private static void MoveCertificates(string from, string to)
+    {
+        SecretFile.CreateDirectory(to);
+        foreach (var file in Directory.GetFiles(from, "*.pem"))
+        {
+            File.Move(file, Path.Combine(to, Path.GetFileName(file)), overwrite: true);
         }
     }
 }

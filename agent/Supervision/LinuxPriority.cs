@@ -7,19 +7,22 @@ namespace MySqlHa.Supervision;
 internal static partial class LinuxPriority
 {
     private const int ProcessGroup = 1;
-    private const int Lowest = 19;
+
+    // About a tenth of a busy processor. With the lowest priority, 19, a base copy stands still for minutes there.
+    private const int Low = 10;
+
     private const int Normal = 0;
     private const int Batch = 3;
 
     /// <summary>
-    /// Gives a child in its own session the lowest CPU priority, and makes it the first to be killed if memory runs out. Failures are
+    /// Gives a child in its own session a low CPU priority, and makes it the first to be killed if memory runs out. Failures are
     /// ignored.
     /// </summary>
-    public static void SetLowest(int pid)
+    public static void SetLow(int pid)
     {
-        _ = setpriority(ProcessGroup, pid, Lowest); // the group covers all threads; the process id would cover only one
+        _ = setpriority(ProcessGroup, pid, Low); // the group covers all threads; the process id would cover only one
         Write("oom_score_adj", 1000);
-        Write("autogroup", Lowest); // if the CPU is shared by session, this counts instead of the priority above
+        Write("autogroup", Low); // if the CPU is shared by session, this counts instead of the priority above
 
         void Write(string file, int value)
         {

@@ -33,7 +33,8 @@ public static class MysqldProcess
             RunFolder.MakeClean(options);
             _ = Directory.CreateDirectory(Path.GetDirectoryName(options.ErrorLog)!);
             var (configured, timeZone) = NamedTimeZones.MoveToInitFile(options);
-            SecretFile.Write(options.ConfigFile, MysqldSettings.Render(configured) + OwnAccounts.Write(options, timeZone));
+            SecretFile.Write(
+                options.ConfigFile, MysqldSettings.Render(configured) + AdminPort.Choose() + OwnAccounts.Write(options, timeZone));
             // A killed mysqld leaves these; its process id may have been reused since.
             File.Delete(options.Socket);
             File.Delete(options.Socket + ".lock");

@@ -172,7 +172,11 @@ public static partial class MysqldSettings
     {
         var lines = Common(options);
         lines.AddRange(Protected.Select(s => $"{s.Key} = {s.Value}"));
-        lines.AddRange(SmallDefaults.SetItems(options.Defaults).Where(s => options.Settings.Keys.All(k => Plain(k) != Plain(s.Key)))
+
+        // mysqld does not start if the two do not match, so a configured one replaces both defaults.
+        string[] text = ["character_set_server", "collation_server"];
+        var defaults = options.Settings.Keys.Select(Plain).Intersect(text).Any() ? options.Defaults.RemoveRange(text) : options.Defaults;
+        lines.AddRange(SmallDefaults.SetItems(defaults).Where(s => options.Settings.Keys.All(k => Plain(k) != Plain(s.Key)))
             .Select(s => $"{s.Key} = {s.Value}"));
         lines.AddRange(
         [

@@ -65,7 +65,7 @@ public static class PrivateMysqld
             options, [$"--defaults-file={options.ConfigFile}", MysqldProcess.DataDirectoryArgument(options)], log);
         if (lowPriority)
         {
-            LinuxPriority.SetLowest(mysqld.Pid);
+            LinuxPriority.SetLow(mysqld.Pid);
         }
 
         try

@@ -91,6 +91,8 @@ internal sealed class Course
             ReseedServer e => (31, $"{e.Donor.Id} {e.Extra} {e.Why.Code}"),
             HoldAccountStatements e => (32, $"{(int)e.Mode}"),
             AbandonClone => (33, ""),
+            RepairTables e => (34, $"{e.Epoch} {e.Tables.Length}"),
+            DiscardData e => (35, $"{e.Keep}"),
             _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);

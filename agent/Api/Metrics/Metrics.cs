@@ -206,6 +206,13 @@ internal static class Metrics
         Each("applier_running", "1 while the member applies what it has received.", m => m.ApplierRunning ? 1 : 0);
         Each("lag_seconds", "Seconds between a commit on the leader and its application on the member; missing if unknown.",
             m => m.LagSeconds);
+        Each("defect", "1 while the member's data differs from the leader's or is damaged.", m => m.Defect is null ? 0 : 1);
+        Each("verified_timestamp_seconds", "Unix time since which all data of the member is verified; 0: it is not; missing if unknown.",
+            m => m.Checks is null ? null : m.VerifiedAt()?.ToUnixTimeSeconds() ?? 0);
+        Each("sync_seconds", "Median time of a sync of the member's disk; missing if unknown.", m => m.SyncMilliseconds / 1000.0);
+        Each("certificate_expiry_timestamp_seconds",
+            "Unix time at which the certificate of the member's mysqld expires; missing if unknown.",
+            m => m.CertificateExpires?.ToUnixTimeSeconds());
         Each("report_age_seconds", "Seconds since the member's last report; missing if this node never received one.",
             m => m.ReportAgeSeconds);
         Each("gtids_missing", "Transactions of the leader that the member has not received; missing if unknown.",

@@ -41,6 +41,8 @@ internal static class OperatorBody
         ["backup"] = [SeenEpoch, BodyProperty.Node],
         ["list-backups"] = [SeenEpoch, BodyProperty.Node],
         ["verify-backups"] = [SeenEpoch, BodyProperty.Node],
+        ["compare"] =
+            [SeenEpoch, BodyProperty.Node, BodyProperty.ObjectName("schema"), BodyProperty.ObjectName("table"), BodyProperty.Comparison],
         ["keep-backup-key"] = [SeenEpoch, BodyProperty.Node, BodyProperty.KeyAnswer],
         ["kill"] = [SeenEpoch, BodyProperty.Node, BodyProperty.Session],
         ["maintenance"] =

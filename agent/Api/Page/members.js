@@ -6,9 +6,16 @@ function behind(view, m) {
     found.missing ? make("small", "", `${found.missing.toLocaleString()} not received`) : null];
 }
 
+function verified(m) {
+  const times = m.role === "leader" ? [m.checks.pagesAt] : [m.checks.pagesAt, m.checks.rowsAt];
+  if (m.defect || times.some(t => !t)) return "not verified";
+  return `verified ${span(Math.max(1, (Date.now() - Math.min(...times.map(Date.parse))) / 1000))} ago`;
+}
+
 function remarks(m) {
   const list = m.maintenance ? [make("div", "archived", maintenanceWords(m))] : [];
   list.push(...m.problems.map(p => make("div", `problem ${m.health}`, p.text)));
+  if (m.checks?.leftOut) list.push(make("div", "quiet", m.checks.leftOut));
   if (m.activity) list.push(make("div", "", m.activity));
   if (m.role === "follower" && !m.receiverRunning) list.push(make("div", "", "not receiving"));
   if (m.role === "follower" && !m.applierRunning) list.push(make("div", "", "not applying"));
@@ -49,7 +56,7 @@ function drawMembers(view) {
         m.acker ? make("small", "", m.receiverRunning && !isGone(m) ? "acknowledges" : "ack counts") : null,
         m.voter && m.standing === "voter" ? null : make("small", "", m.standing),
         ...(m.tags ?? []).map(t => make("small", "mono", t))],
-      ["Health", "", state(m.health, m.health)],
+      ["Health", "", state(m.health, m.health), m.checks ? make("small", "", verified(m)) : null],
       ["Ring", "", state(ring, m.liveness)],
       ["mysqld", "", state(mysqld, m.mysqld), m.mysqlVersion ? make("small", "", m.mysqlVersion) : null],
       ["Epoch", "n", m.epoch ? make("span", "", String(m.epoch)) : null],

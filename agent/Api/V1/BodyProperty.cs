@@ -135,6 +135,14 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         "the SHA-256 of the question decrypted with the backup key, in 64 hex digits", """{"type":"string","pattern":"^[0-9a-f]{64}$"}""",
         Needed: true);
 
+    public static BodyProperty ObjectName(string name) => new(
+        name, e => IsNull(e) || (IsText(e) && e.GetString()!.Length is > 0 and <= 64), "a name of 1 to 64 characters, or null for all",
+        """{"type":["string","null"],"minLength":1,"maxLength":64}""");
+
+    public static BodyProperty Comparison { get; } = new(
+        "comparison", e => IsNull(e) || IsEpoch(e), "the id in an earlier answer, or null for a new comparison",
+        """{"type":["integer","null"],"minimum":0}""");
+
     public JsonNode SchemaNode => JsonNode.Parse(Schema)!;
 
     public static bool IsNull(JsonElement element) => element.ValueKind == JsonValueKind.Null;

@@ -57,6 +57,10 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
 
     public long Session => Given("session")!.Value.GetInt64();
 
+    public CompareRequest Compare => Given("table") is not null && Given("schema") is null
+        ? throw new FormatException("table: name its schema too")
+        : new CompareRequest(SeenEpoch, Member, Given("schema")?.GetString(), Given("table")?.GetString(), Given("comparison")?.GetInt64());
+
     public AddUserRequest NewUser =>
         AddUser(new AddUserRequest(SeenEpoch, Name, Given("for")!.Value.GetString()!, Given("schema")?.GetString()));
 

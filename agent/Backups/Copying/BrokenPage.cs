@@ -1,3 +1,5 @@
+using MySqlHa.Supervision;
+
 namespace MySqlHa.Backups;
 
 /// <summary>A page of a node's data that does not match its checksum.</summary>

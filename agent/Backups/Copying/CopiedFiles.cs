@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

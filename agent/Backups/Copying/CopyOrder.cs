@@ -13,7 +13,7 @@ public sealed record CopyOrder
     /// <summary>This node's own server, a running follower.</summary>
     public required MysqldOptions Mysqld { get; init; }
 
-    public required LocalServerAccess Agent { get; init; }
+    public required ServerAccess Agent { get; init; }
 
     /// <summary>The cluster's account for cloning.</summary>
     public required MysqlAccount Cloning { get; init; }

@@ -1,3 +1,5 @@
+using MySqlHa.Supervision;
+
 namespace MySqlHa.Backups;
 
 /// <summary>Watches the disk space and the memory that a copy takes, because mysqld must never run out of them.</summary>

@@ -36,6 +36,11 @@ internal sealed class BackupKeeper : IAsyncDisposable
             Task.Run(() => _copies!.RunAsync(cancellation), CancellationToken.None),
             Task.Run(() => _proofs!.RunAsync(cancellation), CancellationToken.None));
 
+    /// <summary>
+    /// A replay of the archived log may go wrong as this node's applier did, so a new base copy is due if it is this node's job.
+    /// </summary>
+    public void RequestCopy() => _copies?.NeededAfter = DateTimeOffset.UtcNow;
+
     public async Task<OperatorAnswer> AnswerAsync(ServerRequest request, CancellationToken cancellation)
     {
         if (_backups is null)

@@ -133,8 +133,7 @@ internal sealed class BackupProving(
             ReportShortage("");
             Report(proof);
         }
-        catch (Exception e) when (e is ProofException or BackupStorageException or BackupConflictException or BackupDamagedException
-            or BackupKeyException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is not (OperationCanceledException or OutOfMemoryException))
         {
             RecordFailure(e.Message);
             ReportShortage(e is ProofException { LacksSpace: true } or UnauthorizedAccessException ? e.Message : "");

@@ -64,14 +64,14 @@ internal sealed class BackupTurn(IBackupNode node, TimeSpan pollInterval)
         Heap.Trim();
     }
 
-    /// <summary>Cancels the task when this node becomes the leader; another follower will do it.</summary>
+    /// <summary>Cancels the task when this node becomes the leader or needs a repair; another follower will do it.</summary>
     public async Task EndWhenLeadingAsync(CancellationTokenSource ends)
     {
         try
         {
             while (!ends.IsCancellationRequested)
             {
-                if (node.LeaseRuns())
+                if (node.LeaseRuns() || (node.View is { } view && view.Member(view.Self)?.Defect is not null))
                 {
                     await ends.CancelAsync();
                 }

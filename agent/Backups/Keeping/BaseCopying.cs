@@ -27,6 +27,9 @@ internal sealed class BaseCopying(
     private string _madeFor = "";
     private DateTimeOffset _counted;
 
+    /// <summary>A copy from before this time is not enough; null: any is.</summary>
+    public DateTimeOffset? NeededAfter { get; set; }
+
     private string Scratch => ScratchIn(settings.Scratch ?? node.Data);
 
     /// <summary>Runs until cancelled.</summary>
@@ -132,7 +135,7 @@ internal sealed class BaseCopying(
             await CountAsync(vault, cancellation);
         }
 
-        var isDue = IsDue(DateTimeOffset.UtcNow - newest, settings.Every, GapOf(view), _madeFor);
+        var isDue = IsDue(DateTimeOffset.UtcNow - newest, settings.Every, GapOf(view), _madeFor) || newest < NeededAfter;
         if (!isDue)
         {
             ClearProblems();

@@ -25,7 +25,7 @@ internal interface IBackupNode
     /// <summary>The server's options, with the cluster's settings.</summary>
     MysqldOptions Mysqld { get; }
 
-    LocalServerAccess Agent { get; }
+    ServerAccess Agent { get; }
 
     MysqlAccount Cloning { get; }
 

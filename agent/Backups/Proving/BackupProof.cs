@@ -53,29 +53,31 @@ public sealed class BackupProof
         var begun = DateTimeOffset.UtcNow;
         await RequireSpaceAsync(cancellation);
         var before = await LastAsync(cancellation);
-        TablesMoment moment;
-        ImmutableArray<SummedTable> tables;
-        DateTimeOffset at;
-        await using (var follower = new TableSums(_order.Agent))
+        await using var follower = new TableReader(_order.Agent, cancellation);
+        var (transactions, (shapes, definitions)) = SummedTables.Value(await ApplierPause.TakeAsync(_order.Agent, async control =>
         {
-            moment = SummedTables.Value(await follower.SnapshotAsync(cancellation), cancellation);
-            at = DateTimeOffset.UtcNow;
-            tables = await SummedTables.ComputeAsync(
-                follower, moment.Tables, _order, before?.NotCompared.Select(t => t.Table).ToHashSet() ?? [],
-                done => _progress.Report(new ProofProgress(ProofStep.Read, done, moment.Tables.Length)), cancellation);
-        }
+            await follower.BeginSnapshotAsync();
+            await control.ExecuteAsync(TableReader.Settings);
+            return (await Catalog.ShapesAsync(control, null), await Catalog.DefinitionsAsync(control, null, texts: true));
+        }, cancellation), cancellation);
+        var at = DateTimeOffset.UtcNow;
+        var tables = await SummedTables.RequireAsync(() => SummedTables.ComputeAsync(
+            follower, shapes, _order, before?.NotCompared ?? [], done =>
+                _progress.Report(new ProofProgress(ProofStep.Read, done, shapes.Length)),
+            cancellation), cancellation);
+        await follower.DisposeAsync(); // ends the snapshot
 
         var record = new ProofRecord
         {
-            Node = _order.Node, Begun = begun, Ended = begun, Moment = at, Transactions = moment.Transactions,
+            Node = _order.Node, Begun = begun, Ended = begun, Moment = at, Transactions = transactions,
             Bytes = tables.Sum(t => t.Bytes),
         };
         try
         {
-            var plan = await PlanAsync(moment.Transactions, cancellation);
+            var plan = await PlanAsync(transactions, cancellation);
             record = record with { Copy = plan.Copy.Id };
             record = await Space.WithinAsync(
-                ending => RestoreAsync(plan, record, tables, ending), null,
+                ending => RestoreAsync(plan, record, definitions, tables, ending), null,
                 (lack, e) => new ProofException(lack, e) { LacksSpace = true }, cancellation);
         }
         catch (Exception e) when (e is RestoreRefusedException or RestoreFailedException or BackupDamagedException or SupervisionException)
@@ -144,7 +146,8 @@ public sealed class BackupProof
     }
 
     private async Task<ProofRecord> RestoreAsync(
-        RestorePlan plan, ProofRecord record, ImmutableArray<SummedTable> tables, CancellationToken cancellation)
+        RestorePlan plan, ProofRecord record, ImmutableDictionary<SchemaObject, string> definitions, ImmutableArray<SummedTable> tables,
+        CancellationToken cancellation)
     {
         RequireSpace(plan.NeededBytes);
         var rate = Pace.RateFor(_order.Rate, _order.Longest, plan.Copy.Copy.Files.Sum(f => f.Length));
@@ -157,9 +160,10 @@ public sealed class BackupProof
         var mysqld = await PrivateMysqld.StartAsync(options, cancellation);
         try
         {
-            await using var restored = new TableSums(new LocalServerAccess(PrivateMysqld.SocketOf(options), PrivateMysqld.User, ""));
+            var access = new ServerAccess(PrivateMysqld.SocketOf(options), PrivateMysqld.User, "");
+            await using var restored = new TableReader(access, cancellation) { LimitsScans = false };
             var there = new RestoredTables(restored, done => _progress.Report(new ProofProgress(ProofStep.Compare, done, tables.Length)));
-            return await there.CompareAsync(record, tables, cancellation);
+            return await there.CompareAsync(record, definitions, tables, cancellation);
         }
         finally
         {

@@ -13,7 +13,7 @@ public sealed record ProofOrder
     public required string Mysqld { get; init; }
 
     /// <summary>Access to this node's own server, a follower.</summary>
-    public required LocalServerAccess Agent { get; init; }
+    public required ServerAccess Agent { get; init; }
 
     /// <summary>A folder that nothing else uses, on a disk with room for all of the data. It exists only while a proof runs.</summary>
     public required string Scratch { get; init; }

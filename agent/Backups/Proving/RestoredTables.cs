@@ -1,116 +1,97 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
 namespace MySqlHa.Backups;
 
-/// <summary>Compares the tables of a restored server with those of the follower.</summary>
+/// <summary>Compares the definitions and tables of a restored server with those of the follower.</summary>
 /// <param name="restored">The server with the restored data. A broken table may crash it.</param>
 /// <param name="report">Called with the number of tables that are done.</param>
-internal sealed class RestoredTables(TableSums restored, Action<int> report)
+internal sealed class RestoredTables(TableReader restored, Action<int> report)
 {
     /// <summary>The maximum number of differences that a result names.</summary>
     private const int MaxNames = 20;
 
-    private readonly ImmutableArray<string>.Builder _differences = ImmutableArray.CreateBuilder<string>();
     private bool _hasEnded;
 
     /// <summary>Returns the record with the results of the comparison.</summary>
-    public async Task<ProofRecord> CompareAsync(ProofRecord record, ImmutableArray<SummedTable> tables, CancellationToken cancellation)
+    public async Task<ProofRecord> CompareAsync(
+        ProofRecord record, ImmutableDictionary<SchemaObject, string> definitions, ImmutableArray<SummedTable> tables,
+        CancellationToken cancellation)
     {
-        var there = SummedTables.Value(await restored.TablesAsync(cancellation), cancellation).ToDictionary(t => t.ToString());
-        var (compared, bytes, done, left) = (0, 0L, 0, new List<UncomparedTable>());
+        var there =
+            await SummedTables.RequireAsync(() => restored.UseAsync(c => Catalog.DefinitionsAsync(c, null, texts: true)), cancellation);
+        var unequal =
+            definitions.Keys.Union(there.Keys).Where(o => definitions.GetValueOrDefault(o) != there.GetValueOrDefault(o)).ToHashSet();
+        var (compared, bytes, done, left, differences) = (0, 0L, 0, new List<UncomparedTable>(), new List<string>());
         foreach (var table in tables)
         {
             report(done++);
-            var name = table.Shape.ToString();
+            var name = table.Shape.Name;
             var why = _hasEnded ? "MySQL exited while reading another table of the backup" : table.Why;
             if (why.Length > 0)
             {
-                left.Add(new UncomparedTable(name, why));
+                left.Add(new UncomparedTable(name.ToString(), why));
             }
 
-            if (!_hasEnded && await DifferenceAsync(table, there.GetValueOrDefault(name), cancellation) is { } difference)
+            if (!_hasEnded && !unequal.Contains(SchemaObject.Of(name)) && await DifferenceAsync(table, cancellation) is { } difference)
             {
-                _differences.Add($"{name} {difference}");
+                differences.Add($"{name} {difference}");
             }
 
-            _ = there.Remove(name);
             (compared, bytes) = why.Length == 0 ? (compared + 1, bytes + table.Bytes) : (compared, bytes);
         }
 
-        _differences.AddRange(
-            there.Keys.Order(StringComparer.Ordinal).Select(name => $"{name} is in the backup, and was not in the cluster"));
+        differences.AddRange(unequal.Order(SchemaObject.Order).Select(o => $"{o.AsTable()?.ToString() ?? o.ToString()} " + (
+            !there.ContainsKey(o) ? "is missing in the backup"
+            : definitions.ContainsKey(o) ? "has another definition in the backup"
+            : "is in the backup, and was not in the cluster")));
         return record with
         {
             Compared = compared,
             BytesCompared = bytes,
             NotCompared = [.. left],
-            Differences = _differences.Count <= MaxNames ? _differences.ToImmutable()
-                : [.. _differences.Take(MaxNames), $"{_differences.Count - MaxNames} other tables differ too"],
+            Differences = differences.Count <= MaxNames ? [.. differences]
+                : [.. differences.Take(MaxNames), $"{differences.Count - MaxNames} other objects differ too"],
         };
+    }
+
+    /// <summary>Describes the rows of a run. The only user data in the text are numbers.</summary>
+    private static string Rows(SummedTable table, int run)
+    {
+        var ((after, last), sum) = table.Runs[run];
+        var before = table.Runs.Take(run).Sum(r => r.Sum.Rows);
+        return table.Runs.Length <= 2 ? "its rows"
+            : table.Shape.Key is [{ Descends: false, Column: { IsNumber: true, Name: var key } }]
+                ? "the rows with " + (after is null ? $"{key} <= {last}"
+                    : $"{key} > {after}{(last is null ? "" : $" and {key} <= {last}")}")
+            : FormattableString.Invariant($"the rows {before + 1} to {before + Math.Max(1, sum.Rows)} in the order of its primary key");
     }
 
     /// <summary>
     /// Returns how the restored table differs, as the end of a sentence that begins with its name; null: it does not differ.
     /// </summary>
-    private async Task<string?> DifferenceAsync(SummedTable table, TableShape? there, CancellationToken cancellation)
+    private async Task<string?> DifferenceAsync(SummedTable table, CancellationToken cancellation)
     {
-        if (there is null)
+        var outcome = await Outcomes.OfAsync(async () =>
         {
-            return "is missing in the backup";
-        }
-
-        if (!there.Columns.SequenceEqual(table.Shape.Columns) || !there.Key.SequenceEqual(table.Shape.Key))
-        {
-            return "has different columns in the backup";
-        }
-
-        var check = await restored.CheckAsync(there, cancellation);
-        if (check is not Outcome<string>.Done { Value: "" })
-        {
-            return check is Outcome<string>.Done { Value: var said }
-                ? $"is broken in the backup: {PlainText.OneLine(said)}"
-                : Unreadable(check, cancellation);
-        }
-
-        var (before, after) = (0L, default(long?));
-        for (var i = 0; i < table.Runs.Length; i++)
-        {
-            var wanted = table.Runs[i];
-            var outcome = await restored.NextAsync(there, i == 0, wanted.IsLast ? wanted.Rows + 1 : wanted.Rows, cancellation);
-            if (outcome is not Outcome<RowsSum>.Done { Value: var found })
+            if (await restored.CheckAsync(table.Shape.Name) is { } said)
             {
-                return Unreadable(outcome, cancellation);
+                return $"is broken in the backup: {PlainText.OneLine(said)}";
             }
 
-            if (found.Rows != wanted.Rows || found.Sum != wanted.Sum)
+            foreach (var (run, (range, sum)) in table.Runs.Index())
             {
-                return $"differs in {Rows(table.Shape, wanted, before, after)}";
+                if (await restored.SumAsync(table.Shape, range) != sum)
+                {
+                    return $"differs in {Rows(table, run)}";
+                }
             }
 
-            (before, after) = (before + wanted.Rows, wanted.Last);
-        }
-
-        return null;
-    }
-
-    private string Unreadable<T>(Outcome<T> outcome, CancellationToken cancellation)
-    {
+            return null;
+        }, () => "a checksum");
         cancellation.ThrowIfCancellationRequested(); // after a cancellation the outcome has no reason to report
-        _hasEnded = outcome is Outcome<T>.Unknown;
-        return $"cannot be read in the backup: {PlainText.OneLine(SummedTables.Sentence(outcome))}";
+        _hasEnded = outcome is Outcome<string?>.Unknown;
+        return outcome is Outcome<string?>.Done done ? done.Value : $"cannot be read in the backup: {ServerCalls.Sentence(outcome)}";
     }
-
-    /// <summary>Describes the rows of a run. The only user data in the text are numbers.</summary>
-    private static string Rows(TableShape table, RowsSum run, long before, long? after) => (after, run.Last) switch
-    {
-        (null, null) when run.IsLast && before == 0 => "its rows",
-        (null, { } last) => string.Create(CultureInfo.InvariantCulture, $"the rows with {table.Key[0]} <= {last}"),
-        ({ } first, null) => string.Create(CultureInfo.InvariantCulture, $"the rows with {table.Key[0]} > {first}"),
-        ({ } first, { } last) =>
-            string.Create(CultureInfo.InvariantCulture, $"the rows with {table.Key[0]} > {first} and {table.Key[0]} <= {last}"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"the rows {before + 1} to {before + run.Rows} in the order of its primary key"),
-    };
 }

@@ -60,11 +60,11 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
     /// <param name="progress">Receives the progress.</param>
     /// <param name="cancellation">Ends the restore.</param>
     public Task VisitAsync(
-        RestorePlan plan, Func<LocalServerAccess, Task> visit, IProgress<RestoreProgress> progress, CancellationToken cancellation) =>
+        RestorePlan plan, Func<ServerAccess, Task> visit, IProgress<RestoreProgress> progress, CancellationToken cancellation) =>
         RunAsync(plan, visit, progress, cancellation);
 
     private async Task<ImmutableArray<string>> RunAsync(
-        RestorePlan plan, Func<LocalServerAccess, Task>? visit, IProgress<RestoreProgress> progress, CancellationToken cancellation)
+        RestorePlan plan, Func<ServerAccess, Task>? visit, IProgress<RestoreProgress> progress, CancellationToken cancellation)
     {
         try
         {
@@ -77,7 +77,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
     }
 
     private async Task<ImmutableArray<string>> MakeAsync(
-        RestorePlan plan, Func<LocalServerAccess, Task>? visit, IProgress<RestoreProgress> progress, CancellationToken cancellation)
+        RestorePlan plan, Func<ServerAccess, Task>? visit, IProgress<RestoreProgress> progress, CancellationToken cancellation)
     {
         var settings = SettingsOf(plan.Copy.Copy);
         RequireVersion(plan, (await MysqldBinary.InspectAsync(mysqld, cancellation)).Version);
@@ -128,7 +128,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
 
     /// <summary>Starts a private server on the copy, lets it apply the log, and shuts it down.</summary>
     private async Task<ImmutableArray<string>> ServeAsync(
-        RestorePlan plan, RestoreFolder folder, MysqldOptions options, Func<LocalServerAccess, Task>? visit,
+        RestorePlan plan, RestoreFolder folder, MysqldOptions options, Func<ServerAccess, Task>? visit,
         IProgress<RestoreProgress> progress, CancellationToken cancellation)
     {
         var account = MakeAccount();
@@ -144,7 +144,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
             options with { StartStatements = [.. BootstrapSql.RestoringAccount(account)] }, replay, cancellation);
         try
         {
-            var access = new LocalServerAccess(PrivateMysqld.SocketOf(options), account.User, account.Password);
+            var access = new ServerAccess(PrivateMysqld.SocketOf(options), account.User, account.Password);
             await using var server = new ReplayServer(access);
             _ = RestoreFailedException.Of(await server.ForgetSourceAsync(cancellation));
             await RequireAsync(server, plan.Copy.Copy.Transactions, $"the base copy {plan.Copy.Id}", cancellation);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Data.Common;
 using System.Globalization;
 using System.Text;
 using MySqlHa.Model;
@@ -46,8 +47,9 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
     /// complete schema with tables that differ from the backup is kept.
     /// </summary>
     /// <param name="restored">The option file for the temporary server.</param>
+    /// <param name="servers">The same two servers, for the comparison.</param>
     /// <param name="cancellation">Ends the copying.</param>
-    public async Task<int> RunAsync(string restored, CancellationToken cancellation)
+    public async Task<int> RunAsync(string restored, (ServerAccess Backup, ServerAccess Leader) servers, CancellationToken cancellation)
     {
         var (tables, bytes) = await TablesAsync(restored, cancellation);
         var defaults = await programs.AskAsync(
@@ -55,7 +57,7 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
             "SELECT DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA"
                 + $" WHERE {Is("SCHEMA_NAME", order.Schema)}",
             cancellation);
-        var sums = await SumsAsync(restored, order.Schema, tables, cancellation);
+        var sums = await SumsAsync(servers.Backup, order.Schema, tables, cancellation);
         _ = await programs.AskAsync(
             cluster, $"CREATE SCHEMA {Sql.Name(order.As)} CHARACTER SET {defaults[0][0]} COLLATE {defaults[0][1]}", cancellation);
         try
@@ -74,8 +76,8 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         }
 
         // An exit code of 0 does not prove that every row was copied.
-        var copied = await SumsAsync(cluster, order.As, tables, cancellation);
-        var different = tables.Where(t => sums[t] is "NULL" || sums[t] != copied[t]).ToList();
+        var copied = await SumsAsync(servers.Leader, order.As, tables, cancellation);
+        var different = tables.Where(t => sums[t] is null || sums[t] != copied[t]).ToList();
         return different.Count == 0 ? tables.Count : throw new RestoreFailedException(
             $"the schema {Quoted.Of(order.As)} was restored, but these tables differ from the backup: {Listed(different)}. "
                 + "Compare the rows before you use them");
@@ -141,14 +143,23 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         return ([.. wanted.Select(row => Text(row[0]))], Math.Max(1, wanted.Sum(row => long.Parse(row[2], CultureInfo.InvariantCulture))));
     }
 
-    /// <summary>Returns the checksum of each table.</summary>
-    private async Task<IReadOnlyDictionary<string, string>> SumsAsync(
-        string server, string schema, IEnumerable<string> tables, CancellationToken cancellation)
+    /// <summary>Returns the checksum of each table; null for one that does not exist.</summary>
+    private static async Task<Dictionary<string, RowsSum?>> SumsAsync(
+        ServerAccess access, string schema, IEnumerable<string> tables, CancellationToken cancellation)
     {
-        var sums = new Dictionary<string, string>();
-        foreach (var table in tables)
+        await using var server = new TableReader(access, cancellation) { LimitsScans = false };
+        var sums = new Dictionary<string, RowsSum?>();
+        try
         {
-            sums[table] = (await programs.AskAsync(server, $"CHECKSUM TABLE {Sql.Name(schema)}.{Sql.Name(table)}", cancellation))[0][^1];
+            foreach (var table in tables)
+            {
+                sums[table] = await server.ShapeAsync(new TableName(schema, table)) is { } shape
+                    ? await server.SumAsync(shape, KeyRange.All) : null;
+            }
+        }
+        catch (DbException e)
+        {
+            throw new RestoreFailedException($"the tables of {Quoted.Of(schema)} cannot be compared: {Quoted.Of(e.Message)}", e);
         }
 
         return sums;

@@ -3,6 +3,7 @@ using System.Globalization;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Model;
+using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
 
@@ -96,7 +97,8 @@ internal static class RestoreSchemaCommand
                 // A long socket path uses a file descriptor of this process, which child processes must address by pid.
                 var socket = server.Socket.Replace("/proc/self/", $"/proc/{Environment.ProcessId}/", StringComparison.Ordinal);
                 MysqlPrograms.WriteOptions(restored, ("socket", socket), ("user", server.User), ("password", server.Password));
-                tables = await restore.RunAsync(restored, cancellation);
+                var live = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, new MysqlAccount(account.User, account.Password));
+                tables = await restore.RunAsync(restored, (server, live), cancellation);
             }, progress, cancellation);
             await output.WriteLineAsync(FormattableString.Invariant(
                 $"The cluster has the schema {Quoted.Of(order.As)} now. Its tables, {tables} in all, are the same as in the backup."));

@@ -30,7 +30,7 @@ internal static class AdoptCheckCommand
                 return ExitCodes.Usage;
             }
 
-            var access = new LocalServerAccess(parse.GetRequiredValue(socket), parse.GetRequiredValue(user), password);
+            var access = new ServerAccess(parse.GetRequiredValue(socket), parse.GetRequiredValue(user), password);
             if (!File.Exists(access.Socket))
             {
                 await error.WriteLineAsync($"mysqlha: --socket: '{access.Socket}' does not exist; allowed: the socket of a running mysqld");

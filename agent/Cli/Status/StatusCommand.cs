@@ -64,6 +64,13 @@ internal static class StatusCommand
         }
 
         table.WriteTo(output);
+        if (view.Members.Any(m => m.Checks is not null))
+        {
+            var times = view.Members.OrderBy(m => m.Number)
+                .Select(m => $"{m.Name} {(m.VerifiedAt() is { } at ? ViewText.Time(at) : m.Checks is null ? "unknown" : "not yet")}");
+            output.WriteLine($"verified: {string.Join(", ", times)}");
+        }
+
         if (view.Proxy is { } proxy)
         {
             var host = IPAddress.TryParse(proxy.Host, out var ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any))
@@ -84,6 +91,7 @@ internal static class StatusCommand
                 ? [$"uses ring key {m.RingKeys[0]}, accepts {string.Join(" and ", m.RingKeys.Skip(1))} too"]
                 : [])
             .Concat(m.Activity.Length > 0 ? [m.Activity] : [])
+            .Concat(m.Checks?.LeftOut is { } leftOut ? [leftOut] : [])
             .Concat(m is { Role: MemberRole.Follower, ReceiverRunning: false } ? ["receiver stopped"] : [])
             .Concat(m is { Role: MemberRole.Follower, ApplierRunning: false } ? ["applier stopped"] : []));
 

@@ -17,6 +17,12 @@ internal static class WaitCommand
     /// </summary>
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(5);
 
+    private static readonly Option<bool> Self = new("--self")
+    {
+        Description = "Does not wait for other nodes that a failover needs. Also set by MYSQLHA_WAIT_SELF=1, which older versions ignore",
+        DefaultValueFactory = _ => Environment.GetEnvironmentVariable("MYSQLHA_WAIT_SELF") == "1",
+    };
+
     public static Command Build()
     {
         var timeout = new Option<string>("--timeout")
@@ -32,15 +38,15 @@ internal static class WaitCommand
                 result.AddError($"--timeout: '{result.GetValueOrDefault<string>()}' is not a duration; allowed: 30, 30s, 5m");
             }
         });
-        const string Description = "Waits until the node that answers leads an established epoch, or follows its leader and keeps up";
-        return new Command("wait", Description) { timeout, ClientOptions.Address }.Client(
+        const string Description = "Waits until the node that answers leads or has caught up with its leader, and a failover is possible";
+        return new Command("wait", Description) { timeout, Self, ClientOptions.Address }.Client(
             (_, given) => NodeAddresses.Here(given, NodeAddresses.File),
             (parse, client, cancellation) =>
                 RunAsync(parse, client, Times.TryParse(parse.GetValue(timeout), out var limit) ? limit : default, cancellation));
     }
 
     /// <summary>Returns why the node is not healthy yet; empty: it is.</summary>
-    internal static IEnumerable<Reason> WaitReasons(ClusterView view)
+    internal static IEnumerable<Reason> WaitReasons(ClusterView view, bool selfOnly = false)
     {
         var me = view.Member(view.Self);
         if (ViewText.Leader(view) is null || me is null)
@@ -53,7 +59,10 @@ internal static class WaitCommand
             return [new Reason("not-established", $"epoch {view.Epoch} has a leader that takes no writes yet"), .. view.Reasons];
         }
 
-        return view.Leader == view.Self ? [] : [.. FollowerWaitReasons(view, me)];
+        // No failover is ever possible with fewer than three voters, and a pause is the operator's wish.
+        var obstacles = selfOnly || view.VotersExpected < 3 ? [] : (view.Explanation?.Obstacles ?? []).Where(o => o.Code != "paused")
+            .Select(o => o with { Text = $"no failover is possible: {o.Text}" });
+        return [.. view.Leader == view.Self ? [] : FollowerWaitReasons(view, me), .. obstacles];
     }
 
     private static IEnumerable<Reason> FollowerWaitReasons(ClusterView view, MemberView me)
@@ -61,7 +70,17 @@ internal static class WaitCommand
         if (me is { Role: MemberRole.Follower, Mysqld: MysqldState.Running, ReceiverRunning: true, ApplierRunning: true }
             && me.Epoch == view.Epoch && me.Health is MemberHealth.Ok or MemberHealth.Warning)
         {
-            if (me.LagSeconds > MaxLag.TotalSeconds)
+            foreach (var doubt in view.Explanation?.Members.FirstOrDefault(m => m.Id == me.Id)?.Reasons.Where(r => r.Code == "in-doubt")
+                ?? [])
+            {
+                yield return doubt;
+            }
+
+            if (me.LagSeconds is null)
+            {
+                yield return new Reason("catching-up", "it has not caught up with the leader yet");
+            }
+            else if (me.LagSeconds > MaxLag.TotalSeconds)
             {
                 yield return new Reason(
                     "lag-too-high", $"it is {ViewText.Lag(me.LagSeconds)} behind, {MaxLag.TotalSeconds:0} s are allowed");
@@ -88,7 +107,7 @@ internal static class WaitCommand
         var seen = new HashSet<string>(StringComparer.Ordinal) { "" };
         while (true)
         {
-            var (name, reasons, activity) = await PollAsync(client, cancellation);
+            var (name, reasons, activity) = await PollAsync(client, parse.GetValue(Self), cancellation);
             if (reasons.Count == 0)
             {
                 parse.InvocationConfiguration.Output.WriteLine($"{name} is ready");
@@ -114,13 +133,15 @@ internal static class WaitCommand
     }
 
     private static async Task<(string Name, IReadOnlyList<string> Reasons, string Activity)> PollAsync(
-        ClusterClient client, CancellationToken cancellation)
+        ClusterClient client, bool selfOnly, CancellationToken cancellation)
     {
         try
         {
             var view = await client.ViewAsync(cancellation);
             var me = view.Member(view.Self);
-            return (me?.Name ?? view.Self.Short, [.. WaitReasons(view).Select(r => r.Text).Distinct()], me?.Activity ?? "");
+            var progress = view.Members.Where(m => m == me || (!selfOnly && m.Mysqld == MysqldState.Cloning))
+                .Select(m => m is { Role: MemberRole.Follower, LagSeconds: null } ? $"{m.Executed.Count}" : m.Activity);
+            return (me?.Name ?? view.Self.Short, [.. WaitReasons(view, selfOnly).Select(r => r.Text).Distinct()], string.Concat(progress));
         }
         catch (ClientException e)
         {

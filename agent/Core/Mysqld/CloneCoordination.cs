@@ -30,7 +30,7 @@ internal sealed class CloneCoordination(NodeContext node, MysqldState found)
         _donorWaitsSince = act is MysqldAction.AbandonClone ? null : _donorWaitsSince;
         var needs = act switch
         {
-            MysqldAction.Reseed or MysqldAction.Hold { Why.Code: "no-donor" or "donor-commits" } => true,
+            MysqldAction.Reseed or MysqldAction.Discard or MysqldAction.Hold { Why.Code: "no-donor" or "donor-commits" } => true,
             MysqldAction.Follow or MysqldAction.Promote
                 or MysqldAction.Hold { Why.Code: "paused" or "maintenance" or "not-cloneable" } => false,
             _ => NeedsClone,

@@ -21,6 +21,8 @@ internal static class EffectNames
         OpenServerToClients => "letting clients in",
         DemoteServer => "becoming read-only",
         ReseedServer => "cloning this node",
+        RepairTables => "repairing tables",
+        DiscardData => "giving up the data directory",
         _ => "an operation on mysqld",
     };
 
@@ -28,6 +30,7 @@ internal static class EffectNames
     public static string Activity(Effect? effect) => effect switch
     {
         ReseedServer r => $"cloning from {r.Donor.Address.Host}",
+        RepairTables => "repairing tables",
         InitialiseData { Adopt: true } => "taking over existing data",
         InitialiseData => "creating the data directory",
         RewindBinlog => "removing unacknowledged transactions",

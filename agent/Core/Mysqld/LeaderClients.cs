@@ -15,14 +15,26 @@ internal sealed class LeaderClients(NodeContext node)
     public ImmutableArray<ClientSession> Sessions => _watch.Sessions;
 
     /// <summary>See <see cref="MemberReport.ClearFor"/>.</summary>
-    public long ClearFor => node.Options.ControllerRules.WaitForClients ? _watch.ClearFor : node.Switchover.Index;
+    public long ClearFor => Uncompared is not null ? 0
+        : node.Options.ControllerRules.WaitForClients ? _watch.ClearFor : node.Switchover.Index;
 
-    public bool InTheWay => node.Switchover.Current is not null && _watch.ClearFor != node.Switchover.Index
-        && node.Options.ControllerRules.WaitForClients;
+    public bool InTheWay => node.Switchover.Current is not null && ClearFor != node.Switchover.Index;
+
+    /// <summary>R17: each check of the clients also reads which tables they have altered, so this is as current as its result.</summary>
+    private string? Uncompared => node.Host.Checks is { Altered.IsEmpty: false } checks
+        && node.Options.ControllerRules.CompareBeforeSwitchover
+        && node.Local.Defect is not { Damaged: true } && node.Switchover.Current is { Clients.Force: false, Target: var next }
+            ? Soundness.Uncompared(
+                checks, node.Reports.Fresh.Values.Where(r => r.Node != node.Self && r.RoleEpoch > 0 && r.Node == (next ?? r.Node)),
+                    node.State)
+            : null;
 
     public void ProbeSoon() => _watch.Hurry();
 
-    public string ProblemFor(Switchover switchover) => _watch.Problem(node.Now, switchover, node.Switchover.Since);
+    public string ProblemFor(Switchover switchover) => Uncompared is { } why
+        && node.Now - node.Switchover.Since >= switchover.Clients.Timeout
+        ? $"{why}; try again later, or skip the comparison with --force"
+        : _watch.Problem(node.Now, switchover, node.Switchover.Since);
 
     public void Watch()
     {

@@ -151,13 +151,23 @@ internal sealed class MysqldEffects(NodeContext node)
             case RewindBinlog:
                 Rewound(result);
                 break;
-            case ReseedServer reseed:
-                // No data was deleted, so the clone that the operator requested is tried again.
-                node.Mysql.ReinitAsked |= result is { Ok: false, DataLost: false } && reseed.Why.Code == "reinit";
+            case RepairTables:
+                node.Repairs.Ended(result);
+                break;
+            case DiscardData or DropRelayLog when result is { Ok: true, Archived: { } archived }:
+                node.KeepLocal(node.Local with { Archived = archived });
+                break;
+            case ReseedServer:
+                if (result.Ok)
+                {
+                    node.Repairs.Replaced();
+                }
+
                 node.KeepLocal(node.Local with
                 {
                     Archived = result.Archived ?? node.Local.Archived,
                     Unchecked = LocalRecord.Cloned,
+                    ReinitAsked = node.Local.ReinitAsked && !result.Ok,
                     Settings = result.Ok ? node.Local.Settings.TriedAgain() : node.Local.Settings, // they may depend on the data
                 });
                 break;

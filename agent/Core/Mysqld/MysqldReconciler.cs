@@ -22,9 +22,6 @@ internal sealed class MysqldReconciler(NodeContext node)
     /// <summary>The progress of a long effect, as text; empty: none is under way.</summary>
     public string Activity { get; set; } = "";
 
-    /// <summary>An operator wants this node's data to be cloned again.</summary>
-    public bool ReinitAsked { get; set; }
-
     /// <summary>Transactions that the leader seems to lack; empty: none are known.</summary>
     public GtidSet Surplus => _act is MysqldAction.Hold { Surplus: var surplus } ? surplus : GtidSet.Empty;
 
@@ -40,6 +37,7 @@ internal sealed class MysqldReconciler(NodeContext node)
             (_decidedOn, _act) = (observed, MysqldPolicy.Decide(observed));
             _surplusSince = _act.Why.Code == "surplus-seen" ? _surplusSince ?? node.Now : null;
             _ackersHoldSince = Fencing.AckersHoldWaitingCommits(observed) ? _ackersHoldSince ?? node.Now : null;
+            node.Repairs.Observe(observed);
         }
 
         var act = _act;
@@ -78,7 +76,10 @@ internal sealed class MysqldReconciler(NodeContext node)
         SuccessorIsKnown = node.Switchover.SuccessorIsKnown,
         ClientsInTheWay = node.Clients.InTheWay,
         HandedOverLately = node.Switchover.EndedLately,
-        ReinitAsked = ReinitAsked,
+        ReinitAsked = node.Local.ReinitAsked,
+        RepairAnnounced = node.Repairs.IsAnnounced,
+        RepairsFailed = node.Repairs.Failures,
+        CannotReceiveForLong = node.Receiver.ForLong,
         AckersMissing = node.Clones.AckersMissing,
         AcksAreOverdue = _ackersHoldSince is { } held && node.Now - held >= node.Timing.Lease * 2,
         DonorWaitsInVain = node.Clones.DonorWaitsInVain,
@@ -144,6 +145,7 @@ internal sealed class MysqldReconciler(NodeContext node)
             case MysqldAction.Hold:
                 return false;
             case MysqldAction.Initialise:
+                node.Repairs.Replaced();
                 DiscardAckHistory(0);
                 var adopt = node.State.Adopter == node.Self && node.State.Current is null;
                 return Begin(new InitialiseData(mysqld.NextId(), local.ClusterSecret, [.. node.State.Members.Keys], adopt));
@@ -170,9 +172,18 @@ internal sealed class MysqldReconciler(NodeContext node)
                 return Begin(new ReadOwnLog(mysqld.NextId(), promise.Epoch, promise.Began));
             case MysqldAction.Follow follow when node.State.Members.TryGetValue(follow.Leader, out var leader):
                 return Follow(follow, leader);
-            case MysqldAction.DropRelayLog:
+            case MysqldAction.DropRelayLog drop:
                 DoubtAckHistory();
-                return Begin(new DropRelayLog(mysqld.NextId()));
+                return Begin(new DropRelayLog(mysqld.NextId()) { Extra = drop.Extra });
+            case MysqldAction.NoteDefect found:
+                node.Repairs.Found(found.Defect);
+                return true;
+            case MysqldAction.RepairTables when node.State.Members.TryGetValue(node.State.Current!.Leader, out var source):
+                return Begin(node.Repairs.Begin(AtNewestAddress(source)));
+            case MysqldAction.Discard discard:
+                ForgoRewind();
+                DiscardAckHistory(node.CurrentEpoch);
+                return Begin(new DiscardData(mysqld.NextId(), discard.Keep));
             case MysqldAction.StartApplier:
                 return Begin(new StartApplier(mysqld.NextId()));
             case MysqldAction.NoteChecked:
@@ -199,7 +210,6 @@ internal sealed class MysqldReconciler(NodeContext node)
             case MysqldAction.Demote demote:
                 return Begin(new DemoteServer(mysqld.NextId(), demote.Epoch, node.Timing.Lease * 2));
             case MysqldAction.Reseed reseed when node.State.Members.TryGetValue(reseed.Donor, out var donor):
-                ReinitAsked = false;
                 node.Busy.LogEnded("this node's data is cloned again");
                 ForgoRewind();
                 DiscardAckHistory(node.CurrentEpoch);
@@ -231,6 +241,7 @@ internal sealed class MysqldReconciler(NodeContext node)
             Errant = node.Errants.Known,
             Written = null,
         });
+        node.Repairs.Promoted();
         node.Switchover.ForgetProblem();
         node.Effects.ForgetFinalSet();
         return Begin(new PromoteServer(node.Mysqld.NextId(), promote.Epoch, promote.AcksNeeded, promote.Access, promote.After)

@@ -7,13 +7,10 @@ namespace MySqlHa.Core;
 /// <summary>What the node knows about its mysqld, and which effects on it are under way.</summary>
 internal sealed class MysqldTracker(Timing timing)
 {
-    private static readonly TimeSpan CrashLoopWindow = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan LongestHoldDown = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongLogin = TimeSpan.FromSeconds(5);
     private const int MaxDoublings = 5;
     private readonly Dictionary<long, (long Epoch, ImmutableSortedDictionary<NodeId, ReportStamp> Witnesses)> _markers = [];
     private long _nextId = 1;
-    private Effect? _underWay;
     private (long Id, Instant Since)? _probe;
     private Instant _silentFrom = Instant.Zero; // silence before it does not count
     private Instant _steppedAt = Instant.Zero;
@@ -25,10 +22,7 @@ internal sealed class MysqldTracker(Timing timing)
     private Instant _probedAt = Instant.Zero;
     private long _firstValidProbe;
     private bool _killSent;
-    private Instant _startedAt = Instant.Zero;
-    private int _deaths;
     private int _clonesFailed;
-    private Instant _heldUntil = Instant.Zero;
     private Instant _accessHeldUntil = Instant.Zero;
     private Instant _sourceHeldUntil = Instant.Zero;
     private long _eventsId;
@@ -36,6 +30,8 @@ internal sealed class MysqldTracker(Timing timing)
     private Instant _eventsHeldUntil = Instant.Zero;
 
     public ApplierStarts Applier { get; } = new();
+
+    public StartBackoff Starts { get; } = new();
     public MysqldState State { get; private set; } = MysqldState.Unknown;
     public MysqldRole Role { get; private set; }
     public long RoleEpoch { get; private set; }
@@ -48,6 +44,8 @@ internal sealed class MysqldTracker(Timing timing)
     public Instant StoppedAt { get; private set; } = Instant.Zero;
     public int Pid { get; private set; }
     public Reason? Problem { get; private set; }
+
+    public Effect? UnderWay { get; private set; }
 
     /// <summary>
     /// Grows each time mysqld stops. A confirmation of the current epoch counts only for the stop that it was requested for.
@@ -70,7 +68,7 @@ internal sealed class MysqldTracker(Timing timing)
         }
     } = timing.Probe;
 
-    public bool Busy => _underWay is not null || _killSent;
+    public bool Busy => UnderWay is not null || _killSent;
 
     public bool CanBeKilled => State is MysqldState.Starting or MysqldState.Running or MysqldState.Hung && !_killSent;
 
@@ -81,7 +79,10 @@ internal sealed class MysqldTracker(Timing timing)
         RoleEpoch = RoleEpoch,
         Status = Status,
         Busy = Busy,
-        HeldDown = now < _heldUntil,
+        HeldDown = now < Starts.Until,
+        CannotStart = Starts.CannotStart,
+        CrashesRepeatedly = Starts.Failures > 1,
+        StartsForLong = State == MysqldState.Starting && now - Starts.StartedAt >= timing.Starved,
         Hung = IsHung(now),
         HungForLong = IsHung(now) && now >= SilentSince + Timeout,
         Unanswered = IsOverdue(now) && !IsHung(now),
@@ -103,10 +104,10 @@ internal sealed class MysqldTracker(Timing timing)
 
     public MysqldState ShownState(Instant now) => IsHung(now) ? MysqldState.Hung : _killSent ? MysqldState.Stopping : State;
 
-    public string Activity => EffectNames.Activity(_underWay);
+    public string Activity => EffectNames.Activity(UnderWay);
 
     /// <summary>The member that this node is being cloned from; null: no clone is under way.</summary>
-    public NodeId? Donor => (_underWay as ReseedServer)?.Donor.Id;
+    public NodeId? Donor => (UnderWay as ReseedServer)?.Donor.Id;
 
     /// <summary>mysqld was already running when this agent started.</summary>
     public bool Found { get; private set; }
@@ -143,7 +144,7 @@ internal sealed class MysqldTracker(Timing timing)
                 break;
             case StartMysqld:
                 State = MysqldState.Starting;
-                _startedAt = now;
+                Starts.StartedAt = now;
                 break;
             case PromoteServer promote:
                 (Role, RoleEpoch) = (MysqldRole.Leading, promote.Epoch);
@@ -165,7 +166,7 @@ internal sealed class MysqldTracker(Timing timing)
                 break;
         }
 
-        _underWay = effect;
+        UnderWay = effect;
     }
 
     public void MarkerStarted(WriteMarker marker, ImmutableSortedDictionary<NodeId, ReportStamp> witnesses) =>
@@ -213,13 +214,13 @@ internal sealed class MysqldTracker(Timing timing)
             return null;
         }
 
-        if (_underWay?.Id != id)
+        if (UnderWay?.Id != id)
         {
             return null;
         }
 
-        var ended = _underWay;
-        _underWay = null;
+        var ended = UnderWay;
+        UnderWay = null;
         _firstValidProbe = _nextId;
         Status = result.Status ?? (State != MysqldState.Running ? Status : Known(ended, result));
         _nextProbe = result.Status is not null ? now + ProbeInterval
@@ -237,19 +238,15 @@ internal sealed class MysqldTracker(Timing timing)
         Found = false;
         StoppedAt = now;
         _killSent = false;
-        if (_underWay is not (ReseedServer or InitialiseData or RewindBinlog or ReadOwnLog))
+        if (UnderWay is not (ReseedServer or InitialiseData or DiscardData or RewindBinlog or ReadOwnLog))
         {
-            _underWay = null;
+            UnderWay = null;
         }
 
-        _deaths = now - _startedAt < CrashLoopWindow ? _deaths + 1 : 0;
-        HoldDown(now);
+        Starts.Exited(now);
         Forget();
         State = MysqldState.Stopped;
     }
-
-    /// <summary>mysqld is restarted on purpose, so this does not count as a crash, which would delay its next start.</summary>
-    public void Restarting() => (_deaths, _startedAt) = (0, Instant.Zero);
 
     public bool ProbeIsDue(Instant now) => State == MysqldState.Running && _probe is null && !_killSent && now >= _nextProbe;
 
@@ -279,7 +276,7 @@ internal sealed class MysqldTracker(Timing timing)
             next = _probe is { } probe ? NextHangCheck(probe.Since, now) : _nextProbe;
         }
 
-        return State == MysqldState.Stopped && now < _heldUntil ? Instant.Earlier(next, _heldUntil) : next;
+        return State == MysqldState.Stopped && now < Starts.Until ? Instant.Earlier(next, Starts.Until) : next;
     }
 
     /// <summary>Since when mysqld has given no sign of life, as far as is known. Valid only while a status query is under way.</summary>
@@ -309,17 +306,20 @@ internal sealed class MysqldTracker(Timing timing)
                 State = result.Ok ? MysqldState.Stopped : MysqldState.Absent;
                 if (!result.Ok)
                 {
-                    _deaths++;
-                    HoldDown(now);
+                    Starts.Failed(now);
                 }
 
                 break;
             case StartMysqld when result.Ok:
-                State = MysqldState.Running;
-                Pid = result.MysqldPid;
+                (State, Pid, Starts.CannotStart) = (MysqldState.Running, result.MysqldPid, false);
                 break;
             case StartMysqld:
                 Exited(now);
+                Starts.CannotStart = true;
+                break;
+            case DiscardData:
+                State = result.Ok ? MysqldState.Absent : State;
+                Starts.Reset();
                 break;
             case ReseedServer:
                 Stops++;
@@ -327,8 +327,7 @@ internal sealed class MysqldTracker(Timing timing)
                 State = result.DataLost ? MysqldState.Absent : MysqldState.Stopped;
                 if (!result.Ok)
                 {
-                    _deaths++;
-                    HoldDown(now);
+                    Starts.Failed(now);
                 }
 
                 break;
@@ -336,8 +335,7 @@ internal sealed class MysqldTracker(Timing timing)
                 (Role, RoleEpoch) = (MysqldRole.Following, follow.Epoch);
                 break;
             case FollowSource:
-                _deaths = Math.Min(_deaths + 1, 4);
-                HoldDown(now);
+                Starts.Failed(now, atMost: 4);
                 break;
             case StopReceiving stop when result.Ok:
                 (Role, RoleEpoch) = (MysqldRole.Promised, stop.Epoch);
@@ -370,6 +368,7 @@ internal sealed class MysqldTracker(Timing timing)
         ({ } status, PromoteServer promoted) when result.Ok => status with
         {
             Writable = true,
+            ReadOnlyToClients = false,
             OfflineMode = status.OfflineMode || promoted.ClosesWith(result.Set),
             Executed = status.Executed.Union(result.Set),
             SemiSyncSource = promoted.AcksNeeded > 0,
@@ -386,11 +385,5 @@ internal sealed class MysqldTracker(Timing timing)
         _commits.Observe(Instant.Zero, GtidSet.Empty);
         (_eventsId, _eventsEpoch, _eventsHeldUntil) = (0, 0, Instant.Zero);
         (_firstValidProbe, _nextProbe) = (_nextId, Instant.Zero);
-    }
-
-    private void HoldDown(Instant now)
-    {
-        var wait = _deaths <= 1 ? TimeSpan.Zero : TimeSpan.FromSeconds(0.25 * Math.Pow(2, Math.Min(_deaths, 10)));
-        _heldUntil = now + (wait < LongestHoldDown ? wait : LongestHoldDown);
     }
 }

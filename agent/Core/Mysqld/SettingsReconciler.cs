@@ -71,7 +71,8 @@ internal sealed class SettingsReconciler(NodeContext node)
     {
         var before = node.Local.Settings;
         var after = result.Ok ? before.Started()
-            : result is { EndedInStart: true, Failure: { } why } && node.Options.Rules.FallBackToGoodSettings ? before.Failed(why.Text)
+            : result is { EndedInStart: true, Failure: { } why } && node.Local.Defect is not { Damaged: true }
+                && node.Options.Rules.FallBackToGoodSettings ? before.Failed(why.Text)
             : before;
         if (after == before)
         {
@@ -93,6 +94,7 @@ internal sealed class SettingsReconciler(NodeContext node)
     /// <summary>Nothing is changed during a change of leader, because others wait for this mysqld then.</summary>
     public void Advance()
     {
+        PinCollation();
         var (wanted, local) = (Wanted, node.Local.Settings);
         _tracker.ResetIfRestarted(node.Mysqld.Stops);
         if (!MayBeSet() || (wanted.Version > 0 && wanted.Version == local.Refused) || !_tracker.IsDue(wanted, node.Now))
@@ -211,4 +213,23 @@ internal sealed class SettingsReconciler(NodeContext node)
     private static ImmutableSortedSet<string> Changed(SettingsTaken one, SettingsTaken other) =>
         one.SameValues(other) ? [] : one.Values.Keys.Union(other.Values.Keys)
             .Where(k => one.Values.GetValueOrDefault(k) != other.Values.GetValueOrDefault(k)).ToImmutableSortedSet(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Builds of MySQL have different defaults. With another one, new schemas would differ, and no clone would be possible.
+    /// </summary>
+    private void PinCollation()
+    {
+        if (node.Local.Collation is not null || node.Reports.Leader is not { } leader)
+        {
+            return;
+        }
+
+        var isBuildsDefault = leader.Node == node.Self && !node.Options.OwnSettings.Concat(node.State.Settings.Values.Keys)
+            .Concat(node.Local.Settings.Begun.Values.Keys).Concat(node.Local.Settings.Touched)
+            .Any(name => name is "character_set_server" or "collation_server");
+        if ((isBuildsDefault ? leader.Status?.ForClone?.Collation : leader.Collation) is { } collation)
+        {
+            node.KeepLocal(node.Local with { Collation = collation });
+        }
+    }
 }

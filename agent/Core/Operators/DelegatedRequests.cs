@@ -150,7 +150,7 @@ internal sealed class DelegatedRequests(NodeContext node)
         }
 
         node.Busy.LogEnded("an operator asked for a restart of mysqld");
-        node.Mysqld.Restarting();
+        node.Mysqld.Starts.Reset();
         _ = node.Mysql.Kill(new Reason("restart", "an operator asked for its restart"));
     }
 

@@ -17,8 +17,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
     private readonly List<Call> _open = [];
 
     /// <summary>
-    /// A requested failover, with its reason and the node that may lead without proof. Kept until the epoch is closed and the next one is
-    /// open.
+    /// A requested failover, with its reason and the node that may lead without proof. Kept until the next epoch is open, or until
+    /// the request is answered.
     /// </summary>
     public (long Epoch, string Reason, NodeId? Preferred, NodeId? LossAccepted)? Failover { get; private set; }
 
@@ -120,14 +120,9 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
 
                 command = new BeginMaintenance(wish.Node, new Maintenance(seen.WallClock, seen.WallClock + time, wish.Reason ?? ""));
                 break;
-            case FailoverRequest { AcceptDataLoss: true, To: null }:
-                return (Refused("no-target", "data loss can be accepted only for a named node: name the node that should lead"), null);
+            case FailoverRequest failover when FailoverRequests.Refusal(seen, failover) is { } refusal:
+                return (Refused([refusal]), null);
             case FailoverRequest failover:
-                if (failover.To is { } to && !seen.Voters.Contains(to))
-                {
-                    return (Refused("not-a-voter", $"{Name(seen.State, to)} is not a voter of this cluster; choose a voter"), null);
-                }
-
                 Failover = (epoch, "an operator asked for a failover", failover.To, failover.AcceptDataLoss ? failover.To : null);
                 break;
             case VotersRequest { Count: not (3 or 5 or 7) } voters:
@@ -269,8 +264,10 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 call.Request is RemoveRequest { Node: var node } ? state.Leaving?.Node == node : state.Switchover?.Epoch == call.Epoch;
             var answer = Outcome(call, state, leaderLeadsOn)
                 ?? (call.Request is AddRequest add ? invited(add, now - (call.Deadline - Timeout)) : null)
-                ?? (now < call.Deadline ? null : new OperatorAnswer(
-                    OperatorOutcome.Unknown, new Reason("timed-out", "still in progress after 30 s; see 'mysqlha status'")));
+                ?? (now < call.Deadline ? null
+                    : new OperatorAnswer(OperatorOutcome.Unknown, new Reason("timed-out", call.Request is FailoverRequest
+                    ? "no new leader takes writes after 30 s, and the request has expired; see 'mysqlha status'"
+                    : "still in progress after 30 s; see 'mysqlha status'")));
             if (answer is not null)
             {
                 _ = _open.Remove(call);
@@ -280,7 +277,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
             }
         }
 
-        if (Failover is { } failover && state.Current is { Closed: false } current && current.Number > failover.Epoch)
+        if (!_open.Exists(c => c.Request is FailoverRequest) || (state.Current is { Closed: false } open && open.Number > Failover?.Epoch))
         {
             Failover = null;
         }

@@ -221,7 +221,8 @@ internal sealed class OperatorRequests(NodeContext node)
             return OperatorRequestHandler.Refused(against);
         }
 
-        node.Mysql.ReinitAsked = true;
+        node.KeepLocal(node.Local with { ReinitAsked = true });
+        node.Reporter.ReportSoon();
         return OperatorRequestHandler.Done(
             "reinit", "the node's data will be cloned again from another member" + (atWork is null ? "" : $". That ends {atWork}"));
     }

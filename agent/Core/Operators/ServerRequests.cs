@@ -22,6 +22,7 @@ internal sealed class ServerRequests(NodeContext node)
             ListBackupsRequest list => (list.Node, MemberReport.Backups),
             KeepKeyRequest keep => (keep.Node, MemberReport.Backups),
             VerifyBackupsRequest verify => (verify.Node, MemberReport.Proofs),
+            CompareRequest compare => (compare.Node, MemberReport.Repairs),
             _ => (node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?), MemberReport.Users),
         };
         if (Obstacle(destination, needed) is { } against)
@@ -78,9 +79,14 @@ internal sealed class ServerRequests(NodeContext node)
                 "other-epoch", $"the request names epoch {request.SeenEpoch}, but the current one is {epoch}");
         }
 
+        if (request is BackupRequest or VerifyBackupsRequest && node.Local.Defect is { } defect && defect.SpoilsTables())
+        {
+            return OperatorRequestHandler.Refused(defect.ToReason().Code, $"this node needs a repair ({defect.What}); choose another one");
+        }
+
         if (request is not UserRequest)
         {
-            return node.Mysqld.State == MysqldState.Running ? null
+            return node.Mysqld.State == MysqldState.Running || request is CompareRequest ? null
                 : OperatorRequestHandler.Refused("mysqld-down", "the mysqld of this node does not run");
         }
 
@@ -106,7 +112,7 @@ internal sealed class ServerRequests(NodeContext node)
 
     private void Answer(NodeId from, ForwardedRequest ask, OperatorAnswer answer)
     {
-        if (ask.Request is not (ListUsersRequest or QueriesRequest or ListBackupsRequest))
+        if (ask.Request is not (ListUsersRequest or QueriesRequest or ListBackupsRequest or CompareRequest))
         {
             node.Audit.Send(from, ask, answer);
         }

@@ -79,14 +79,15 @@ internal sealed class ClientRouting(NodeContext node)
     /// If gossip considers the member dead, they may not.
     /// </summary>
     private bool KeepsItsReaders(NodeId member) => node.IsMember(member) && !node.State.Maintenance.ContainsKey(member)
-        && Serves(node.Reports.Of(member)!) && node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
+        && node.Reports.Of(member) is ({ Defect: null } or { Leading: true }) and var report && Serves(report)
+        && node.Ring.LivenessOf(member) is MemberLiveness.Alive or MemberLiveness.Suspect;
 
     private static bool Serves(MemberReport report) => report is { Mysqld: MysqldState.Running, Status.OfflineMode: false };
 
     /// <param name="report">The report of a running server.</param>
     /// <param name="unbounded">The leader is changing, so receivers wait, and no server has newer data.</param>
     private bool MayBeRead(MemberReport report, bool unbounded) =>
-        report is { CatchingUp: false, Leading: false, Status.Writable: false, Tags.NoLoad: false }
+        report is { CatchingUp: false, Leading: false, Status.Writable: false, Tags.NoLoad: false, Defect: null, CannotReceive: null }
         && report.Settings?.AreRefused() != true
         && !node.State.Maintenance.ContainsKey(report.Node) && (unbounded
             || (report.Status is { ReceiverRunning: true, ApplierRunning: true, LagSeconds: { } lag }

@@ -29,6 +29,12 @@ internal sealed class HostConditions(NodeContext node)
 
     public DataSize? Size { get; private set; }
 
+    public DataChecks? Checks { get; set; }
+
+    public int? SyncMilliseconds { get; set; }
+
+    public DateTimeOffset? CertificateExpires { get; private set; }
+
     /// <summary>The certificate that this node's mysqld shows to clients; see <see cref="MemberView.Certificate"/>.</summary>
     public string Certificate { get; private set; } = "";
 
@@ -124,6 +130,7 @@ internal sealed class HostConditions(NodeContext node)
 
     public void Noted(CertificateNoted noted)
     {
+        CertificateExpires = noted.Expires;
         if (noted.Of != Certificate)
         {
             Certificate = noted.Of;

@@ -65,7 +65,7 @@ internal sealed class MemberViewBuilder(NodeContext node)
             Standing = StandingOf(info.Id),
             Role = !inEpoch ? MemberRole.None
                 : report!.Leading ? MemberRole.Leader
-                : status?.ReceiverRunning == true ? MemberRole.Follower : MemberRole.None,
+                : report is { Status.ReceiverRunning: true, CannotReceive: null } ? MemberRole.Follower : MemberRole.None,
             ReportAgeSeconds = known is null ? null : (now - entry.At).TotalSeconds,
             Mysqld = report?.Mysqld ?? MysqldState.Unknown,
             ServerUuid = status?.ServerUuid ?? "",
@@ -80,13 +80,17 @@ internal sealed class MemberViewBuilder(NodeContext node)
             Executed = status?.Executed ?? GtidSet.Empty,
             Received = status?.Received ?? GtidSet.Empty,
             Epoch = report?.RoleEpoch ?? 0,
-            Writable = status is { Writable: true, OfflineMode: false },
+            Writable = status is { Writable: true, ReadOnlyToClients: false, OfflineMode: false },
             Readable = status is { OfflineMode: false },
-            ReceiverRunning = status?.ReceiverRunning ?? false,
+            ReceiverRunning = report is { Status.ReceiverRunning: true, CannotReceive: null },
             SourceHost = status?.SourceHost ?? "",
             ApplierRunning = status?.ApplierRunning ?? false,
             Acker = current?.Ackers.Contains(info.Id) ?? false,
-            Activity = report?.Activity ?? "",
+            Activity = report is { Activity: "", Status.Applying: { } statement } ? $"applying {statement}" : report?.Activity ?? "",
+            Defect = report?.Defect,
+            Checks = report?.Checks,
+            SyncMilliseconds = report?.SyncMilliseconds,
+            CertificateExpires = report?.CertificateExpires,
             Problems =
                 [.. report?.Problems ?? [], .. report is null ? [] : LeaseProblem(report, current), .. StrangersProblem(info.Id, gossip)],
             Tags = [.. info.Tags.Words()],
@@ -98,7 +102,8 @@ internal sealed class MemberViewBuilder(NodeContext node)
                     PlainText.OneLine(maintenance.Reason))
                 : null,
         };
-        return view with { Health = known?.CatchingUp == true && view.Role == MemberRole.Follower ? MemberHealth.Warning : HealthOf(view) };
+        var catchesUp = known?.CatchingUp == true && view is { Role: MemberRole.Follower, Defect: null };
+        return view with { Health = catchesUp ? MemberHealth.Warning : HealthOf(view) };
     }
 
     private MemberStanding StandingOf(NodeId member) =>
@@ -134,7 +139,9 @@ internal sealed class MemberViewBuilder(NodeContext node)
     {
         { Liveness: MemberLiveness.Confirmed or MemberLiveness.Departed } => MemberHealth.Critical,
         { Mysqld: MysqldState.Unknown } => MemberHealth.Unknown,
-        { Mysqld: MysqldState.Running } when member.Problems.Any(p => p.Code == "configuration-refused") => MemberHealth.Warning,
+        { Defect: not null, Role: not MemberRole.Leader } => MemberHealth.Critical,
+        { Mysqld: MysqldState.Running } when member.Problems.Any(p => p.Code is "configuration-refused" or "damaged" or "slow-disk") =>
+            MemberHealth.Warning,
         { Role: MemberRole.Leader, Writable: true } => MemberHealth.Ok,
         { Role: MemberRole.Follower, ApplierRunning: true, LagSeconds: null or <= 10 } => MemberHealth.Ok,
         { Role: MemberRole.Follower } => MemberHealth.Warning,

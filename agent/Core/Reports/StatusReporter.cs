@@ -138,6 +138,16 @@ internal sealed class StatusReporter(NodeContext node)
             Archived = local.Archived,
             Errants = node.Errants.Report,
             CannotApply = mysqld.Applier.CannotApply,
+            CannotReceive = node.Receiver.Error,
+            CannotStart = mysqld.Starts.CannotStart,
+            Collation = local.Collation,
+            Defect = local.Defect,
+            WantsRepair = node.Repairs.IsWanted,
+            Repairing = node.Repairs.IsUnderWay,
+            ReinitAsked = local.ReinitAsked,
+            Checks = host.Checks,
+            SyncMilliseconds = host.SyncMilliseconds,
+            CertificateExpires = host.CertificateExpires,
             Unpacks = true,
             Datagrams = true,
             Run = node.Options.Run,
@@ -148,6 +158,26 @@ internal sealed class StatusReporter(NodeContext node)
 
     private IEnumerable<Reason> Problems()
     {
+        if (node.Local.Defect is { } defect)
+        {
+            yield return defect.ToReason();
+        }
+
+        if (node.Receiver.Error is { } error)
+        {
+            yield return new Reason("receiver-error", $"the receiver fails again and again: {error}");
+        }
+
+        if (node.Local.ReinitAsked && node.Mysql.Reason.Code != "reinit")
+        {
+            yield return new Reason("reinit", "a requested clone has not succeeded yet");
+        }
+
+        if (node.Reports.Of(node.Self) is { } own && Soundness.DiskProblem(own, node.Reports.Fresh) is { } slow)
+        {
+            yield return slow;
+        }
+
         if (node.Mysql.Reason.Code is not
             ("leading" or "following" or "busy" or "promised" or "promote" or "follow" or "marker" or "open" or "start" or "access"))
         {

@@ -42,8 +42,8 @@ public static class ControllerPolicy
         return seen.State.Current switch
         {
             null => FirstEpoch(seen),
-            { Closed: true } closed => LeaderSelection.Decide(seen, closed),
-            { } open => MonitorEpoch(seen, open),
+            { Closed: true } closed => WayOut.Advise(seen, closed, LeaderSelection.Decide(seen, closed)),
+            { } open => WayOut.Advise(seen, open, MonitorEpoch(seen, open)),
         };
     }
 
@@ -118,7 +118,7 @@ public static class ControllerPolicy
         var why = seen.FailoverAsked.Length > 0 ? seen.FailoverAsked
             : leader?.Released >= open.Number ? ReleaseReason(seen, open)
             : seen.LeaseLapsed ? "nothing was heard from the leader for a whole lease"
-            : SwitchoverPreparation.Failed(seen, open) ?? LeaderReachability.Failed(seen, open)
+            : SwitchoverPreparation.Failed(seen, open) ?? LeaderReachability.Failed(seen, open) ?? Soundness.LeaderIsUnreadable(seen, open)
                 ?? OperatorPreferences.CannotBeEstablished(seen, open) ?? StoppedLeader.StartsTooLong(seen, open);
         if (why is not null)
         {
@@ -135,6 +135,12 @@ public static class ControllerPolicy
         // A switchover of an earlier epoch is over. It is removed from the state when this epoch is established.
         if (seen.State.Switchover is { } switchover && switchover.Epoch == open.Number)
         {
+            if (switchover.Target is { } next && seen.Reports.GetValueOrDefault(next) is { } target && Soundness.Differs(seen, target))
+            {
+                var differs = Soundness.AgainstLeading(seen, next)!.Text;
+                return ControllerDecision.Propose(new DropSwitchover(open.Number, differs) { When = seen.WallClock });
+            }
+
             return leader?.SwitchoverProblem.Length > 0
                 ? ControllerDecision.Propose(new DropSwitchover(switchover.Epoch, leader.SwitchoverProblem) { When = seen.WallClock })
                 : !switchover.Behind.IsEmpty ? SwitchoverPreparation.Watch(seen, open, switchover)
@@ -182,11 +188,14 @@ public static class ControllerPolicy
 
     private static IEnumerable<Reason> WatchReasons(ControllerInput seen, EpochRecord open, MemberReport? leader)
     {
-        if (leader?.Status is { Writable: true } status && status.AttachedAckers < open.AcksNeeded)
+        // A receiver that fails at each start is attached for a moment each time.
+        var working = open.Ackers.Count(a => seen.Reports.GetValueOrDefault(a)?.CannotReceive is null);
+        if (leader?.Status is { Writable: true } status && Math.Min(status.AttachedAckers, working) is var attached
+            && attached < open.AcksNeeded)
         {
-            var missing = open.Ackers.Where(a => seen.Reports.GetValueOrDefault(a)?.RoleEpoch != open.Number).ToList();
+            var missing = open.Ackers.Where(a => seen.Reports.GetValueOrDefault(a)?.Receives(open) != true).ToList();
             yield return new Reason("waiting-for-ackers",
-                $"Writes wait: {status.AttachedAckers} of {open.AcksNeeded} ackers attached"
+                $"Writes wait: {attached} of {open.AcksNeeded} ackers attached"
                     + (missing.Count == 0 ? "" : $"; {Missing.Describe(seen, missing)}"));
         }
 
@@ -195,7 +204,7 @@ public static class ControllerPolicy
             yield return cut;
         }
 
-        if (open.Ackers.Count - Missing.Unable(seen, open).Count < open.PromisesNeeded)
+        if (!Missing.CouldFailOver(seen, open))
         {
             yield return SingleVoterRules.Of(seen) ?? Missing.NoFailover(seen, open);
         }
@@ -286,7 +295,8 @@ public static class ControllerPolicy
             (report.RoleEpoch != open.Number, new("not-attached", $"{name} does not follow epoch {open.Number}")),
             (report.AckHistoryInDoubt, new(
                 "in-doubt", $"{name} may lack commits that it acknowledged; the next commit that it receives settles this")),
-            (report.Status is { ReceiverRunning: false }, new("not-receiving", $"{name} receives nothing from the leader")),
+            (report is { Status.ReceiverRunning: false } or { CannotReceive: not null },
+                new("not-receiving", $"{name} receives nothing from the leader")),
             (report.Status is { ApplierRunning: false }, new("not-applying", $"the applier of {name} does not run"
                 + (report.Status is { ApplierError: { Length: > 0 } error } ? $": {error}" : ""))),
             (report.DiskFull, new("disk-full", $"the disk of {name} is full")),

@@ -129,4 +129,25 @@ public sealed record ControllerRules
 
     /// <summary>Voters can be changed while no commit is acknowledged, if those that could acknowledge are down.</summary>
     public bool ChangeVotersWithoutAcks { get; init; } = true;
+
+    /// <summary>R17: a node that differs does not lead, and a damaged one hands over.</summary>
+    public bool OnlySoundLeaders { get; init; } = true;
+
+    /// <summary>R17: a switchover waits until altered tables are compared.</summary>
+    public bool CompareBeforeSwitchover { get; init; } = true;
+
+    /// <summary>R18: a leader from which too few followers can receive is replaced.</summary>
+    public bool ReplaceUnreadableLeader { get; init; } = true;
+
+    /// <summary>R18: a leader with a slow disk hands over.</summary>
+    public bool LeaveSlowDisks { get; init; } = true;
+
+    /// <summary>R18: after that, no leader hands over for this reason for an hour.</summary>
+    public bool LeaveSlowDisksRarely { get; init; } = true;
+
+    /// <summary>R18: a forecast counts only nodes that could acknowledge afterwards.</summary>
+    public bool ForecastAckers { get; init; } = true;
+
+    /// <summary>R18: a request to accept a loss keeps no other node from leading.</summary>
+    public bool LimitAcceptedLoss { get; init; } = true;
 }

@@ -58,6 +58,10 @@ public static class FailoverForecast
                     + $" are reachable, and {majority} are needed to decide anything")]
                 : Array.Empty<Reason>(),
             .. SingleVoterRules.Of(seen) is null ? judged.Obstacles.Select(o => WhileLeading(seen, open, o)) : [],
+            .. judged.Obstacles.IsEmpty && left >= majority && !Missing.CouldFailOver(seen, open)
+                ? [new Reason("no-ackers-left", "too few nodes could acknowledge the next leader's commits: "
+                    + Missing.Describe(seen, Missing.Unable(seen, open)))]
+                : Array.Empty<Reason>(),
         ];
         return judged with
         {
@@ -201,6 +205,9 @@ public static class FailoverForecast
                 .. Readers.InTheWayOf(known.Reports.GetValueOrDefault(node)) is { Length: > 0 } blocking
                     ? [new Reason("applier-blocked", $"the applier of {name} is blocked by {blocking};"
                         + $" what blocks it is ended when {name} has to lead")]
+                    : Array.Empty<Reason>(),
+                .. status?.Applying is { } statement
+                    ? [new Reason("applying", $"{name} is applying {statement}, and can lead only after that")]
                     : Array.Empty<Reason>(),
                 .. OperatorPreferences.AgainstLeading(known, node) is { } unwanted ? [unwanted] : Array.Empty<Reason>(),
                 .. known.State.Leaving?.Node == node ? [new Reason("leaving", $"{name} is leaving")] : Array.Empty<Reason>(),

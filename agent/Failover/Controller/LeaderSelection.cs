@@ -10,6 +10,9 @@ namespace MySqlHa.Failover;
 /// </summary>
 internal static class LeaderSelection
 {
+    /// <summary>The beginning of the reason of an epoch that may lack acknowledged commits. All versions store it so.</summary>
+    public const string AcceptedLoss = "an operator accepted the loss";
+
     /// <summary>The decision, with the promises and candidates that it is based on.</summary>
     public static SelectionResult Evaluate(ControllerInput seen, EpochRecord closed)
     {
@@ -27,11 +30,18 @@ internal static class LeaderSelection
     {
         seen = StoppedLeader.Seen(seen);
         var promises = Promises(seen, closed);
-        if (seen.LossAccepted is { } chosen)
+        var safe = Choose(seen, closed, promises);
+        if (seen.LossAccepted is not { } chosen)
         {
-            return OpenWithLoss(seen, closed, chosen);
+            return safe;
         }
 
+        var lossy = OpenWithLoss(seen, closed, chosen);
+        return lossy.Proposal is null && safe.Proposal is not null && seen.SuccessorTimedOut && seen.Rules.LimitAcceptedLoss ? safe : lossy;
+    }
+
+    private static ControllerDecision Choose(ControllerInput seen, EpochRecord closed, ImmutableSortedDictionary<NodeId, Counted> promises)
+    {
         var candidates = Candidates(seen, promises);
         if (candidates.Count == 0)
         {
@@ -58,7 +68,8 @@ internal static class LeaderSelection
     }
 
     private static List<MemberReport> Candidates(ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises) =>
-        [.. promises.Values.Where(p => Covers(seen, promises, p)).Select(p => seen.Reports[p.Node])];
+        [.. promises.Values.Where(p => Covers(seen, promises, p)).Select(p => seen.Reports[p.Node]).Where(
+            r => !Soundness.Differs(seen, r))];
 
     private static List<MemberReport> FullyApplied(
         ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises, List<MemberReport> candidates) =>
@@ -165,6 +176,12 @@ internal static class LeaderSelection
 
     private static IEnumerable<Reason> MissingPromises(ControllerInput seen, ImmutableSortedDictionary<NodeId, Counted> promises)
     {
+        foreach (var holder in promises.Values.Where(p => Covers(seen, promises, p)))
+        {
+            yield return new Reason("only-differing", $"{seen.State.NameOf(holder.Node)} has received every commit, but data would be"
+                + $" lost if it led: {seen.Reports[holder.Node].Defect?.What}");
+        }
+
         foreach (var epoch in seen.State.EpochsToCover())
         {
             var have = epoch.Ackers.Count(a => promises.TryGetValue(a, out var promise) && promise.Whole);
@@ -181,8 +198,7 @@ internal static class LeaderSelection
     {
         null => "it is not heard",
         { Mysqld: not MysqldState.Running } down => $"its mysqld is {down.Mysqld.ToString().ToLowerInvariant()}",
-        { Promise.AckHistory: AckHistory.InDoubt } => "its machine was rebooted, so it may have lost transactions that it received",
-        { Promise.AckHistory: AckHistory.Discarded } => "its data was replaced, so it cannot show what it had",
+        { Status.AllApplied: false } => "it still applies what it received",
         var r when !HasReleasedItsEpochs(r) => "the mysqld with which it led may still run",
         _ => "it has not promised yet",
     };
@@ -222,6 +238,7 @@ internal static class LeaderSelection
 
     private static string ApplierTrouble(MemberReport report) =>
         Readers.InTheWayOf(report) is { Length: > 0 } blocking ? $", blocked by {blocking}"
+        : report.Status is { Applying: { } statement } ? $", among them {statement}"
         : report.Status is not { ApplierRunning: false } s ? ""
         : " and its applier does not run" + (s.ApplierError.Length > 0 ? $": {s.ApplierError}" : "");
 
@@ -242,10 +259,10 @@ internal static class LeaderSelection
     private static ControllerDecision OpenWithLoss(ControllerInput seen, EpochRecord closed, NodeId chosen)
     {
         var report = seen.Reports.GetValueOrDefault(chosen);
-        return report is { Mysqld: MysqldState.Running, Status: { AllApplied: true } }
+        return report is { Mysqld: MysqldState.Running, Status: { } status } && (status.AllApplied || ApplierPolicy.HasFailed(status))
             && report.StandingPromise(closed.Number) is not null && HasReleasedItsEpochs(report)
             ? ControllerDecision.Propose(new OpenEpoch(ControllerPolicy.NewEpoch(
-                seen, closed.Number + 1, report, $"an operator accepted the loss of what {seen.State.NameOf(chosen)} does not hold")))
+                seen, closed.Number + 1, report, $"{AcceptedLoss} of what {seen.State.NameOf(chosen)} does not hold")))
             : ControllerDecision.Wait(new Reason(
                 "waiting-for-chosen", $"{seen.State.NameOf(chosen)}, chosen by an operator, cannot lead yet: {WhyNotReady(seen, chosen)}"));
     }

@@ -12,9 +12,13 @@ internal static class Missing
     public static Reason NoFailover(ControllerInput seen, EpochRecord open) =>
         new("no-failover-possible", $"No failover is possible now: {Describe(seen, Unable(seen, open))}");
 
-    /// <summary>The ackers of an epoch that could not give a valid promise now.</summary>
+    /// <summary>The voters besides the leader that could not help in a failover: they cannot promise, lead or acknowledge.</summary>
     public static IReadOnlyList<NodeId> Unable(ControllerInput seen, EpochRecord open) =>
-        [.. open.Ackers.Where(a => seen.Reports.GetValueOrDefault(a)?.MayPromise() != true)];
+        [.. open.Ackers.Union(seen.Voters).Where(a => a != open.Leader && !IsAble(seen, seen.Reports.GetValueOrDefault(a)))];
+
+    /// <summary>Enough ackers could promise, and enough voters could lead and acknowledge afterwards.</summary>
+    public static bool CouldFailOver(ControllerInput seen, EpochRecord open) => Unable(seen, open) is var unable
+        && open.Ackers.Except(unable).Count >= open.PromisesNeeded && seen.Voters.Count - 1 - unable.Count > seen.Voters.Count / 2;
 
     /// <summary>There is no leader, and the nodes that may have the last commits are not available.</summary>
     /// <param name="needed">How many of <paramref name="missing"/> would be enough. The epoch's leader alone would be enough too.</param>
@@ -42,6 +46,14 @@ internal static class Missing
         return $"{string.Join("; ", all.Select(w => w.What))}. {string.Join(" ", remedies)}";
     }
 
+    private static bool IsAble(ControllerInput seen, MemberReport? node) => node?.MayPromise() == true
+        && (!seen.Rules.ForecastAckers
+            || (node is { NeedsClone: false, DiskFull: false } && node.Defect?.SpoilsTables() != true && !node.ApplierHasFailed()
+                && (node.CannotReceive is null || LeaderMayBeAtFault(seen))));
+
+    /// <summary>A receiver that fails alone may fail with the next leader too.</summary>
+    private static bool LeaderMayBeAtFault(ControllerInput seen) => seen.Reports.Values.Count(r => r.CannotReceive is not null) > 1;
+
     private static string Host(ControllerInput seen, NodeId node) =>
         seen.State.Members.GetValueOrDefault(node)?.Address.Host ?? "its machine";
 
@@ -50,9 +62,17 @@ internal static class Missing
     private static (string What, string Remedy) Of(ControllerInput seen, NodeId node)
     {
         var (name, host) = (Name(seen, node), Host(seen, node));
+        var leader = seen.State.Current is { Closed: false } open ? seen.Reports.GetValueOrDefault(open.Leader) : null;
+        var repair = leader is null ? ""
+            : seen.State.Paused ? "Nothing is repaired during a pause: run 'mysqlha resume'."
+            : leader.Defect is { Damaged: true } ? $"To copy the leader's data with its damage, run 'mysqlha reinit {name}'."
+            : "Wait for the repair.";
         return seen.Reports.GetValueOrDefault(node) switch
         {
             null => ($"{name} is not heard", ""),
+            { CannotStart: true } =>
+                ($"{name}'s mysqld does not start", $"See why in mysqld.log at {host}."
+                    + (leader is null ? "" : $" To replace its data, run 'mysqlha reinit {name}'.")),
             { Mysqld: MysqldState.Starting or MysqldState.Initialising or MysqldState.Cloning } early =>
                 ($"{name}'s mysqld is {early.Mysqld.ToString().ToLowerInvariant()}", "Wait for it."),
             { Mysqld: not MysqldState.Running } when seen.State.Maintenance.ContainsKey(node) =>
@@ -60,6 +80,12 @@ internal static class Missing
             { Mysqld: not MysqldState.Running } down =>
                 ($"{name}'s mysqld is {down.Mysqld.ToString().ToLowerInvariant()}",
                     $"Start it, or see in mysqld.log at {host} why its agent cannot."),
+            { DiskFull: true } => ($"the disk of {name} is full", "Make room on it."),
+            { Defect: { } defect } => ($"{name} needs a repair ({defect.What})", repair),
+            { CannotReceive: { } error } => ($"{name} cannot receive ({error})", repair),
+            var r when r.ApplierHasFailed() => ($"{name} cannot apply what it received", repair),
+            var r when leader is not null && (r.NeedsClone || r.Problems.Any(p => p.Code == "paused")) =>
+                ($"{name} has to be cloned", repair),
             { AckHistoryInDoubt: true } or { Promise.AckHistory: AckHistory.InDoubt } =>
                 ($"{name} was rebooted and may have lost the last transactions that it received",
                     "Wait for the next commit, which settles this, or for the other nodes."),

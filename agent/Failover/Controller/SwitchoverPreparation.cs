@@ -64,7 +64,7 @@ internal static class SwitchoverPreparation
         if (seen.Reports.GetValueOrDefault(open.Leader) is { ClearFor: { } clear } leader && clear < seen.PreparationIndex)
         {
             return ControllerDecision.Wait([new Reason("clients-in-the-way", leader.Clients.IsEmpty
-                ? "the leader checks what its clients are doing"
+                ? "the leader checks what its clients are doing, and whether altered tables are compared"
                 : $"the switchover waits for {Readers.Named(leader.Clients)}"), .. missing]);
         }
 

@@ -19,7 +19,7 @@ internal static class CloneDonors
         .. seen.Reports.Values
             .Where(r => r.Node != recipient && r is { Mysqld: MysqldState.Running, Status: not null } && r.RoleEpoch == open.Number
                 && seen.State.Members.ContainsKey(r.Node) && !MustBeCloned(seen, open, r)
-                && (r.Node == open.Leader || r.Status!.ApplierErrorNumber == 0))
+                && (r.Node == open.Leader || r.Status!.ApplierErrorNumber == 0) && MayDonate(recipient, seen, open, r))
             .OrderBy(r => r.Node == open.Leader).ThenByDescending(r => OperatorPreferences.Tags(seen.State, r.Node).CloneFrom)
             .ThenBy(r => r.Status!.LagSeconds ?? double.MaxValue).ThenBy(r => r.Node),
     ];
@@ -50,7 +50,7 @@ internal static class CloneDonors
         }
 
         var (own, donors) = (seen.State.NameOf(recipient), seen.State.NameOf(donor.Node));
-        var refused = CloneRules.Against(status, own, donor.Status!, donors, seen.State.Members[donor.Node].Address);
+        var refused = CloneRules.Against(status, own, donor.Status!, donors);
         return CloneRules.Against(seen.Reports.GetValueOrDefault(recipient)?.Size, own, donor.Size, donors) is { } tooSmall
             ? refused.Add(tooSmall)
             : refused;
@@ -63,4 +63,10 @@ internal static class CloneDonors
     private static bool MustBeCloned(MysqldInput seen, EpochRecord open, MemberReport report) => report.Node != open.Leader
         && (report.NeedsClone || (report.Status is { } status && seen.Reports.GetValueOrDefault(open.Leader) is { Status: { } leader }
             && !status.Holds.Contains(leader.Purged)));
+
+    /// <summary>R17: a damaged leader is copied only on an operator's request, and only if no sound follower is connected.</summary>
+    private static bool MayDonate(NodeId recipient, MysqldInput seen, EpochRecord open, MemberReport donor) =>
+        donor.Defect?.SpoilsTables() != true || !seen.Rules.OnlySoundDonors
+        || (donor.Node == open.Leader && seen.Reports.GetValueOrDefault(recipient) is { ReinitAsked: true }
+            && !seen.Reports.Values.Any(r => r.Node != recipient && r is { Defect: null, NeedsClone: false } && r.Receives(open)));
 }

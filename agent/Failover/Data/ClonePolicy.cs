@@ -71,7 +71,7 @@ internal static class ClonePolicy
         {
             return Hold(
                 "no-donor",
-                $"{why.Text}; waiting for a member to clone from{(donors.Count > 0 ? " that is not busy with another clone" : "")}");
+                $"{why.Text}; waiting for a sound member to clone from{(donors.Count > 0 ? " that is not busy with another clone" : "")}");
         }
 
         // A leader whose commits wait is passed over, because it ends that wait only if it is the only possible donor.

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
 
@@ -22,14 +21,9 @@ public static class CloneRules
 
     /// <summary>Every known reason why a server cannot be cloned from the donor; empty: none. Older agents report fewer facts.</summary>
     public static ImmutableArray<string> Against(
-        MysqldStatus own, string ownName, MysqldStatus donor, string donorName, NodeAddress donorAddress)
+        MysqldStatus own, string ownName, MysqldStatus donor, string donorName)
     {
         var found = ImmutableArray.CreateBuilder<string>();
-        if (donorAddress.Host.Contains(':', StringComparison.Ordinal))
-        {
-            found.Add($"{donorName} has an IPv6 address, and clone_valid_donor_list takes IPv4 addresses and names only");
-        }
-
         if (own.Version.Length > 0 && donor.Version.Length > 0 && Series(own.Version) != Series(donor.Version))
         {
             found.Add($"{ownName} runs MySQL {own.Version} and {donorName} {donor.Version}: the series must be the same");

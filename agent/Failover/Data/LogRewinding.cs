@@ -19,6 +19,13 @@ internal static class LogRewinding
             return null;
         }
 
+        // What such an epoch lacks may be committed in the engine, which a cut would not undo.
+        if (seen.State.Epochs.Any(e => e.Number > epoch && e.OpenReason.StartsWith(LeaderSelection.AcceptedLoss, StringComparison.Ordinal))
+            && seen.Rules.NoRewindAfterLoss)
+        {
+            return null;
+        }
+
         // Without required acknowledgements, every transaction in the log is part of the data.
         if (own.AcksNeeded == 0)
         {

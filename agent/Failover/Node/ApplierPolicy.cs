@@ -18,6 +18,20 @@ internal static class ApplierPolicy
     /// <summary>The applier was started after a persistent error, and has applied nothing since.</summary>
     public static bool IsOnTrial(int starts, int error) => starts > 0 && IsPersistent(error);
 
+    public static bool HasFailed(MysqldStatus status) =>
+        status is { ApplierRunning: false, AllApplied: false } && IsPersistent(status.ApplierErrorNumber);
+
+    /// <summary>
+    /// R18: the epoch began without transactions that this node received and cannot apply, because an operator accepted their loss. They
+    /// are only in the relay log, so no clone is needed to remove them.
+    /// </summary>
+    internal static MysqldAction.DropRelayLog? DropInapplicable(MysqldInput seen, GtidSet extra) =>
+        HasFailed(seen) && !extra.IsEmpty && extra.Common(seen.Mysqld.Status!.Executed).IsEmpty && seen.Local.Archived is null
+        && seen.Rules.DropInapplicable
+            ? new MysqldAction.DropRelayLog(new Reason("surplus", $"transactions that cannot be applied are archived: {extra}"))
+            { Extra = extra }
+            : null;
+
     /// <summary>Starts the applier again. Null: it runs, has nothing to do, or waits before its next start.</summary>
     internal static MysqldAction.StartApplier? Restart(MysqldInput seen) =>
         seen.Mysqld is { ApplierHeldBack: false, Status: { ApplierRunning: false, AllApplied: false, SourceHost.Length: > 0 } status }
@@ -49,7 +63,8 @@ internal static class ApplierPolicy
 
     /// <summary>The applier has failed, and has applied nothing since.</summary>
     private static bool IsUnreliable(MysqldInput seen) =>
-        seen.Mysqld.CannotApply || (seen.Rules.StopAtFirstFailure && (HasFailed(seen) || seen.Mysqld.ApplierOnTrial));
+        (seen.Mysqld.CannotApply || (seen.Rules.StopAtFirstFailure && (HasFailed(seen) || seen.Mysqld.ApplierOnTrial)))
+        && !RepairPolicy.RepairsApplier(seen);
 
     private static MysqldAction Repair(MysqldInput seen, EpochRecord open)
     {
@@ -67,8 +82,7 @@ internal static class ApplierPolicy
         && open.Ackers.Contains(seen.Self) && seen.Rules.WaitForOtherAckers
         && seen.State.Members.Keys.Any(m => m != open.Leader && !open.Ackers.Contains(m) && OperatorPreferences.Tags(seen.State, m).NoSync);
 
-    private static bool HasFailed(MysqldInput seen) =>
-        seen.Mysqld.Status is { ApplierRunning: false, AllApplied: false } status && IsPersistent(status.ApplierErrorNumber);
+    private static bool HasFailed(MysqldInput seen) => seen.Mysqld.Status is { } status && HasFailed(status);
 
     private static Reason Failure(MysqldInput seen) => new(
         "applier-failed", $"this node acknowledges nothing, because it cannot apply what it received: {seen.Mysqld.Status!.ApplierError}");

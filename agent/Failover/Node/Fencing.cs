@@ -74,6 +74,11 @@ internal static class Fencing
                 + " Enough followers hold these commits, so one of them takes over");
         }
 
+        if (seen.ReinitAsked && (mysqld.StartsForLong || mysqld.UnansweredForLong) && seen.State.Current?.Leader != seen.Self)
+        {
+            return Kill("reinit", "mysqld does not answer, and an operator asked to clone this node's data again");
+        }
+
         var slowIsDead = !seen.Rules.SpareSlowServers && (mysqld.Hung || mysqld.Unanswered);
         return slowIsDead || (mysqld.Hung && (mysqld.HungForLong || IsWaitedFor(seen)))
             ? Kill("mysqld-hangs", "mysqld answers nothing and accepts no connection")
@@ -86,7 +91,7 @@ internal static class Fencing
     /// </summary>
     private static bool IsWaitedFor(MysqldInput seen) =>
         seen.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted || seen.Mysqld.Status is { Writable: true }
-        || seen.State.Current is null or { Closed: true };
+        || seen.State.Current is null or { Closed: true } || seen.ReinitAsked;
 
     /// <summary>This agent renews the lease of a mysqld that it adopted, and has not been able to log in to it yet.</summary>
     private static bool LeadsUnseen(MysqldInput seen) =>

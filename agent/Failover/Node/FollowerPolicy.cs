@@ -67,7 +67,7 @@ internal static class FollowerPolicy
         var extra = Errants.Surplus(seen, open, first);
         if (!extra.IsEmpty && seen.Rules.RemoveSurplus)
         {
-            return ClonePolicy.Reseed(
+            return ApplierPolicy.DropInapplicable(seen, extra) ?? ClonePolicy.Reseed(
                 seen, open, extra, new Reason("surplus", $"this node holds transactions that the leader never had: {extra}"));
         }
 
@@ -85,6 +85,13 @@ internal static class FollowerPolicy
         {
             return ClonePolicy.Reseed(
                 seen, open, GtidSet.Empty, new Reason("purged", "the leader no longer has the binary logs that this node needs"));
+        }
+
+        // This comes before the applier starts, because a clone has to stop it, and it may hang at a damaged page.
+        if (seen.ReinitAsked && HandOverPolicy.Leads(leader, open) && !Errants.AreOnlyHere(seen, open)
+            && Reinit(seen, open) is MysqldAction.Reseed clone)
+        {
+            return clone;
         }
 
         if (ApplierPolicy.RepairFirst(seen, open) is { } repair)
@@ -115,7 +122,7 @@ internal static class FollowerPolicy
         var keepsEnds = seen.ReinitAsked && Errants.AreOnlyHere(seen, open);
         if (seen.ReinitAsked && !keepsEnds)
         {
-            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("reinit", "an operator asked to clone this node's data again"));
+            return Reinit(seen, open);
         }
 
         if (!status.ReceiverRunning && seen.State.Maintenance.TryGetValue(seen.Self, out var maintenance)
@@ -135,12 +142,19 @@ internal static class FollowerPolicy
                 "purged", $"the leader cannot serve what this node needs: {status.ReceiverError}"));
         }
 
+        if (seen.CannotReceiveForLong && status is { ReceiverRunning: false, ReceiverConnecting: false }
+            && seen.Rules.CloneWhenReceiverFails
+            && !seen.State.Paused)
+        {
+            return ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("receiver-error", "the receiver fails at each start"));
+        }
+
         if (AckHistoryPolicy.ConfirmAckHistory(seen, open, status, leader) is { } whole)
         {
             return whole;
         }
 
-        if (ApplierPolicy.HandleFailure(seen, open) is { } repair)
+        if ((RepairPolicy.OfApplier(seen) ?? ApplierPolicy.HandleFailure(seen, open)) is { } repair)
         {
             return repair;
         }
@@ -166,7 +180,11 @@ internal static class FollowerPolicy
                 : new Reason(
                     "receiver-stopped",
                     elsewhere ? $"the receiver was connected to {status.SourceHost}" : $"the receiver stopped: {status.ReceiverError}"))
-            : Hold("following", keepsEnds ? "this node's data is cloned again when the leader has learned how an XA transaction ended here"
+            : RepairPolicy.Decide(seen) ?? Hold("following", keepsEnds
+                ? "this node's data is cloned again when the leader has learned how an XA transaction ended here"
                 : $"this node is following {seen.State.NameOf(from)} in epoch {open.Number}");
     }
+
+    private static MysqldAction Reinit(MysqldInput seen, EpochRecord open) =>
+        ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("reinit", "an operator asked to clone this node's data again"));
 }

@@ -43,7 +43,7 @@ internal static class LeaderPolicy
     /// could take writes. While the cluster is paused, the server is left as it is.
     /// </summary>
     internal static MysqldAction.Promote? OpenAgain(MysqldInput seen) =>
-        seen is { Mysqld: { Role: MysqldRole.Leading, RoleEpoch: var epoch, Status.Writable: false } }
+        seen is { Mysqld: { Role: MysqldRole.Leading, RoleEpoch: var epoch, Status: { Writable: false } or { ReadOnlyToClients: true } } }
         && seen.State is { Paused: false, Current: { Closed: false } open }
         && open.Number == epoch && open.Leader == seen.Self && seen.Local.Released < epoch && seen.State.Switchover?.Epoch != epoch
         && seen.Rules.ReopenLeader
@@ -116,7 +116,8 @@ internal static class LeaderPolicy
         }
         else if (!mysqld.Status!.AllApplied && seen.Rules.ApplyBeforePromotion)
         {
-            return ApplierPolicy.Restart(seen) ?? (MysqldAction)Hold("applying", "received transactions are still being applied");
+            return ApplierPolicy.DropInapplicable(seen, mysqld.Status.Received.Minus(mysqld.Status.Executed))
+                ?? ApplierPolicy.Restart(seen) ?? (MysqldAction)Hold("applying", "received transactions are still being applied");
         }
 
         if (seen.Unguarded)

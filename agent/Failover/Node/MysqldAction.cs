@@ -54,7 +54,11 @@ public abstract record MysqldAction(Reason Why)
     /// <summary>
     /// R6: delete the relay log, because it cannot be read. Before that, this node's acknowledgement history is marked as in doubt.
     /// </summary>
-    public sealed record DropRelayLog(Reason Why) : MysqldAction(Why);
+    public sealed record DropRelayLog(Reason Why) : MysqldAction(Why)
+    {
+        /// <summary>Transactions in it that can never be applied, and are archived first.</summary>
+        public GtidSet Extra { get; init; } = GtidSet.Empty;
+    }
 
     /// <summary>Start the applier: it ended, and there are transactions to apply.</summary>
     public sealed record StartApplier(Reason Why) : MysqldAction(Why);
@@ -103,4 +107,13 @@ public abstract record MysqldAction(Reason Why)
 
     /// <summary>End the clone that is under way, so that the next attempt can use another donor.</summary>
     public sealed record AbandonClone(Reason Why) : MysqldAction(Why);
+
+    /// <summary>Record what is wrong with this node's data.</summary>
+    public sealed record NoteDefect(DataDefect Defect) : MysqldAction(Defect.ToReason());
+
+    /// <summary>Copy the tables of this node's defect from the leader, and purge the binary logs.</summary>
+    public sealed record RepairTables(Reason Why) : MysqldAction(Why);
+
+    /// <summary>While mysqld is down: archive the transactions beyond <paramref name="Keep"/>, and give the data directory up.</summary>
+    public sealed record Discard(GtidSet Keep, Reason Why) : MysqldAction(Why);
 }

@@ -30,6 +30,15 @@ public sealed record MysqldInput
     /// <summary>An operator wants this node's data to be cloned again.</summary>
     public bool ReinitAsked { get; init; }
 
+    /// <summary>This node has wanted a repair for so long that the other members know it.</summary>
+    public bool RepairAnnounced { get; init; }
+
+    /// <summary>How many repairs of tables failed in a row before they changed anything.</summary>
+    public int RepairsFailed { get; init; }
+
+    /// <summary>For a long time the receiver has failed at each start, and has received nothing.</summary>
+    public bool CannotReceiveForLong { get; init; }
+
     /// <summary>The node's disk is full: its mysqld can write nothing more.</summary>
     public bool DiskFull { get; init; }
 

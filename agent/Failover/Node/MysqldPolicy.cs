@@ -57,8 +57,10 @@ public static class MysqldPolicy
     {
         { Fresh: false } =>
             Hold("waiting-for-quorum", "mysqld stays down until a majority of the voters has confirmed the current epoch"),
+        _ when RepairPolicy.Discard(seen) is { } discard => discard,
         { DiskFull: true } => Hold("disk-full", "mysqld stays down until the disk has room"),
-        _ when seen.State.Maintenance.TryGetValue(seen.Self, out var maintenance) && seen.Rules.StayDownInMaintenance =>
+        _ when seen.State.Maintenance.TryGetValue(seen.Self, out var maintenance) && seen.Rules.StayDownInMaintenance
+            && !seen.ReinitAsked =>
             Hold("maintenance", $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}: mysqld is left down"),
         { Mysqld.HeldDown: true } => Hold("held-down", "mysqld died again soon after its start; the next start is delayed"),
         _ => LogRewinding.Decide(seen)

@@ -166,4 +166,28 @@ public sealed record MysqldRules
 
     /// <summary>R8: a leader that hands over stops when the other nodes' clients know its successor.</summary>
     public bool AnnounceBeforeStop { get; init; } = true;
+
+    /// <summary>R17: a node with a defect is repaired without an operator.</summary>
+    public bool RepairDefects { get; init; } = true;
+
+    /// <summary>R17: a table is repaired without a clone.</summary>
+    public bool RepairTablesInPlace { get; init; } = true;
+
+    /// <summary>R17: one node is repaired at a time, while the others acknowledge.</summary>
+    public bool RepairInTurn { get; init; } = true;
+
+    /// <summary>R17: a node with a defect is not a donor.</summary>
+    public bool OnlySoundDonors { get; init; } = true;
+
+    /// <summary>R18: the data of a mysqld that cannot start can be replaced.</summary>
+    public bool DiscardUnstartable { get; init; } = true;
+
+    /// <summary>R18: a follower whose receiver fails for good is cloned.</summary>
+    public bool CloneWhenReceiverFails { get; init; } = true;
+
+    /// <summary>R18: after an accepted loss, transactions that cannot be applied are archived and deleted.</summary>
+    public bool DropInapplicable { get; init; } = true;
+
+    /// <summary>R10: after an accepted loss, the old leader is cloned and not rewound.</summary>
+    public bool NoRewindAfterLoss { get; init; } = true;
 }

@@ -93,4 +93,13 @@ public sealed record MysqldView
 
     /// <summary>Everything that this server held when it had become read-only: the next leader must hold it.</summary>
     public GtidSet FinalSet { get; init; } = GtidSet.Empty;
+
+    /// <summary>The last start failed.</summary>
+    public bool CannotStart { get; init; }
+
+    /// <summary>mysqld has ended soon after each of its last starts.</summary>
+    public bool CrashesRepeatedly { get; init; }
+
+    /// <summary>The start has been under way for <see cref="Timing.Starved"/>.</summary>
+    public bool StartsForLong { get; init; }
 }

@@ -26,7 +26,7 @@ internal static class OperatorPreferences
             ? new Reason("nofailover", $"{seen.State.NameOf(node)} is tagged nofailover")
         : seen.Rules.RequireClusterSettings && seen.Reports.GetValueOrDefault(node)?.Settings?.AreRefused() == true
             ? new Reason("configuration-refused", $"{seen.State.NameOf(node)} runs without the cluster's settings (see 'mysqlha config')")
-        : null;
+        : Soundness.AgainstLeading(seen, node);
 
     public static NodeTags Tags(ClusterState state, NodeId node) => state.Members.GetValueOrDefault(node)?.Tags ?? NodeTags.None;
 
@@ -35,7 +35,7 @@ internal static class OperatorPreferences
     /// moment.
     /// </summary>
     public static int Rank(ControllerInput seen, NodeId node) =>
-        AgainstLeading(seen, node)?.Code switch { null => 0, "nofailover" => 1, _ => 2 };
+        AgainstLeading(seen, node)?.Code switch { null => 0, "nofailover" or "slow-disk" => 1, "damaged" => 3, _ => 2 };
 
     /// <summary>The lowest number leads first: by rank, then by higher priority.</summary>
     public static int Order(ControllerInput seen, NodeId node) =>
@@ -103,7 +103,8 @@ internal static class OperatorPreferences
     }
 
     private static Reason? MovesAway(ControllerInput seen, EpochRecord open) =>
-        open.Established && !seen.State.Paused ? AgainstLeading(seen, open.Leader) : null;
+        open.Established && !seen.State.Paused && AgainstLeading(seen, open.Leader) is { } why && !Soundness.WouldFlap(seen, why) ? why
+            : null;
 
     /// <summary>Every reason why a node cannot be put into maintenance now; empty: it can.</summary>
     public static ImmutableArray<Reason> Refusals(ControllerInput seen, NodeId node, long milliseconds)

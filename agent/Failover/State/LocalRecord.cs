@@ -124,4 +124,18 @@ public sealed record LocalRecord
     /// The code of the reason why the others no longer accept this node, although it was not removed. Empty: it was removed.
     /// </summary>
     public string Disbelieved { get => field ?? ""; init; }
+
+    /// <summary>What is wrong with this node's data, until it is repaired; null: nothing is known.</summary>
+    public DataDefect? Defect { get; init; }
+
+    /// <summary>A repair of tables has begun and not ended, so the tables may be incomplete.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Repairing { get; init; }
+
+    /// <summary>An operator wants this node's data to be cloned again, and no clone has succeeded since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ReinitAsked { get; init; }
+
+    /// <summary>The default collation of the cluster's first leader, which stays when the program changes; null: not known yet.</summary>
+    public string? Collation { get; init; }
 }

@@ -167,7 +167,10 @@ public sealed record MemberReport
     /// <summary>Reports its busy clients in every role, and lets restarts and clones wait for them.</summary>
     public const int ClientWaits = 11;
 
-    public const int Present = ClientWaits;
+    /// <summary>Compares its data with the leader's and repairs it. As the leader it lets followers read its tables.</summary>
+    public const int Repairs = 12;
+
+    public const int Present = Repairs;
 
     /// <summary>
     /// How long a GTID set may be, in characters, so that it fits into every message between agents: 4 Mi, which is more than 150,000 gaps.
@@ -176,6 +179,40 @@ public sealed record MemberReport
 
     /// <summary>The applier ends with an error each time it is started; false too if the agent is older.</summary>
     public bool CannotApply { get; init; }
+
+    /// <summary>See <see cref="LocalRecord.Collation"/>.</summary>
+    public string? Collation { get; init; }
+
+    /// <summary>The error with which the receiver fails again and again; null: there is none, or the agent is older.</summary>
+    public string? CannotReceive { get; init; }
+
+    /// <summary>The last start of mysqld failed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CannotStart { get; init; }
+
+    /// <summary>See <see cref="LocalRecord.Defect"/>.</summary>
+    public DataDefect? Defect { get; init; }
+
+    /// <summary>The node could repair its defect, and waits for its turn.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WantsRepair { get; init; }
+
+    /// <summary>The node copies tables from the leader.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Repairing { get; init; }
+
+    /// <summary>See <see cref="LocalRecord.ReinitAsked"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ReinitAsked { get; init; }
+
+    /// <summary>How far the node's data is verified; null: unknown, or the agent is older.</summary>
+    public DataChecks? Checks { get; init; }
+
+    /// <summary>See <see cref="MemberView.SyncMilliseconds"/>.</summary>
+    public int? SyncMilliseconds { get; init; }
+
+    /// <summary>See <see cref="MemberView.CertificateExpires"/>.</summary>
+    public DateTimeOffset? CertificateExpires { get; init; }
 
     /// <summary>The agent can read compressed frames; false if it is older.</summary>
     public bool Unpacks { get; init; }
@@ -260,4 +297,11 @@ public sealed record MemberReport
     /// The promise for this epoch, if it was made since the host's last boot: then everything received before is still there.
     /// </summary>
     public Promise? StandingPromise(long epoch) => Promise is { } p && p.Epoch >= epoch && p.BootId == BootId ? p : null;
+
+    /// <summary>Its receiver works in this epoch.</summary>
+    public bool Receives(EpochRecord epoch) =>
+        this is { Mysqld: MysqldState.Running, Status.ReceiverRunning: true, CannotReceive: null } && RoleEpoch == epoch.Number;
+
+    /// <summary>Its applier has stopped with an error that a restart does not cure.</summary>
+    public bool ApplierHasFailed() => CannotApply || (Status is { } status && ApplierPolicy.HasFailed(status));
 }

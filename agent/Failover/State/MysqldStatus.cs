@@ -9,6 +9,11 @@ public sealed record MysqldStatus
     public required string ServerUuid { get; init; }
     public string Version { get; init; } = "";
     public bool Writable { get; init; }
+
+    /// <summary>read_only is on without super_read_only, so only administrators can write.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ReadOnlyToClients { get; init; }
+
     public bool OfflineMode { get; init; }
     public GtidSet Executed { get; init; } = GtidSet.Empty;
 
@@ -25,6 +30,13 @@ public sealed record MysqldStatus
 
     /// <summary>MySQL's error number; 0: none, or an older agent reports.</summary>
     public int ApplierErrorNumber { get; init; }
+
+    /// <summary>The user's table at which the applier stopped; null: unknown. No other node needs to know it.</summary>
+    [JsonIgnore]
+    public TableName? ApplierTable { get; init; }
+
+    /// <summary>The long statement that the applier runs, like <c>ALTER TABLE shop.orders</c>; null: none.</summary>
+    public string? Applying { get; init; }
 
     /// <summary>
     /// Why the rest of the relay log cannot be read, and so will never be applied. Empty: it can, or an older agent reports.

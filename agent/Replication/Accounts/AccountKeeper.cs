@@ -14,14 +14,15 @@ public sealed record AccountOrder(ClusterAccounts Accounts, bool OwnsRoot, bool 
 /// Keeps the accounts on a leader as the cluster needs them: each has the rights of this version, no account of a user locks followers out,
 /// and no unknown replica acknowledges commits.
 /// </summary>
-internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders readers) : IAsyncDisposable
+internal sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) : IAsyncDisposable
 {
     private const string Root = "'root'@'localhost'";
     private const int NoSuchGrant = 1141;
-    private const int ListedAtOnce = 20;
     private readonly HashSet<string> _droppedLocally = [];
+    private readonly NewNames _patterns = new();
+    private readonly NewNames _limited = new();
     private MysqlSession _session = new(access);
-    private HashSet<string> _patterns = [];
+    private bool _allowsComparisons;
     private string _problem = "";
 
     /// <summary>Checks the accounts once and corrects them. Returns notices for operators.</summary>
@@ -172,25 +173,33 @@ internal sealed class AccountKeeper(LocalServerAccess access, ChangeReaders read
         if (acknowledged)
         {
             await readers.ReplicateAsync(connection);
+            await AllowComparisonsAsync(connection, order.Accounts.Cloning.User);
         }
 
-        return notices.AddRange(await NewPatternsAsync(connection));
+        var answers = await connection.QueryAllAsync($"{AccountStatements.PatternGrants}; {AccountStatements.LimitedToAddresses}");
+        if (_patterns.Among(answers[0].Select(r => r.Text("name"))) is { } patterns)
+        {
+            notices = notices.Add(
+                new Reason("grant-pattern", $"names of schemas are taken literally, so these grants match no others: {patterns}."
+                + @" Run GRANT … ON `NAME`.* for each schema, without \ and %, and revoke the pattern"));
+        }
+
+        return _limited.Among(answers[1].Select(r => r.Text("name"))) is not { } limited ? notices : notices.Add(new Reason(
+            "account-address",
+            $"these accounts are limited to addresses, but through a proxy port MySQL sees the node's address: {limited}. One that matches"
+            + " a node is open to every client that knows its password, and any other is refused. Use '%' and a firewall, or"
+                + " REQUIRE X509"));
     }
 
-    private async Task<ImmutableArray<Reason>> NewPatternsAsync(DbConnection connection)
+    /// <summary>For data of earlier versions. Each leader does this for itself.</summary>
+    private async Task AllowComparisonsAsync(DbConnection connection, string user)
     {
-        var before = _patterns;
-        _patterns = [.. (await connection.QueryAsync(AccountStatements.PatternGrants)).Select(r => r.Text("name"))];
-        var found = _patterns.Except(before).Order(StringComparer.Ordinal).ToList();
-        if (found.Count == 0)
+        if (!_allowsComparisons && (await connection.RowAsync(AccountStatements.MayCompare(user))).Number("n") == 0)
         {
-            return [];
+            await connection.UnloggedAsync([.. Rights.Comparing(AccountStatements.Account(user, "%"))]);
         }
 
-        var names = string.Join(", ", found.Take(ListedAtOnce).Select(PlainText.OneLine))
-            + (found.Count > ListedAtOnce ? $" and {found.Count - ListedAtOnce} more" : "");
-        const string Remedy = @"Run GRANT … ON `NAME`.* for each schema, without \ and %, and revoke the pattern";
-        return [new Reason("grant-pattern", $"names of schemas are taken literally, so these grants match no others: {names}. {Remedy}")];
+        _allowsComparisons = true;
     }
 
     private async Task<ImmutableArray<Reason>> DropShadowingAsync(DbConnection connection, AccountOrder order, bool acknowledged)

@@ -15,7 +15,7 @@ internal static class AccountStatements
               WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_clients') AS SIGNED)
             >= @@global.rpl_semi_sync_source_wait_for_replica_count AS acknowledged,
           (SELECT COALESCE(MAX(CAST(JSON_EXTRACT(ATTRIBUTE, '$.rights') AS SIGNED)), 0) FROM information_schema.USER_ATTRIBUTES
-            WHERE USER = SUBSTRING_INDEX(CURRENT_USER(), '@', 1) AND HOST = SUBSTRING_INDEX(CURRENT_USER(), '@', -1)) AS rights
+            WHERE USER = SUBSTRING_INDEX(CURRENT_USER(), '@', 1) AND HOST = 'localhost') AS rights
         """;
 
     public static string InForce(string agent) => $"ALTER USER {agent} ATTRIBUTE '{{\"rights\": {Rights.Version}}}'";
@@ -39,6 +39,16 @@ internal static class AccountStatements
     /// <summary>Grants that were meant as patterns. With partial_revokes MySQL takes them literally, and does not warn.</summary>
     public const string PatternGrants =
         $"SELECT CONCAT(QUOTE(d.User), '@', QUOTE(d.Host), ' on `', d.Db, '`') AS name FROM mysql.db d WHERE {IsPattern}";
+
+    /// <summary>Users' accounts that can log in only from some addresses.</summary>
+    public const string LimitedToAddresses =
+        """
+        SELECT CONCAT(QUOTE(User), '@', QUOTE(Host)) AS name FROM mysql.user
+        WHERE Host NOT IN ('%', '', 'localhost') AND account_locked = 'N' AND User NOT LIKE 'mysqlha\\_%'
+        """;
+
+    public static string MayCompare(string user) =>
+        $"SELECT COUNT(*) AS n FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%' AND Event_priv = 'Y'";
 
     /// <summary>
     /// Accounts of an adopted server that have a right which the application's account must not obtain, and are not protected by

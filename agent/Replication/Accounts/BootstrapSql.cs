@@ -34,6 +34,9 @@ public static class BootstrapSql
     /// </summary>
     public const string ElectionSchema = "mysqlha_election";
 
+    /// <summary>The address of the administrative interface.</summary>
+    public const string AdminHost = "127.0.0.1";
+
     private const string Root = "'root'@'localhost'";
 
     public static string Render(ClusterAccounts accounts)
@@ -69,6 +72,7 @@ public static class BootstrapSql
         CreateUser($"{Remote(accounts.Cloning)} REQUIRE SSL").ForEach(Add);
         // CONNECTION_ADMIN: a donor may be closed to ordinary clients.
         Add($"GRANT BACKUP_ADMIN, CONNECTION_ADMIN, SYSTEM_USER ON *.* TO {Anywhere(accounts.Cloning)}");
+        statements.AddRange(Rights.Comparing(Anywhere(accounts.Cloning)));
         if (accounts.Application is { } application)
         {
             statements.AddRange(ApplicationAccount(application));
@@ -90,6 +94,20 @@ public static class BootstrapSql
 
     /// <summary>The rights of the agent's own account. A new version of the agent may need more rights in an older cluster.</summary>
     public static IReadOnlyList<string> AgentRights(MysqlAccount agent) => Rights.Agent(AccountStatements.Account(agent.User, "localhost"));
+
+    /// <summary>The agent's account for the administrative interface, which has no Unix socket.</summary>
+    public static IReadOnlyList<string> AdminAccount(MysqlAccount agent)
+    {
+        var user = AccountStatements.Account(agent.User, AdminHost);
+        return
+        [
+            $"CREATE USER IF NOT EXISTS {user}",
+            $"ALTER USER {user} IDENTIFIED BY {Sql.Quoted(agent.Password)} WITH MAX_USER_CONNECTIONS 65535 PASSWORD EXPIRE"
+                + " NEVER ACCOUNT UNLOCK",
+            .. Rights.Agent(user),
+            $"GRANT SERVICE_CONNECTION_ADMIN ON *.* TO {user}",
+        ];
+    }
 
     /// <summary>
     /// The account for a server that restores a backup. It can do everything that the log and the former cluster's accounts need, and is

@@ -69,6 +69,16 @@ internal static class Rights
     /// <summary>Only root, or a server without password checks, can revoke this from root. It would let root act as any account.</summary>
     public static string NoProxy(string user) => $"REVOKE PROXY ON ''@'' FROM {user}";
 
+    /// <summary>
+    /// Lets the account for clones, which can copy all data anyway, read it for comparisons. MySQL shows triggers and events only to
+    /// accounts that could create them.
+    /// </summary>
+    public static IReadOnlyList<string> Comparing(string user) =>
+    [
+        $"GRANT UPDATE ON performance_schema.threads TO {user}",
+        $"GRANT SELECT, LOCK TABLES, SHOW VIEW, TRIGGER, EVENT ON *.* TO {user}",
+    ];
+
     public static IReadOnlyList<string> Exporter(string user) =>
     [
         $"GRANT PROCESS, REPLICATION CLIENT, SHOW VIEW ON *.* TO {user}",

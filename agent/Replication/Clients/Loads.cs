@@ -35,7 +35,7 @@ internal static class Loads
         """;
 
     /// <summary>Uses a connection of its own, so that it delays nothing else.</summary>
-    public static async Task<OperatorAnswer> HandleAsync(LocalServerAccess access, ServerRequest request, CancellationToken cancellation)
+    public static async Task<OperatorAnswer> HandleAsync(ServerAccess access, ServerRequest request, CancellationToken cancellation)
     {
         await using var session = new MysqlSession(access);
         return await session.UseAsync(connection => request switch

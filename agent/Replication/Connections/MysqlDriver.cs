@@ -29,6 +29,17 @@ internal static class MysqlDriver
         return new MySqlConnection(text.ConnectionString);
     }
 
+    public static DbConnection To(ServerAccess access) => access.Remote is var (host, port)
+        ? Remote(host, port, access.User, access.Password)
+        : Local(access.Socket, access.User, access.Password);
+
+    /// <summary>Gives a connection that is not open another destination.</summary>
+    public static void Redirect(DbConnection connection, ServerAccess access)
+    {
+        using var other = To(access);
+        connection.ConnectionString = other.ConnectionString;
+    }
+
     /// <summary>Opens a connection, also after a failure: the driver opens only closed ones, and a broken one is not closed.</summary>
     public static async Task OpenAsync(DbConnection connection)
     {

@@ -3,12 +3,14 @@ using System.Data.Common;
 namespace MySqlHa.Replication;
 
 /// <summary>
-/// One connection to the local server for one purpose. It is opened when first needed, and again after it broke, and does one thing at a
+/// One connection to a server for one purpose. It is opened when first needed, and again after it broke, and does one thing at a
 /// time. When a caller's deadline passes, the call returns at once, and the connection is abandoned: the server may never answer, and the
 /// connection is closed when it does.
 /// </summary>
-internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
+internal sealed class MysqlSession(ServerAccess access) : IAsyncDisposable
 {
+    private const int TooManyConnections = 1040;
+
     private readonly SemaphoreSlim _turn = new(1);
     private DbConnection? _connection;
     private DbConnection? _last; // also when it was abandoned
@@ -37,7 +39,7 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
         try
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            var connection = _last = _connection ??= MysqlDriver.Local(access.Socket, access.User, access.Password);
+            var connection = _last = _connection ??= MysqlDriver.To(access);
             // Runs on the thread pool, because a driver's "async" call that blocks would hold the caller past its deadline.
             var running = Task.Run(() => OpenAndWorkAsync(connection, work), CancellationToken.None);
             try
@@ -96,13 +98,14 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
     {
         if (connection.State != System.Data.ConnectionState.Open)
         {
-            if (Blocks)
+            try
             {
-                MysqlDriver.Open(connection);
+                await OpenAsync(connection);
             }
-            else
+            catch (DbException e) when (MysqlDriver.ErrorNumber(e) == TooManyConnections && access.AdminPort() is { } port)
             {
-                await MysqlDriver.OpenAsync(connection);
+                MysqlDriver.Redirect(connection, access with { Remote = (BootstrapSql.AdminHost, port) });
+                await OpenAsync(connection);
             }
 
             try
@@ -120,6 +123,17 @@ internal sealed class MysqlSession(LocalServerAccess access) : IAsyncDisposable
         }
 
         return await work(connection);
+    }
+
+    private Task OpenAsync(DbConnection connection)
+    {
+        if (!Blocks)
+        {
+            return MysqlDriver.OpenAsync(connection);
+        }
+
+        MysqlDriver.Open(connection);
+        return Task.CompletedTask;
     }
 
     private void CloseAbandoned(DbConnection connection)

@@ -57,6 +57,8 @@ internal static class Sql
     /// <summary>A name of a schema, table or event.</summary>
     public static string Name(string name) => $"`{name.Replace("`", "``", StringComparison.Ordinal)}`";
 
+    public static string Name(TableName table) => $"{Name(table.Schema)}.{Name(table.Name)}";
+
     private static readonly ConditionalWeakTable<DbConnection, string> Last = [];
 
     /// <summary>The beginning of the last statement of a connection, without values, so without secrets. Empty: there was none.</summary>
@@ -102,6 +104,17 @@ internal static class Sql
         }
         while (await reader.NextResultAsync());
         return answers.ToImmutable();
+    }
+
+    /// <summary>Reads a result of any size, row by row.</summary>
+    public static async IAsyncEnumerable<Row> StreamAsync(this DbConnection connection, string sql)
+    {
+        await using var command = Command(connection, sql);
+        await using var reader = await command.ExecuteReaderAsync();
+        while (await reader.ReadAsync())
+        {
+            yield return RowOf(reader);
+        }
     }
 
     /// <summary>The same, but it blocks the thread.</summary>

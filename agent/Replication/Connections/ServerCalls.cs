@@ -21,4 +21,24 @@ public static class ServerCalls
         limit.CancelAfter(deadline);
         return limit.Token;
     }
+
+    /// <summary>Runs work with a deadline that begins again as long as the server is found busy with it.</summary>
+    /// <param name="isBusy">Gets the time since the work began.</param>
+    public static async Task<T> WhileBusyAsync<T>(
+        TimeSpan deadline, Func<TimeSpan, Task<bool>> isBusy, Func<CancellationToken, Task<T>> work, CancellationToken life)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(life);
+        var (running, spent, wasBusy) = (work(limit.Token), TimeSpan.Zero, false);
+        while (await Task.WhenAny(running, Task.Delay(deadline, CancellationToken.None)) != running)
+        {
+            // The slow step may have ended only a moment ago.
+            (var before, wasBusy) = (wasBusy, await isBusy(spent += deadline));
+            if (!before && !wasBusy)
+            {
+                await limit.CancelAsync();
+            }
+        }
+
+        return await running;
+    }
 }

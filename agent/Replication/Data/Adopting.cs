@@ -41,7 +41,7 @@ public static class Adopting
         string socket, IReadOnlyList<string> statements, MysqlAccount application, Guid mark, Action<string> warn,
         CancellationToken cancellation)
     {
-        await using var session = new MysqlSession(new LocalServerAccess(socket, "root", ""));
+        await using var session = new MysqlSession(new ServerAccess(socket, "root", ""));
         return await LocalServer.RunAsync(session, connection => AdoptAsync(connection, statements, application, mark, warn), cancellation);
     }
 

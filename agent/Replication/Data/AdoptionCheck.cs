@@ -19,7 +19,7 @@ public sealed record AdoptionCheck(ImmutableArray<string> Problems, ImmutableArr
 
     /// <summary>Only reads.</summary>
     /// <param name="isOwned">Whether only the agent may set a setting.</param>
-    public static async Task<Outcome<AdoptionCheck>> RunAsync(LocalServerAccess access, string clientUser, Func<string, bool> isOwned)
+    public static async Task<Outcome<AdoptionCheck>> RunAsync(ServerAccess access, string clientUser, Func<string, bool> isOwned)
     {
         // Not a MysqlSession: MySQL forgets where a setting came from as soon as any session sets it.
         await using var connection = MysqlDriver.Local(access.Socket, access.User, access.Password);

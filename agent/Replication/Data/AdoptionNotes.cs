@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
 
@@ -46,7 +47,8 @@ internal static class AdoptionNotes
             SELECT CONCAT('the account ', {Name}, ' can log in from these addresses alone') AS note FROM mysql.user u
               WHERE {IsUser} AND u.User <> '' AND u.Host NOT IN ('%', '') AND NOT {OwnMachine} AND NOT ({HostName}) AND {OnlyThere}
             """,
-            "if the nodes have other addresses, RENAME USER … TO …@'%', because clients of the nodes' proxies come from the nodes"),
+            "if the nodes have other addresses, RENAME USER … TO …@'%', because clients of the nodes' proxies come from the nodes."
+                + " If a node has one of these addresses, every client of its proxy passes the limit"),
         ($"""
             SELECT CONCAT('the account ', {Name}, ' will be dropped: nodes would log in as this account, and fail') AS note
               FROM mysql.user u WHERE {IsUser} AND u.User = '' AND u.Host NOT IN ('%', 'localhost')
@@ -91,6 +93,11 @@ internal static class AdoptionNotes
         {
             var found = await connection.QueryAsync(query);
             notes.AddRange(found.Select(row => $"{row.Text("note")}. Remedy: {remedy}"));
+        }
+
+        if (await Catalog.WithoutKeyAsync(connection) is { IsEmpty: false } tables)
+        {
+            notes.Add(KeyAdvice.For(NewNames.List([.. tables.Select(t => t.ToString())])));
         }
 
         return notes.ToImmutable();

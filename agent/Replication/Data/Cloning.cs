@@ -5,7 +5,7 @@ using System.Globalization;
 namespace MySqlHa.Replication;
 
 /// <summary>Replaces the local server's data by a clone of a donor's, and reports the progress.</summary>
-internal sealed class Cloning(LocalServerAccess access, MysqlSession effects) : IAsyncDisposable
+internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyncDisposable
 {
     // Stages without a byte count: deleting old files and syncing new ones. They can take long with large files.
     private static readonly string[] Silent = ["DROP DATA", "FILE SYNC"];
@@ -21,7 +21,7 @@ internal sealed class Cloning(LocalServerAccess access, MysqlSession effects) : 
 
     public async Task<Outcome<Nothing>> RunAsync(CloneOrder order, IProgress<CloneProgress> progress, CancellationToken cancellation)
     {
-        var prepared = await LocalServer.RunAsync(effects, PrepareAsync, cancellation);
+        var prepared = await LocalServer.RunAsync(effects, PrepareAsync, ServerCalls.Within(order.Timeout, cancellation));
         if (prepared is not Outcome<Nothing>.Done)
         {
             return prepared;

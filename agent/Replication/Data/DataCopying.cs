@@ -15,7 +15,7 @@ public sealed record CopySource(string Version, ImmutableSortedDictionary<string
 /// <summary>
 /// Copies the data of the running local server into a folder on the same machine (CLONE LOCAL). The server continues to work.
 /// </summary>
-public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cloning) : IAsyncDisposable
+public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning) : IAsyncDisposable
 {
     private const int MaxNames = 10;
 
@@ -39,7 +39,7 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
     private const string Running = "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE INFO LIKE 'CLONE LOCAL DATA%'";
 
     private readonly MysqlSession _control = new(agent);
-    private readonly MysqlSession _clone = new(new LocalServerAccess(agent.Socket, cloning.User, cloning.Password));
+    private readonly MysqlSession _clone = new(new ServerAccess(agent.Socket, cloning.User, cloning.Password));
 
     public Task<Outcome<CopySource>> InspectAsync(CancellationToken cancellation) => LocalServer.RunAsync(_control, async connection =>
     {
@@ -138,7 +138,7 @@ public sealed partial class DataCopying(LocalServerAccess agent, MysqlAccount cl
     /// </summary>
     public static async Task<Outcome<GtidSet>> SettleAsync(string socket, string user, CancellationToken cancellation)
     {
-        await using var session = new MysqlSession(new LocalServerAccess(socket, user, ""));
+        await using var session = new MysqlSession(new ServerAccess(socket, user, ""));
         return await LocalServer.RunAsync(session, async connection =>
         {
             await connection.ExecuteAsync("RESET REPLICA ALL");

@@ -6,7 +6,7 @@ namespace MySqlHa.Replication;
 /// <summary>
 /// A private server whose applier replays prepared relay logs. It has no binary log, so nothing that is done here uses a GTID.
 /// </summary>
-public sealed class ReplayServer(LocalServerAccess access) : IAsyncDisposable
+public sealed class ReplayServer(ServerAccess access) : IAsyncDisposable
 {
     private const string Forget = "STOP REPLICA; RESET REPLICA ALL";
 

@@ -7,7 +7,7 @@ namespace MySqlHa.Replication;
 /// The leader's markers: small commits, each on a connection of its own, so that a waiting one delays no other. At most
 /// <see cref="MaxInFlight"/> at a time; beyond that one per second, because the next one may complete all others.
 /// </summary>
-internal sealed class Markers(LocalServerAccess access, ChangeReaders readers) : IAsyncDisposable
+internal sealed class Markers(ServerAccess access, ChangeReaders readers) : IAsyncDisposable
 {
     private const int MaxInFlight = 16;
     private const int Slots = 1024;

@@ -31,7 +31,7 @@ internal static class Receiving
         RequireReadOnly(semiSync);
         var led = order.AfterFinalSet ? semiSync.Flag("source_enabled") : CheckNobodyWaits(semiSync);
         // Disconnects clients that still have pooled connections to the old leader, so that they connect to the new one.
-        await connection.ExecuteAsync($"{Statements.EventScheduler(on: false)}{(led ? $"; {Statements.CloseToClients}" : "")}");
+        await connection.ExecuteAsync($"{(led ? $"{Statements.CloseToClients}; " : "")}{Statements.EventScheduler(on: false)}");
         if (!led && channel is not null && FollowsAlready(semiSync, channel, order))
         {
             return await FinishAsync(connection, order, keptRelayLog: true);

@@ -8,7 +8,7 @@ namespace MySqlHa.Replication;
 public sealed record Executed(GtidSet All, GtidSet Purged);
 
 /// <summary>Reads which transactions a server has executed.</summary>
-public sealed class ExecutedTransactions(LocalServerAccess access) : IAsyncDisposable
+public sealed class ExecutedTransactions(ServerAccess access) : IAsyncDisposable
 {
     private readonly MysqlSession _session = new(access);
 

@@ -10,7 +10,7 @@ namespace MySqlHa.Replication;
 /// The status query of the local server, in one round trip on a connection of its own. While an earlier query hangs, a few more are tried
 /// on new connections, and then none, because each would cost the server a thread.
 /// </summary>
-internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
+internal sealed partial class Probe(ServerAccess access) : IAsyncDisposable
 {
     private const int MaxHanging = 8;
     private readonly MysqlSession _session = new(access) { Blocks = true };
@@ -108,7 +108,13 @@ internal sealed partial class Probe(LocalServerAccess access) : IAsyncDisposable
     private static ApplierStatus Applier(Row row)
     {
         var number = (int)row.Number("error_number");
-        return new(State(row.Text("state")), number, MysqlWords.OfApplier(number, row.Text("error_text")));
+        return new(State(row.Text("state")), number, MysqlWords.OfApplier(number, row.Text("error_text")))
+        {
+            Table = MysqlWords.TableOfApplier(row.Text("error_text")) is { } table && Catalog.IsUsers(table.Schema) ? table : null,
+            Applying = row["applying"]?.Split('\0', 2) is [var schema, var text] && TableStatement.Read(schema, text) is { } statement
+                ? $"{statement.Verb} {statement.Table}"
+                : null,
+        };
     }
 
     /// <summary>In microseconds. MySQL has no times for a transaction that it did not receive since it started.</summary>

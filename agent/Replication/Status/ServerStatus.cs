@@ -29,6 +29,12 @@ public sealed record ApplierStatus(ReplicationState State, int ErrorNumber, stri
 
     /// <summary>ER_REPLICA_RELAY_LOG_READ_FAILURE.</summary>
     public const int CannotRead = 13121;
+
+    /// <summary>The user's table at which it stopped; null: unknown.</summary>
+    public TableName? Table { get; init; }
+
+    /// <summary>The DDL that it has run for a second or more, without its text; null: none.</summary>
+    public string? Applying { get; init; }
 }
 
 /// <summary>

@@ -84,10 +84,7 @@ internal sealed class DataEffects(
         {
             // The logs are copied while mysqld is down, so that they do not change meanwhile.
             await host.KillExpectedlyAsync();
-            var (path, _) = await BinlogArchive.ArchiveAsync(
-                Directory, reseed.Extra, options.ArchiveDirectory, DateTimeOffset.UtcNow, host.AgentEnded);
-            archived = new ArchivedTail(self, reseed.Extra, path, DateTimeOffset.UtcNow);
-            EffectLog.Archived(logger, reseed.Extra.ToString(), path);
+            archived = await ArchiveAsync(reseed.Extra);
             var again = await host.StartAsync();
             if (!again.Ok || host.Server is not { } fresh)
             {
@@ -136,6 +133,45 @@ internal sealed class DataEffects(
             DataLost = lost,
             Archived = archived,
         };
+    }
+
+    /// <summary>I5: copies the logs with these transactions to the archive. Null: there are none.</summary>
+    public async Task<ArchivedTail?> ArchiveAsync(GtidSet extra)
+    {
+        if (extra.IsEmpty)
+        {
+            return null;
+        }
+
+        var (path, _) =
+            await BinlogArchive.ArchiveAsync(Directory, extra, options.ArchiveDirectory, DateTimeOffset.UtcNow, host.AgentEnded);
+        EffectLog.Archived(logger, extra.ToString(), path);
+        return new ArchivedTail(self, extra, path, DateTimeOffset.UtcNow);
+    }
+
+    /// <summary>
+    /// Gives up data on which mysqld cannot run. What is still readable of its last binary log tells what no other node has.
+    /// </summary>
+    public async Task<EffectResult> DiscardAsync(DiscardData discard)
+    {
+        if (MysqldProcess.TryAdopt(setup.Options) is { } starting)
+        {
+            starting.Kill();
+            _ = await starting.Exited;
+        }
+
+        switch (DataDirectory.Inspect(Directory))
+        {
+            case DataDirectoryState.ForeignData:
+                return EffectResults.Failed("foreign-data", $"'{Directory}' lacks the agent's mark, and is left alone; move it away");
+            case DataDirectoryState.OurData:
+                var last = BinlogArchive.LogFiles(Directory, "binlog").TakeLast(1).Select(BinlogFile.Read).FirstOrDefault();
+                var archived = await ArchiveAsync((last?.Before ?? GtidSet.Empty).Union(last?.Inside ?? GtidSet.Empty).Minus(discard.Keep));
+                DataDirectory.MarkIncomplete(Directory);
+                return new EffectResult { Archived = archived };
+            default:
+                return new EffectResult();
+        }
     }
 
     /// <summary>Kills the mysqld that receives a clone, if there is one. The clone then fails as after a crash of that process.</summary>
@@ -194,8 +230,9 @@ internal sealed class DataEffects(
         DataDirectory.MarkIncomplete(Directory);
         var (account, donor) = (setup.Accounts.Cloning, reseed.Donor.Address);
         var progress = new Progress<CloneProgress>(p => loop.Post(new ActivityNoted(Describe(reseed.Donor, p))));
-        var outcome = await server.CloneAsync(
-            new CloneOrder(donor.Host, donor.MysqlPort, account.User, account.Password), progress, host.AgentEnded);
+        using var tunnel = donor.Host.Contains(':', StringComparison.Ordinal) ? new LoopbackTunnel(donor.Host, donor.MysqlPort) : null;
+        var (address, port) = tunnel?.Entrance ?? (donor.Host, donor.MysqlPort);
+        var outcome = await server.CloneAsync(new CloneOrder(address, port, account.User, account.Password), progress, host.AgentEnded);
         if (outcome is not Outcome<Nothing>.Done)
         {
             _droppedData = server.CloneDroppedData;

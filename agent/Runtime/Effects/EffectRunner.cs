@@ -6,6 +6,7 @@ using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Verification;
 
 namespace MySqlHa.Runtime;
 
@@ -31,12 +32,13 @@ internal sealed class EffectRunner : IAsyncDisposable
     {
         (_options, _loop, _logger) = (options, loop, logger);
         _setup = new MysqldSetup(options, self, local, certificate, why => EffectLog.CertificateNotKept(logger, why));
-        var look = new ServerProbe(options, _setup.Options.Socket, loop);
+        var look = new ServerProbe(options, _setup.Options.Socket, loop, () => Verifier?.IsRepairing == true);
         _host = new MysqldHost(options, _setup, look, loop, logger);
         _ownership = new DataOwnership(options, self);
         _data = new DataEffects(options, self, _setup, _host, _ownership, local, loop, logger);
-        Backups = new BackupKeeper(new BackupNode(options, _setup, _host, loop), logger);
-        _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups);
+        var node = new RunningNode(options, _setup, _host, loop, logger);
+        (Backups, Verifier) = (new BackupKeeper(node, logger), new Verifier(node));
+        _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
     }
 
@@ -44,6 +46,8 @@ internal sealed class EffectRunner : IAsyncDisposable
     public ServerUpkeep Upkeep { get; }
 
     public BackupKeeper Backups { get; }
+
+    public Verifier Verifier { get; }
 
     /// <summary>The running mysqld; null: there is none.</summary>
     public RunningMysqld? Running => _host.Running;
@@ -114,12 +118,12 @@ internal sealed class EffectRunner : IAsyncDisposable
             catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException or InvalidOperationException
                 or OperationCanceledException)
             {
-                result = EffectResults.Failed("effect-failed", e.Message);
+                result = EffectResults.Failed("effect-failed", e.Message) with { DataLost = effect is RepairTables };
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
                 EffectLog.Broke(_logger, effect.GetType().Name, e);
-                result = EffectResults.Failed("effect-broke", e.Message);
+                result = EffectResults.Failed("effect-broke", e.Message) with { DataLost = effect is RepairTables };
             }
 
             _loop.PostOrWait(new EffectDone(effect.Id, result));
@@ -157,7 +161,7 @@ internal sealed class EffectRunner : IAsyncDisposable
 
     private async Task<EffectResult> DoAsync(Effect effect, Task kept, CancellationToken life)
     {
-        if (effect is InitialiseData or ReadOwnLog or RewindBinlog or PurgeLogs { Stopped: true } or StartMysqld)
+        if (effect is InitialiseData or DiscardData or ReadOwnLog or RewindBinlog or PurgeLogs { Stopped: true } or StartMysqld)
         {
             await _host.Gone.WaitAsync(_host.AgentEnded);
         }
@@ -165,7 +169,12 @@ internal sealed class EffectRunner : IAsyncDisposable
         switch (effect)
         {
             case InitialiseData initialise:
+                Verifier.DataReplaced(byClone: false);
                 return await _data.InitialiseAsync(initialise);
+            case DiscardData discard:
+                return await _data.DiscardAsync(discard);
+            case RunRequest { Request: CompareRequest compare }:
+                return new EffectResult { Answer = await Verifier.Requested.AnswerAsync(compare, _host.AgentEnded) };
             case ReadOwnLog read:
                 return _data.ReadLog(read);
             case RewindBinlog rewind:
@@ -174,7 +183,9 @@ internal sealed class EffectRunner : IAsyncDisposable
                 return new EffectResult { Freed = await DeleteLogsAsync(purge.Had), Set = BinlogPurge.Committed(_options.MysqldDirectory) };
             case StartMysqld:
                 DiskWatch.RequireRoom(_options.Data); // an agent that has just started may not have detected a full disk yet
-                return await _host.StartAsync();
+                var started = await _host.StartAsync();
+                await Verifier.StartedAsync(started.EndedInStart);
+                return started;
             case MeasureReach measure:
                 return await MeasureAsync(measure);
             case ReadErrants read:
@@ -183,9 +194,26 @@ internal sealed class EffectRunner : IAsyncDisposable
         }
 
         await _host.Adopted;
-        return _host.Server is not { } server ? EffectResults.Failed("mysqld-down", "mysqld does not run")
-            : effect is ReseedServer reseed ? await _data.ReseedAsync(server, reseed)
-            : await _server.DoAsync(server, effect, kept, life);
+        if (_host.Server is not { } server)
+        {
+            return EffectResults.Failed("mysqld-down", "mysqld does not run");
+        }
+
+        var archived = effect is DropRelayLog drop ? await _data.ArchiveAsync(drop.Extra) : null;
+        return effect is ReseedServer reseed
+            ? await ReseedAsync(server, reseed)
+            : await _server.DoAsync(server, effect, kept, life) with { Archived = archived };
+    }
+
+    private async Task<EffectResult> ReseedAsync(LocalServer server, ReseedServer reseed)
+    {
+        var result = await _data.ReseedAsync(server, reseed);
+        if (result.Ok)
+        {
+            Verifier.DataReplaced(byClone: true);
+        }
+
+        return result;
     }
 
     private async Task<long> DeleteLogsAsync(GtidSet had)

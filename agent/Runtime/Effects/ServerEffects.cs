@@ -6,6 +6,7 @@ using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Verification;
 using static MySqlHa.Replication.ServerCalls;
 using static MySqlHa.Runtime.EffectResults;
 
@@ -14,7 +15,7 @@ namespace MySqlHa.Runtime;
 /// <summary>Effects on the running server. Before a statement that makes it writable, the lease is read once more.</summary>
 internal sealed class ServerEffects(
     AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, ServerProbe prober, DeferredLoop loop, GuardClient guard,
-    BackupKeeper backups)
+    BackupKeeper backups, Verifier verifier)
 {
     /// <summary>
     /// How many errant transactions are committed at a time. Each waits for its acknowledgement, and the next status query names the rest.
@@ -37,8 +38,9 @@ internal sealed class ServerEffects(
         FollowSource follow => await FollowAsync(server, follow, life),
         PromoteServer promote => await PromoteAsync(server, promote, kept, life),
         DemoteServer demote => await DemoteAsync(server, demote, life),
-        DropRelayLog => await WithStatusAsync(server, await server.DropRelayLogAsync(Within(Lease * 5, life)), life),
+        DropRelayLog => await WithStatusAsync(server, await PatientlyAsync(server, Lease * 5, server.DropRelayLogAsync, life), life),
         StartApplier => await WithStatusAsync(server, await server.StartApplierAsync(Within(Lease * 5, life)), life),
+        RepairTables repair => await RepairAsync(server, repair, life),
         ProbeClients clients => await ClientsAsync(server, clients, life),
         FreeApplier free => await FreeAsync(server, free.Ends, life),
         ForgetSource => await WithStatusAsync(server, await server.ForgetSourceAsync(Within(Lease * 2, life)), life),
@@ -77,11 +79,29 @@ internal sealed class ServerEffects(
     private async Task<EffectResult> WithStatusAsync<T>(LocalServer server, Outcome<T> outcome, CancellationToken life) =>
         await StatusAsync(server, life) with { Failure = outcome is Outcome<T>.Done ? null : Of(outcome).Failure };
 
+    /// <summary>For effects whose failure gets mysqld killed. The status queries notice a server that hangs.</summary>
+    private Task<T> PatientlyAsync<T>(LocalServer server, TimeSpan time, Func<CancellationToken, Task<T>> work, CancellationToken life) =>
+        ServerCalls.WhileBusyAsync(
+            time, async spent => server.IsDisconnectingClients || (spent < options.Timing.Starved && host.Running is { Pid: var pid }
+                && await LinuxScheduler.IsStarvedAsync(pid, options.Timing.Probe, life)),
+            work, life);
+
+    private async Task<EffectResult> RepairAsync(LocalServer server, RepairTables repair, CancellationToken life)
+    {
+        var (outcome, hasChanged) = await verifier.RepairAsync(repair.Epoch, repair.Leader.Address, repair.Tables, life);
+        if (outcome is Outcome<Nothing>.Done && hasChanged)
+        {
+            backups.RequestCopy();
+        }
+
+        return await WithStatusAsync(server, outcome, life) with { DataLost = hasChanged && outcome is not Outcome<Nothing>.Done };
+    }
+
     private async Task<EffectResult> PromiseAsync(LocalServer server, CancellationToken life)
     {
         _ = Task.Run(() => ShortenLogAsync(server, life), life);
         // A receiver that is connecting stops only after that attempt. The status queries notice a mysqld that hangs sooner.
-        var outcome = await server.PromiseAsync(Within(options.Timing.HungTimeout, life));
+        var outcome = await PatientlyAsync(server, options.Timing.HungTimeout, server.PromiseAsync, life);
         return outcome is Outcome<GtidSet>.Done done
             ? await StatusAsync(server, life) with { Set = done.Value, Failure = null }
             : Of(outcome);
@@ -109,7 +129,7 @@ internal sealed class ServerEffects(
             AfterFinalSet = follow.ReportedFinalSet,
             RowsOnly = !loop.BeganWithData(),
         };
-        var outcome = await server.FollowAsync(order, Within(Lease * 5, life));
+        var outcome = await PatientlyAsync(server, Lease * 5, limit => server.FollowAsync(order, limit), life);
         var result = await WithStatusAsync(server, outcome, life);
         return outcome is Outcome<Following>.Done { Value.Lost: { IsEmpty: false } lost } ? result with { Set = lost } : result;
     }
@@ -127,7 +147,7 @@ internal sealed class ServerEffects(
             ClosedToClients = promote.ClosesWith,
             LockedOut = [.. promote.Access.LockedOut.Select(m => setup.Accounts.Replication(m).User)],
         };
-        var outcome = await server.PromoteAsync(order, Within(Lease * 3, life));
+        var outcome = await PatientlyAsync(server, Lease * 3, limit => server.PromoteAsync(order, limit), life);
         if (!await guarded)
         {
             return Failed("unguarded", "the guard of this node does not answer, so this node does not become leader");
@@ -141,7 +161,8 @@ internal sealed class ServerEffects(
 
     private async Task<EffectResult> DemoteAsync(LocalServer server, DemoteServer demote, CancellationToken life)
     {
-        var outcome = await server.DemoteAsync(demote.Deadline, options.Timing.LongStatement, life);
+        var outcome = await PatientlyAsync(
+            server, demote.Deadline, limit => server.DemoteAsync(Timeout.InfiniteTimeSpan, options.Timing.LongStatement, limit), life);
         // No status query follows, because the next leader waits for the set.
         return outcome is Outcome<Demoted>.Done { Value: var done }
             ? new EffectResult { Set = done.Final, Sessions = [.. done.Ended.Select(SessionOf)] }
@@ -219,6 +240,7 @@ internal sealed class ServerEffects(
     {
         bool IsEnded(ServerSession session) => clients.Ends && clients.Grace.WaitsFor(SessionOf(session));
         var outcome = await server.ClientsAtWorkAsync(options.Timing.LongStatement, IsEnded, Within(Lease * 2, life));
+        await verifier.ReadAlteredTablesAsync(life);
         return outcome is Outcome<ClientsAtWork>.Done { Value: var found }
             ? new EffectResult
             {

@@ -102,10 +102,10 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         }
 
         using var timeout = _starting!;
-        timeout.CancelAfter(StartTimeout);
         try
         {
             var running = await StartedOrFoundAsync(timeout.Token);
+            timeout.CancelAfter(StartTimeout);
             var server = Track(running);
             var lockTaken = await server.TakeLockAsync(timeout.Token);
             if (lockTaken is not Outcome<Nothing>.Done)
@@ -206,11 +206,10 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     /// <summary>Watches a running mysqld, and notifies the loop when it ends.</summary>
     private LocalServer Track(RunningMysqld running)
     {
-        var agent = setup.Accounts.Agent;
         lock (_gate)
         {
             _mysqld = running;
-            _server = new LocalServer(new LocalServerAccess(setup.Options.Socket, agent.User, agent.Password));
+            _server = new LocalServer(setup.Agent);
             _life = new CancellationTokenSource();
             _expectExit = false;
             (_starting, Errants) = (null, new ErrantLog(options.MysqldDirectory));
@@ -245,7 +244,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     }
 
     /// <summary>
-    /// A crash recovery may take longer than the time limit of one start. The next start then waits for the same process.
+    /// There is no time limit, because a crash recovery or an upgrade of the data can take any time.
     /// </summary>
     private async Task<RunningMysqld> StartedOrFoundAsync(CancellationToken timeout)
     {

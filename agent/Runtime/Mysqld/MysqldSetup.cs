@@ -44,6 +44,9 @@ internal sealed class MysqldSetup(
 
     public ClusterAccountNames Accounts => new(Convert.FromBase64String(local().ClusterSecret), options.ClientUser);
 
+    public ServerAccess Agent =>
+        new(Options.Socket, Accounts.Agent.User, Accounts.Agent.Password) { AdminPort = () => AdminPort.Of(Options) };
+
     /// <summary>The commit delay that this node's own configuration sets; null: none.</summary>
     public int? OwnCommitDelay =>
         options.Settings.FirstOrDefault(s => Configuration.MysqldSettings.Bare(s.Key) == CommitDelay).Value is { } text
@@ -56,8 +59,13 @@ internal sealed class MysqldSetup(
         TrustsCreators: WithCluster().Settings.Keys.All(k => Configuration.MysqldSettings.Bare(k) != TrustsCreators),
         () => Passwords.Derive(RandomNumberGenerator.GetBytes(32), "account"));
 
+    /// <summary>The values of settings that nobody has set.</summary>
+    public ImmutableSortedDictionary<string, string> Defaults => local().Collation is { } collation
+        ? Sized.SetItem("character_set_server", collation.Split('_')[0]).SetItem("collation_server", collation)
+        : Sized;
+
     /// <summary>Defaults for the memory that mysqld may use, as it was when the agent started.</summary>
-    public ImmutableSortedDictionary<string, string> Defaults => field ??= ServerDefaults.For(
+    private ImmutableSortedDictionary<string, string> Sized => field ??= ServerDefaults.For(
         (options.Memory ?? (local().Sized ? MysqldMemory.Auto : MysqldMemory.Small)).Bytes ?? ServerDefaults.ShareOf(MachineMemory.Read()),
         new DriveInfo(options.Data).TotalSize);
 
@@ -78,7 +86,10 @@ internal sealed class MysqldSetup(
 
     /// <summary>The same, with the agent's rights and the certificate.</summary>
     public MysqldOptions ToStart() =>
-        WithCertificate(WithCluster() with { StartStatements = [.. BootstrapSql.AgentRights(Accounts.Agent)] });
+        WithCertificate(WithCluster() with
+        {
+            StartStatements = [.. BootstrapSql.AgentRights(Accounts.Agent), .. BootstrapSql.AdminAccount(Accounts.Agent)],
+        });
 
     private MysqldOptions WithCertificate(MysqldOptions wanted)
     {

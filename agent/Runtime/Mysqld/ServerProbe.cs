@@ -8,12 +8,13 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Reads the status of this node's server.</summary>
-internal sealed class ServerProbe(AgentOptions options, string socket, DeferredLoop loop)
+internal sealed class ServerProbe(AgentOptions options, string socket, DeferredLoop loop, Func<bool> isRepairing)
 {
     private readonly SignsOfLife _signs = new(socket, options.Timing, TimeProvider.System, () => loop.Post(SignOfLifeNoted.Instance));
 
     public async Task<EffectResult> ProbeAsync(LocalServer server, int pid, CancellationToken life)
     {
+        var wasRepairing = isRepairing();
         var probe = server.ProbeAsync(life);
         await WaitAsync(probe, pid, life);
         if (await probe is ProbeOutcome.Answered or ProbeOutcome.TurnedAway)
@@ -26,7 +27,10 @@ internal sealed class ServerProbe(AgentOptions options, string socket, DeferredL
             ProbeOutcome.Answered { Status: var status } =>
                 new EffectResult
                 {
-                    Status = SeenServer.StatusOf(status) with { RelayLogProblem = RelayLogProblem(status) }, MysqldPid = pid,
+                    // A repair switches super_read_only off for itself, which is no reason to fence the server.
+                    Status = SeenServer.StatusOf(wasRepairing || isRepairing() ? status with { SuperReadOnly = status.ReadOnly } : status)
+                        with { RelayLogProblem = RelayLogProblem(status) },
+                    MysqldPid = pid,
                 },
             ProbeOutcome.TurnedAway turned => EffectResults.Failed("turned-away", turned.Sentence),
             ProbeOutcome.Unreachable gone => EffectResults.Failed("unreachable", gone.Sentence),

@@ -7,7 +7,7 @@ namespace MySqlHa.Runtime;
 
 /// <summary>
 /// Gives the running mysqld a new certificate when members join or change their addresses, when the ring keys change, and before the old
-/// one expires.
+/// one expires. The owner's certificate is read again when its files change.
 /// </summary>
 internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, CertificateKeeper certificate, DeferredLoop loop)
 {
@@ -18,12 +18,15 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
 
     private string _shown = "";
     private RunningMysqld? _on;
-    private (DateTimeOffset Until, string Why) _refused;
+    private (DateTimeOffset Until, string Text, string Why) _refused;
+    private IReadOnlyList<string> _ownersFiles = [];
 
     public async Task<string> CheckAsync()
     {
-        var text = certificate.Refresh(setup.Options);
-        if (DateTimeOffset.UtcNow < _refused.Until)
+        var text = certificate.Refresh(setup.Options)
+            + string.Concat(
+                _ownersFiles.Select(f => Path.Combine(setup.Options.DataDirectory, f)).Where(File.Exists).Select(File.ReadAllText));
+        if (DateTimeOffset.UtcNow < _refused.Until && text == _refused.Text)
         {
             return _refused.Why;
         }
@@ -34,15 +37,15 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
         }
 
         var outcome = await LoadAsync();
-        if (outcome is Outcome<bool>.Done { Value: var clusters })
+        if (outcome is Outcome<LoadedCertificate>.Done { Value: var loaded })
         {
-            (_shown, _on) = (text, running);
-            loop.PostOrWait(new CertificateNoted(clusters ? MemberView.OfCluster : MemberView.OfOwner));
+            (_shown, _on, _ownersFiles) = (text, running, loaded.Files);
+            loop.PostOrWait(new CertificateNoted(loaded.IsClusters ? MemberView.OfCluster : MemberView.OfOwner, loaded.Expires));
         }
-        else if (outcome is Outcome<bool>.Failed or Outcome<bool>.Refused)
+        else if (outcome is Outcome<LoadedCertificate>.Failed or Outcome<LoadedCertificate>.Refused)
         {
-            _refused = (DateTimeOffset.UtcNow + RefusedPause,
-                $"mysqld does not accept the cluster's certificate: {ServerCalls.Sentence(outcome)}");
+            _refused = (DateTimeOffset.UtcNow + RefusedPause, text,
+                $"mysqld does not accept the new certificate: {ServerCalls.Sentence(outcome)}");
             return _refused.Why;
         }
 
@@ -50,11 +53,11 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
     }
 
     /// <summary>The mysqld of an older agent still has the certificate that MySQL created; the cluster's replaces it.</summary>
-    private Task<Outcome<bool>> LoadAsync()
+    private Task<Outcome<LoadedCertificate>> LoadAsync()
     {
-        var (files, agent) = (certificate.Files, setup.Accounts.Agent);
+        var files = certificate.Files;
         return ServerTls.LoadAsync(
-            new LocalServerAccess(setup.Options.Socket, agent.User, agent.Password),
+            setup.Agent,
             files.CertificateFile,
             files.AuthorityFile,
             present => present is "" or ShownCertificate.Usual && !ShownCertificate.IsOwners(setup.Options),

@@ -28,7 +28,7 @@ internal sealed class ServerUpkeep(
         return Task.WhenAll(
             RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
-            RepeatAsync(Every, WhileLeading(events.CheckAsync), EffectLog.EventsNotKept, cancellation),
+            RepeatAsync(Every, WhileLeading(WhenEstablished(events.CheckAsync)), EffectLog.EventsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(engines.CheckAsync), EffectLog.EnginesNotKnown, cancellation),
             RepeatAsync(Every, ClientsAsync, (to, why) => NodeLog.CheckFailed(to, "the client sessions", why), cancellation),
             CertificateAsync(shown, cancellation));
@@ -76,6 +76,10 @@ internal sealed class ServerUpkeep(
             return led && leads && host.Server is { } server ? work(server, host.Life) : Task.FromResult("");
         };
     }
+
+    /// <summary>For work that commits. Until then followers may have to be cloned, and their clones would wait for that commit.</summary>
+    private Func<LocalServer, CancellationToken, Task<string>> WhenEstablished(Func<LocalServer, CancellationToken, Task<string>> work) =>
+        (server, life) => loop.View is { Established: true } ? work(server, life) : Task.FromResult("");
 
     /// <param name="work">Does the work and returns what is wrong; empty: nothing. The same problem is logged once.</param>
     private async Task RepeatAsync(TimeSpan every, Func<Task<string>> work, Action<ILogger, string> log, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using MySqlHa.Backups;
+using MySqlHa.Supervision;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Backups;

@@ -1,3 +1,4 @@
+using MySqlHa.Model;
 using MySqlHa.Supervision;
 using Xunit;
 
@@ -12,7 +13,7 @@ public sealed class EngineLogTests
     [InlineData("/* a tool */ CREATE TABLE `other`.`t` (\n  `engine` int COMMENT 'ENGINE=CSV') ENGINE=Aria", "other.t", "Aria")]
     [InlineData("ALTER TABLE a ENGINE = ARCHIVE", "shop.a", "ARCHIVE")]
     public void Another_engine_is_detected(string statement, string table, string engine) =>
-        Assert.Equal(new ReplacedEngine(table, engine), EngineLog.In("shop", statement));
+        Assert.Equal(new ReplacedEngine(table, engine), EngineLog.In(TableStatement.Read("shop", statement)));
 
     [Theory]
     [InlineData("CREATE TABLE a (i int) ENGINE=InnoDB")]
@@ -20,5 +21,6 @@ public sealed class EngineLogTests
     [InlineData("CREATE TABLE a (engine int)")]
     [InlineData("CREATE TEMPORARY TABLE a (i int) ENGINE=MEMORY")]
     [InlineData("DROP TABLE a /* ENGINE=MyISAM */")]
-    public void InnoDB_and_other_statements_are_ignored(string statement) => Assert.Null(EngineLog.In("shop", statement));
+    public void InnoDB_and_other_statements_are_ignored(string statement) =>
+        Assert.Null(EngineLog.In(TableStatement.Read("shop", statement)));
 }

@@ -175,8 +175,8 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
             async () => (await Task.WhenAll(nodes.Select(n => http.GetStringAsync(new Uri($"http://{n.Address}:9631/v1/events")))))
                 .Any(events => events.Contains("backup-gap", StringComparison.Ordinal)),
             seconds: 120);
-        _ = await UntilAsync("a base copy after the gap", backups => backups.Copies.Count > 1 && backups.Until > last.At);
-        Assert.Equal((200, 200), await RestoreAsync(DateTimeOffset.UtcNow));
+        var listed = await UntilAsync("a base copy after the gap", backups => backups.Copies.Count > 1 && backups.Until > last.At);
+        Assert.Equal((200, 200), await RestoreAsync(listed.Until!.Value));
     }
 
     private static string Text(DateTimeOffset moment) =>

@@ -88,7 +88,7 @@ internal sealed class AgentCluster(
         var (connection, accounts) = await RewindStoryTests.ConnectAsAgentAsync(Path.Combine(Data(node), "mysql"));
         await connection.DisposeAsync();
         var socket = Path.Combine(Data(node), "run", "mysql.sock");
-        return new DataCopying(new LocalServerAccess(socket, accounts.Agent.User, accounts.Agent.Password), accounts.Cloning);
+        return new DataCopying(new ServerAccess(socket, accounts.Agent.User, accounts.Agent.Password), accounts.Cloning);
     }
 
     public override async Task<int> FindLeaderAsync()

@@ -1,5 +1,4 @@
 using MySqlHa.Failover;
-using MySqlHa.Model;
 using Xunit;
 
 namespace MySqlHa.Tests.Core.Failover;
@@ -32,10 +31,6 @@ public sealed class CloneRulesTests
     }
 
     [Fact]
-    public void A_donor_with_an_IPv6_address_is_refused() =>
-        Assert.Contains("IPv6", Assert.Single(Check(Usual, Usual, "9.7.4", "9.7.4", "fd00::1")), StringComparison.Ordinal);
-
-    [Fact]
     public void Data_that_does_not_fit_on_the_disk_is_not_cloned()
     {
         var (small, large) = (new DataSize(1L << 30, 10L << 30), new DataSize(20L << 30, 100L << 30));
@@ -58,7 +53,7 @@ public sealed class CloneRulesTests
         Assert.Equal(allowed, CloneRules.Against("max_allowed_packet", packet) is null);
 
     private static IEnumerable<string> Check(
-        CloneFacts own, CloneFacts? donor, string ownVersion, string donorsVersion, string host = "10.0.0.2") => CloneRules.Against(
+        CloneFacts own, CloneFacts? donor, string ownVersion, string donorsVersion) => CloneRules.Against(
         new MysqldStatus { ServerUuid = "a", Version = ownVersion, ForClone = own }, "na",
-        new MysqldStatus { ServerUuid = "b", Version = donorsVersion, ForClone = donor }, "nb", new NodeAddress(host));
+        new MysqldStatus { ServerUuid = "b", Version = donorsVersion, ForClone = donor }, "nb");
 }

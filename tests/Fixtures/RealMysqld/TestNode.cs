@@ -19,7 +19,7 @@ internal sealed class TestNode : IAsyncDisposable
 
     public LocalServer Server { get; private set; }
 
-    public static LocalServerAccess Access(MysqldOptions options) =>
+    public static ServerAccess Access(MysqldOptions options) =>
         new(options.Socket, MysqldTemplate.Accounts.Agent.User, MysqldTemplate.Accounts.Agent.Password);
 
     /// <summary>The parameters for account maintenance on these servers.</summary>

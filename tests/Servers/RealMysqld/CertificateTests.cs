@@ -105,7 +105,7 @@ public sealed class CertificateTests(MysqldTemplate template) : IClassFixture<My
         files.CertificateFile,
         files.AuthorityFile,
         present => present is "" or ShownCertificate.Usual && !ShownCertificate.IsOwners(node.Options),
-        TestNode.Within(40))).OrThrow();
+        TestNode.Within(40))).OrThrow().IsClusters;
 
     /// <summary>Whether a client that verifies the CA and the host name accepts the server.</summary>
     private static async Task<bool> VerifiesAsync(

@@ -132,7 +132,7 @@ public sealed class LogPurgeTests(MysqldTemplate template) : IClassFixture<Mysql
         var before = (await node.StatusAsync()).Executed;
         _ = (await node.Server.ReopenErrorLogAsync(TestNode.Within(40))).OrThrow();
         _ = (await node.Server.RotateLogsAsync(TestNode.Within(40))).OrThrow();
-        await node.AgentDoesAsync(Statements.ReloadCertificate);
+        await node.AgentDoesAsync("ALTER INSTANCE RELOAD TLS");
         Assert.Equal(before, (await node.StatusAsync()).Executed);
     }
 

@@ -5,10 +5,11 @@ using MySqlHa.Tests.Simulator;
 namespace MySqlHa.Tests.Simulation.Scenarios;
 
 /// <summary>Rule → scenario → mutant → checker. The rules' names are those of docs/protocol.md.</summary>
-internal static class RuleTable
+internal static partial class RuleTable
 {
     public static readonly IReadOnlyList<RuleRow> Rows =
     [
+        .. RepairRows,
         new("R1", PromiseScenarios.KeptPromise, "promises are not kept on disk",
             new() { Core = new NodeRules { KeepPromises = false } }, "NothingLost"),
         new("R1", PromiseScenarios.FencedFirst, "a leader promises unfenced",
@@ -17,10 +18,8 @@ internal static class RuleTable
             new() { Effects = new EffectFaults { KeepsReceiving = true } }, "NothingLost"),
         new("R1", PromiseScenarios.LateAcknowledgement, "the sets are read before the receiver is off",
             new() { Effects = new EffectFaults { ReadsSetsFirst = true } }, "NothingLost"),
-
         new("R1", MembershipScenarios.RecordLost, "a voter that lost its record is welcomed under its id",
             new() { Core = new NodeRules { RefuseForgetfulVoters = false } }, "SameHistory"),
-
         new("R1", MembershipScenarios.DiskWentBack, "a disk that went back to an older copy counts as any",
             new() { Core = new NodeRules { RefuseOldDisks = false } }, "Answered"),
 

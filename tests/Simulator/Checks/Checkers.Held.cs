@@ -50,4 +50,16 @@ internal sealed partial class Checkers
 
         _held[node] = (executed, received);
     }
+
+    /// <summary>The node that an operator has chosen to lead without the rows that it lacks; null: none.</summary>
+    public SimNode? LossAcceptedOn { get; set; }
+
+    private void ForgetAcceptedLoss(SimNode leader)
+    {
+        foreach (var row in leader == LossAcceptedOn ? _acknowledged.Keys.Union(_readable.Keys).Except(leader.Mysqld.Rows).ToList() : [])
+        {
+            _ = _acknowledged.Remove(row);
+            _ = _readable.Remove(row);
+        }
+    }
 }

@@ -38,7 +38,7 @@ internal sealed partial class Checkers(World world)
 
         // Assertions of scenarios.
         "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Applicable", "Rewound", "Copied",
-        "WishesKept",
+        "WishesKept", "ForecastHolds", "AdviceHelps", "RepairsInTurn", "DamageStays",
     };
 
     public string? Violation { get; private set; }
@@ -122,6 +122,7 @@ internal sealed partial class Checkers(World world)
             (_leader, _leaderEpoch, _leaderFirst) = (node, epoch, [.. node.Mysqld.Rows]);
         }
 
+        ForgetAcceptedLoss(node);
         var lost = _acknowledged.FirstOrDefault(a => !node.Mysqld.Rows.Contains(a.Key));
         if (lost.Value.Node is not null)
         {

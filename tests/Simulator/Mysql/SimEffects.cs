@@ -103,7 +103,8 @@ internal static partial class SimEffects
                 node.Mysqld.TakeLock(life);
             }
 
-            if (effect is not (InitialiseData or StartMysqld or ReseedServer or RewindBinlog or ReadOwnLog) && mysqld != node.Mysqld.Life)
+            if (effect is not (InitialiseData or DiscardData or StartMysqld or ReseedServer or RewindBinlog or ReadOwnLog)
+                && mysqld != node.Mysqld.Life)
             {
                 // Its connection ended with that process: a statement does not move to the next one.
                 Reply(Failed("the connection to mysqld is lost"));
@@ -132,7 +133,7 @@ internal static partial class SimEffects
     private static void Do(World world, SimNode node, Effect effect, long life, Action<EffectResult> tell)
     {
         var mysqld = node.Mysqld;
-        if (effect is not (InitialiseData or StartMysqld or RewindBinlog or ReadOwnLog) && !mysqld.Running)
+        if (effect is not (InitialiseData or DiscardData or StartMysqld or RewindBinlog or ReadOwnLog) && !mysqld.Running)
         {
             tell(Failed("mysqld does not run"));
             return;
@@ -143,7 +144,7 @@ internal static partial class SimEffects
             case InitialiseData initialise:
                 tell(Initialise(mysqld, initialise));
                 break;
-            case StartMysqld when mysqld.CannotStart:
+            case StartMysqld when mysqld.CannotStart || mysqld.SystemFileLost:
                 tell(Failed("mysqld ended right after its start"));
                 break;
             case StartMysqld start:
@@ -195,10 +196,8 @@ internal static partial class SimEffects
             case RequireAcks or PurgeLogs or DelayCommits:
                 tell(Maintain(node, effect));
                 break;
-            case DropRelayLog:
-                world.Checkers.AllowLoss(node);
-                mysqld.DropRelayLog();
-                tell(Good(node));
+            case DropRelayLog or DiscardData or RepairTables:
+                Repair(world, node, effect, tell);
                 break;
             case PromoteServer promote:
                 Promote(world, node, promote, life, tell);

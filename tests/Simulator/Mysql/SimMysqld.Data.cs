@@ -51,6 +51,7 @@ internal sealed partial class SimMysqld
         LetIn = [];
         _stray = 0;
         _conflicts.Clear();
+        TakeDefectsOf(null);
         Branches.ResetFrom(null);
         EverFollowed = false;
         Source = null;
@@ -69,6 +70,7 @@ internal sealed partial class SimMysqld
         Rows = [.. donor.Rows];
         Schemas = [.. donor.Schemas];
         _conflicts.UnionWith(donor._conflicts);
+        TakeDefectsOf(donor);
         LetIn = [.. donor.LetIn, donor.Node.Id];
         Branches.ResetFrom(donor.Branches);
         foreach (var transaction in donor.Binlog.Where(donor.IsCommitted))

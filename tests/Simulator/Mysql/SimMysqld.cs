@@ -185,6 +185,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         ReceiverErrorNumber = Receiver?.Error ?? 0,
         ApplierRunning = _applies,
         ApplierErrorNumber = ApplierErrorNumber,
+        ApplierTable = ErrorsNameTable && ApplierErrorNumber == 1062 ? Table : null,
         ApplierError = ApplierErrorNumber > 0 ? $"error {ApplierErrorNumber}" : "",
         RelayLogProblem = RelayLogProblem,
         LagSeconds = Executed.Contains(Received) ? 0 : 1,

@@ -36,6 +36,12 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
             return;
         }
 
+        if (source.Mysqld.BinlogDamaged || follower.Mysqld.ReceiverBroken)
+        {
+            Error = source.Mysqld.BinlogDamaged ? 13114 : 13122;
+            return;
+        }
+
         _startedWith = follower.Mysqld.Executed.Union(follower.Mysqld.Received);
         if (!_startedWith.Contains(source.Mysqld.Purged))
         {

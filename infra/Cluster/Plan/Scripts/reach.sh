@@ -26,7 +26,7 @@ main() {
     if [ -e /etc/mysqlha/release ]; then
         # A node of ours that was stopped or changed: the next machine has to wait until this one is back.
         if led /opt/mysqlha/current/mysqlha; then
-            why=$(/opt/mysqlha/current/mysqlha wait --timeout "$WAIT" --address "$ADDRESS" 2>&1 >/dev/null) ||
+            why=$(MYSQLHA_WAIT_SELF=1 /opt/mysqlha/current/mysqlha wait --timeout "$WAIT" --address "$ADDRESS" 2>&1 >/dev/null) ||
                 fail "the node has not rejoined the cluster, so no other machine is changed: ${why#mysqlha: }; fix the cause, then run pulumi up again"
         fi
         say "node is in the cluster"

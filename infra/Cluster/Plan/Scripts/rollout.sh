@@ -86,7 +86,8 @@ answers() {
 
 in_order() {
     local why
-    why=$("$mysqlha" wait --timeout "$WAIT" --address "$ADDRESS" 2>&1 >/dev/null) ||
+    # Another node may be missing until a later step replaces it.
+    why=$(MYSQLHA_WAIT_SELF=1 "$mysqlha" wait --timeout "$WAIT" --address "$ADDRESS" 2>&1 >/dev/null) ||
         fail "the node is not healthy on release $RELEASE, so the rollout stopped: ${why#mysqlha: }; fix the cause, then run pulumi up again"
     say "running release $RELEASE as $(role)"
 }

@@ -1,5 +1,6 @@
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -7,13 +8,13 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 internal static class DiskFaults
 {
     /// <summary>
-    /// Disk writes per second. A synced commit needs several, so throughput drops from hundreds of commits per second to a few. With 20,
-    /// the leader also keeps its role, but no commit finishes within the writers' timeout of one second.
+    /// Disk writes per second. A synced commit needs several, so throughput drops from hundreds of commits per second to a few.
     /// </summary>
     private const int Writes = 100;
 
     public static IEnumerable<InjectedFault> All =>
         Basic.Select(b => b with { SkipReason = LoopDisk.SkipReason })
+            .Concat(PowerCuts.Select(b => b with { SkipReason = LoopDisk.SkipReason ?? NodeClock.SkipReason }))
             .Concat(Slow.Select(b => b with { SkipReason = LoopDisk.SlowSkipReason }));
 
     private static IEnumerable<InjectedFault> Basic =>
@@ -44,9 +45,32 @@ internal static class DiskFaults
         }),
     ];
 
+    private static IEnumerable<InjectedFault> PowerCuts =>
+    [
+        new("the leader loses its power", (cluster, leader, _) => Task.Run(() => cluster.CutPower(leader))),
+        new("both followers lose their power", (cluster, _, followers) => Task.Run(() => cluster.CutPower(followers))) { NeedsRepair =
+            true },
+        new("the leader and a follower lose their power", (cluster, leader, followers) =>
+            Task.Run(() => cluster.CutPower(leader, followers[0])))
+        { NeedsRepair = true },
+        new("all nodes lose their power", (cluster, leader, followers) => Task.Run(() => cluster.CutPower([leader, .. followers])))
+        { NeedsRepair = true },
+    ];
+
     private static IEnumerable<InjectedFault> Slow =>
     [
         new("the leader's disk is slow", (cluster, leader, _) => SlowAsync(cluster, leader)),
+        new("the leader's disk is so slow that it hands over", async (cluster, leader, followers) =>
+        {
+            // A cluster does that once an hour at most.
+            cluster.Disk(leader).Slow(Writes / 5);
+            await Eventually.HoldsAsync("a leader has handed over for its disk", async () =>
+            {
+                await Task.Delay(500);
+                return (await cluster.ViewAsync(followers[0])).GetProperty("history").GetRawText().Contains(
+                    "far slower", StringComparison.Ordinal);
+            }, seconds: 120);
+        }) { NeedsRepair = true },
         new("a follower's disk is slow", (cluster, _, followers) => SlowAsync(cluster, followers[0])),
         new("the leader is killed while a follower's disk is slow", async (cluster, leader, followers) =>
         {

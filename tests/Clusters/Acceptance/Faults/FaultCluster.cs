@@ -117,7 +117,7 @@ public sealed class FaultCluster : SandboxCluster
             var bin = Directory.ResolveLinkTarget(Path.Combine(Home, "bin"), returnFinalTarget: true)!;
             var program = Path.Combine(bin.FullName, "mysqlha");
             foreach (var word in (string[])["-c", "log=$1; shift; exec setsid env \"$@\" </dev/null >>\"$log\" 2>&1", "sh",
-                Path.Combine(FolderOf(node), "agent.log"), .. clock.Environment, program, "agent", "--config",
+                Path.Combine(FolderOf(node), "agent.log"), .. InItsBoot(node), .. clock.Environment, program, "agent", "--config",
                 Path.Combine(FolderOf(node), "agent.yaml")])
             {
                 start.ArgumentList.Add(word);
@@ -139,6 +139,20 @@ public sealed class FaultCluster : SandboxCluster
 
         await WaitForExitAsync(agents, within: 10);
         await StartAsync(node);
+    }
+
+    /// <summary>
+    /// These nodes stop at the same moment, lose what they have not synced, and have another boot id at their next start.
+    /// </summary>
+    internal void CutPower(params int[] nodes)
+    {
+        Array.ForEach(nodes, node => SendSignal(node, Signal.Stop, agent: true, mysqld: true, guard: true));
+        foreach (var node in nodes)
+        {
+            Disk(node).CutPower();
+            SendSignal(node, Signal.Kill, agent: true, mysqld: true, guard: true);
+            File.WriteAllText(Path.Combine(FolderOf(node), "boot-id"), $"{Guid.NewGuid()}\n");
+        }
     }
 
     /// <summary>Signals the node's processes directly, without the delay of a command.</summary>
@@ -237,6 +251,15 @@ public sealed class FaultCluster : SandboxCluster
             await Task.Delay(100);
         }
     }
+
+    /// <summary>The node's mount namespace must keep no other node's disk mounted, or that could not be repaired.</summary>
+    private static string[] InItsBoot(int node) => !File.Exists(Path.Combine(FolderOf(node), "boot-id")) ? [] :
+    [
+        "unshare", "--mount", "sh", "-c",
+        string.Concat(Numbers.Where(n => n != node).Select(n => $"umount --lazy ../node{n}/data; "))
+            + "mount --bind boot-id /proc/sys/kernel/random/boot_id && exec env \"$@\"",
+        "sh",
+    ];
 
     private static JsonElement Member(JsonElement view, string? id) =>
         view.GetProperty("members").EnumerateArray().FirstOrDefault(m => m.GetProperty("id").GetString() == id);

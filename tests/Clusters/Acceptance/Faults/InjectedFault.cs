@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <see cref="ProcessFaults"/>: mysqld, agent, guard or a whole node is killed, frozen or restarted; on the leader, one or both
 /// followers, or all nodes; also in combination, and during a clone, a switchover or another failover.
 /// <see cref="NetworkFaults"/>: one or both directions; the ring, the data or both; a single link; flapping; packet loss.
-/// <see cref="DiskFaults"/>: full, read-only, stalled or slow.
+/// <see cref="DiskFaults"/>: full, read-only, stalled, slow, or without power.
 /// <see cref="TimeFaults"/>: wall clock jumps, and followers that lag by 30 s.
 /// Not covered: stopping mysqld externally with SIGTERM or SHUTDOWN, which confirms commits that no follower has to waiting clients; and
 /// host clock drift, which the simulation covers.

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -82,6 +83,15 @@ internal sealed partial class LoopDisk : IDisposable
     {
         File.WriteAllText($"/sys/fs/ext4/{Device}/trigger_fs_error", "1");
         Broken = true;
+    }
+
+    /// <summary>Drops everything that is not synced, as a power cut does. All further calls fail.</summary>
+    public void CutPower()
+    {
+        const nuint Shutdown = 0x8004587D; // EXT4_IOC_SHUTDOWN
+        var noLogFlush = 2u;
+        using var file = File.OpenHandle(Path.Combine(_directory, "mysqld.log"), share: FileShare.ReadWrite);
+        Broken = ioctl(file, Shutdown, ref noLogFlush) == 0 ? true : throw new Win32Exception();
     }
 
     /// <summary>Every write waits, until <see cref="ClearFaults"/>.</summary>
@@ -220,4 +230,7 @@ internal sealed partial class LoopDisk : IDisposable
 
     [GeneratedRegex(@"\\[0-7]{3}")]
     private static partial Regex Octal();
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int ioctl(SafeHandle file, nuint request, ref uint flags);
 }

@@ -96,7 +96,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
             {
                 MysqlPrograms.WriteOptions(
                     restored, ("socket", temporary.Socket), ("user", temporary.User), ("password", temporary.Password));
-                tables = await restore.RunAsync(restored, within);
+                tables = await restore.RunAsync(restored, (temporary, access), within);
             },
             new Progress<RestoreProgress>(), within);
         Assert.False(Directory.Exists(directory));

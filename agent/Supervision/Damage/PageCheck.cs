@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Numerics;
 
-namespace MySqlHa.Backups;
+namespace MySqlHa.Supervision;
 
 /// <summary>
 /// Verifies the checksums of InnoDB's pages, as mysqld does when it reads a page. The checksums of compressed or encrypted pages belong to

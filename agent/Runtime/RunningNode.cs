@@ -1,14 +1,17 @@
+using Microsoft.Extensions.Logging;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Verification;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>Connects the backup loops to this node's server and core.</summary>
-internal sealed class BackupNode(AgentOptions options, MysqldSetup setup, MysqldHost host, DeferredLoop loop) : IBackupNode
+/// <summary>Connects the loops of backups and checks to this node's server and core.</summary>
+internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, MysqldHost host, DeferredLoop loop, ILogger logger)
+    : IBackupNode, IVerifiedNode
 {
     public string Name => options.Name;
 
@@ -18,13 +21,21 @@ internal sealed class BackupNode(AgentOptions options, MysqldSetup setup, Mysqld
 
     public string MysqldDirectory => options.MysqldDirectory;
 
+    public string StateDirectory => options.StateDirectory;
+
+    public string ArchiveDirectory => options.ArchiveDirectory;
+
+    public string ErrorLog => setup.Options.ErrorLog;
+
+    public double CheckShare => options.CheckPercent / 100.0;
+
     public TimeSpan Heartbeat => options.Timing.Heartbeat;
 
     public ClusterView? View => loop.View;
 
     public MysqldOptions Mysqld => setup.WithCluster();
 
-    public LocalServerAccess Agent => new(setup.Options.Socket, setup.Accounts.Agent.User, setup.Accounts.Agent.Password);
+    public ServerAccess Agent => setup.Agent;
 
     public MysqlAccount Cloning => setup.Accounts.Cloning;
 
@@ -40,4 +51,12 @@ internal sealed class BackupNode(AgentOptions options, MysqldSetup setup, Mysqld
 
     public void ReportConditions(string problem, string gap, BackupsStatus? status) =>
         loop.PostOrWait(new BackupsNoted(problem, gap, status));
+
+    public void ReportDefect(DataDefect defect) => loop.PostOrWait(new DefectFound(defect));
+
+    public void ReportDamageGone() => loop.PostOrWait(new DamageGone());
+
+    public void ReportChecks(DataChecks checks) => loop.PostOrWait(new ChecksNoted(checks));
+
+    public void ReportFailure(string check, string why) => NodeLog.CheckFailed(logger, check, why);
 }

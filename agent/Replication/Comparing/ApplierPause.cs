@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Data.Common;
 using MySqlHa.Model;
 
@@ -21,8 +20,8 @@ internal static class ApplierPause
           @@global.gtid_executed AS executed
         """;
 
-    public static async Task<Outcome<TablesMoment>> TakeAsync(
-        LocalServerAccess access, Func<DbConnection, Task<ImmutableArray<TableShape>>> begin, CancellationToken cancellation)
+    public static async Task<Outcome<(GtidSet Transactions, T Read)>> TakeAsync<T>(
+        ServerAccess access, Func<DbConnection, Task<T>> begin, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         await using var control = new MysqlSession(access);
@@ -32,7 +31,25 @@ internal static class ApplierPause
         return taken;
     }
 
-    private static async Task<TablesMoment> TakeAsync(DbConnection connection, Func<DbConnection, Task<ImmutableArray<TableShape>>> begin)
+    /// <summary>Returns when the applier is off, which is after its current transaction.</summary>
+    public static async Task<Nothing> StopAsync(DbConnection connection)
+    {
+        try
+        {
+            await connection.ExecuteAsync(Statements.StopApplier);
+        }
+        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == StillStopping)
+        {
+            while (await ReadStateAsync(connection) is { Applier: "ON" })
+            {
+                await Task.Delay(50);
+            }
+        }
+
+        return default;
+    }
+
+    private static async Task<(GtidSet, T)> TakeAsync<T>(DbConnection connection, Func<DbConnection, Task<T>> begin)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
@@ -41,7 +58,7 @@ internal static class ApplierPause
                 throw new RefusedException(RefusalReason.NotApplied, "This server is not applying a leader's transactions at the moment.");
             }
 
-            await StopAsync(connection);
+            _ = await StopAsync(connection);
             try
             {
                 var before = await ReadStateAsync(connection);
@@ -49,7 +66,7 @@ internal static class ApplierPause
                 // The agent may have started it, because it restarts stopped appliers.
                 if (before.Applier == "OFF" && await ReadStateAsync(connection) == before)
                 {
-                    return new TablesMoment(GtidSet.Parse(before.Executed), tables);
+                    return (GtidSet.Parse(before.Executed), tables);
                 }
             }
             finally
@@ -59,25 +76,6 @@ internal static class ApplierPause
         }
 
         throw new RefusedException(RefusalReason.Busy, "The applier was restarted during every attempt to pause it.");
-    }
-
-    private static async Task StopAsync(DbConnection connection)
-    {
-        try
-        {
-            await connection.ExecuteAsync(Statements.StopApplier);
-        }
-        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == StillStopping)
-        {
-            // The applier stops after its current transaction. Only then can it be started again.
-            while (await ReadStateAsync(connection) is { Applier: "ON" })
-            {
-                await Task.Delay(50);
-            }
-
-            await connection.ExecuteAsync(Statements.StartApplier);
-            throw new RefusedException(RefusalReason.Busy, "The applier is in the middle of a large transaction.");
-        }
     }
 
     private static async Task<(string Applier, string Executed)> ReadStateAsync(DbConnection connection)

@@ -1,0 +1,112 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using MySqlHa.ApiClient;
+using MySqlHa.Model;
+
+namespace MySqlHa.Cli;
+
+/// <summary><c>mysqlha compare</c>: compares each follower with the leader, and names what differs.</summary>
+internal static partial class CompareCommand
+{
+    private const string Part = "(?:`(?<part>(?:[^`]|``){1,64})`|(?<part>[^`.]{1,64}))";
+
+    private static readonly Argument<string?> Scope = new("SCHEMA[.TABLE]")
+    {
+        Description = "What to compare; put a name with a dot in backticks. Default: all your schemas", Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    public static Command Build() => New().Client(RunAsync);
+
+    /// <summary><c>./sandbox compare</c>: the same for the sandbox at <c>--base-ip</c>.</summary>
+    public static Command BuildForSandbox() => New().Client(NodeAddresses.OfSandbox, RunAsync);
+
+    /// <summary>The schema, and the table if there is one; empty: the text is not such a name.</summary>
+    internal static string[] PartsOf(string text) =>
+        [.. Name().Match(text).Groups["part"].Captures.Select(c => c.Value.Replace("``", "`", StringComparison.Ordinal))];
+
+    /// <summary>A difference counts for more than something that was not compared.</summary>
+    internal static int ExitCodeOf(IReadOnlyCollection<OperatorAnswer> answers) =>
+        answers.Any(a => a.Comparison is { Differences.IsEmpty: false }) ? ExitCodes.Error
+        : answers.All(a => a.Comparison is { NotCompared.IsEmpty: true }) ? ExitCodes.Ok
+        : answers.All(a => a.Outcome == OperatorOutcome.Refused) ? ExitCodes.Refused
+        : ExitCodes.Unknown;
+
+    private static Command New()
+    {
+        var command =
+            new Command("compare", "Compares the rows and definitions of all nodes while clients write; exit code 1 if they differ")
+        {
+            Scope, ClientOptions.Json,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(Scope) is { } text && PartsOf(text) is [])
+            {
+                result.AddError($"'{PlainText.OneLine(text)}' names no schema or table; allowed: shop, shop.orders, `a.b`.orders");
+            }
+        });
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var view = await client.ViewAsync(cancellation);
+        var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
+        var followers =
+            view.Members.Where(m => m.Id != leader.Id && m.Standing is not (MemberStanding.Stranger or MemberStanding.Removed)).ToList();
+        if (followers.Count == 0)
+        {
+            throw new ClientException(ExitCodes.Refused, $"{leader.Name} is the only node; add followers to have something to compare");
+        }
+
+        var (parts, output) = (PartsOf(parse.GetValue(Scope) ?? ""), parse.InvocationConfiguration.Output);
+        var results = await Task.WhenAll(followers.Select(async member =>
+        {
+            var request = new CompareRequest(0, member.Id, parts.ElementAtOrDefault(0), parts.ElementAtOrDefault(1), null);
+            OperatorAnswer answer;
+            while ((answer = await client.AskAsync(request, cancellation)).Comparison is { Done: false } progress)
+            {
+                request = request with { Comparison = progress.Id };
+                await parse.InvocationConfiguration.Error.WriteLineAsync($"{member.Name}: {Counted(progress)} so far");
+            }
+
+            return new ComparedMember(member.Name, answer);
+        }));
+        var lines = parse.GetValue(ClientOptions.Json)
+            ? [JsonSerializer.Serialize(results, ViewJson.Default.ComparedMemberArray)]
+            : results.SelectMany(r => Lines(r, leader)).Concat(Advice(results));
+        await output.WriteLineAsync(string.Join('\n', lines));
+        return ExitCodeOf([.. results.Select(r => r.Answer)]);
+    }
+
+    private static IEnumerable<string> Lines(ComparedMember member, MemberView leader) => member.Answer.Comparison is not { } found
+        ? [$"{member.Name} was NOT compared: {member.Answer.Reason.Text}"]
+        : [
+            (!found.Differences.IsEmpty ? $"{member.Name} DIFFERS from {leader.Name}"
+                : found.NotCompared.IsEmpty ? $"{member.Name} equals {leader.Name}"
+                : $"{member.Name} was compared with {leader.Name} only in part") + $" ({Counted(found)})",
+            .. found.Differences.OfType<DifferenceView>().SelectMany(
+                d => d.Keys.Select(key => $"    {key}").Prepend($"  {d.Name} {d.What}")),
+            .. found.NotCompared.Select(why => $"  {why}"),
+        ];
+
+    private static IEnumerable<string> Advice(ComparedMember[] results)
+    {
+        if (results.SelectMany(r => r.Answer.Comparison?.WithoutKey ?? []).OfType<string>().Distinct().ToList() is { Count: > 0 } tables)
+        {
+            yield return $"note: {KeyAdvice.For(NewNames.List(tables))}";
+        }
+
+        if (results.Any(r => r.Answer.Comparison is { Differences.IsEmpty: false }))
+        {
+            yield return "At most 20 keys of a table are listed. A node that differs is repaired unless the cluster is"
+                + " paused; see 'mysqlha status'.";
+        }
+    }
+
+    private static string Counted(ComparisonView found) => FormattableString.Invariant($"tables: {found.Tables:N0}, rows: {found.Rows:N0}");
+
+    [GeneratedRegex($@"\A{Part}(?:\.{Part})?\z")]
+    private static partial Regex Name();
+}

@@ -1,0 +1,109 @@
+using MySqlHa.Failover;
+using MySqlHa.Model;
+
+namespace MySqlHa.Core;
+
+/// <summary>R17: keeps the record of this node's defect, from the check that finds it until its repair ends.</summary>
+internal sealed class DataRepairs(NodeContext node)
+{
+    private Instant? _wantedSince;
+    private DataDefect? _underWay;
+
+    /// <summary>See <see cref="MysqldInput.RepairsFailed"/>.</summary>
+    public int Failures { get; private set; }
+
+    public bool IsWanted => _wantedSince is not null;
+
+    public bool IsUnderWay => _underWay is not null && node.Mysqld.UnderWay is RepairTables;
+
+    /// <summary>The wait doubles with each failure.</summary>
+    public bool IsAnnounced => _wantedSince is { } since && node.Now - since >= node.Timing.Heartbeat * (2 << Failures);
+
+    public void Observe(MysqldInput seen)
+    {
+        if (RepairPolicy.Wanted(seen) is not null != IsWanted)
+        {
+            _wantedSince = IsWanted ? null : node.Now;
+            node.Reporter.ReportSoon();
+        }
+    }
+
+    /// <summary>A late finding is ignored if the data is being replaced, or if this node's rows have become the leader's.</summary>
+    public void Found(DataDefect found)
+    {
+        var defect = node.Local.Defect?.With(found) ?? found;
+        if (!ReferenceEquals(defect, node.Local.Defect) && !(found.Differs && node.State.Current?.Leader == node.Self)
+            && node.Mysqld.State is not (MysqldState.Absent or MysqldState.Initialising or MysqldState.Cloning))
+        {
+            node.Out.Event("data-defect", found.What);
+            Keep(node.Local with { Defect = defect });
+        }
+    }
+
+    public void DamageIsGone()
+    {
+        if (node.Local.Defect is { Damaged: true, Differs: false })
+        {
+            Repaired("no file is damaged any more");
+        }
+    }
+
+    /// <summary>A leader's rows are right by definition, and its data is not replaced.</summary>
+    public void Promoted()
+    {
+        if (node.Local.ReinitAsked)
+        {
+            node.Out.Event("effect-failed", "the requested clone is dropped, because this node has to lead; switch over and ask again");
+        }
+
+        if (node.Local is { Defect.Differs: true } or { ReinitAsked: true })
+        {
+            var damage = node.Local.Defect is { Damaged: true } defect ? DataDefect.OfFile(defect.File, defect.What) : null;
+            Keep(node.Local with { Defect = damage, Repairing = false, ReinitAsked = false });
+        }
+    }
+
+    public RepairTables Begin(MemberInfo leader)
+    {
+        _underWay = node.Local.Defect!;
+        Keep(node.Local with { Repairing = true });
+        return new RepairTables(node.Mysqld.NextId(), node.CurrentEpoch, leader, _underWay.Tables);
+    }
+
+    public void Ended(EffectResult result)
+    {
+        if (result.Ok && ReferenceEquals(_underWay, node.Local.Defect))
+        {
+            Repaired("this node's data is repaired");
+        }
+        else
+        {
+            Failures += result.Ok ? 0 : 1;
+            Keep(node.Local with { Repairing = result.DataLost });
+        }
+
+        (_underWay, _wantedSince) = (null, null);
+    }
+
+    /// <summary>The data that had the defect no longer exists.</summary>
+    public void Replaced()
+    {
+        if (node.Local.Defect is not null)
+        {
+            Repaired("this node's data is replaced");
+        }
+    }
+
+    private void Repaired(string how)
+    {
+        node.Out.Event("repaired", $"{how}; the defect was: {node.Local.Defect?.What}");
+        Failures = 0;
+        Keep(node.Local with { Defect = null, Repairing = false });
+    }
+
+    private void Keep(LocalRecord record)
+    {
+        node.KeepLocal(record);
+        node.Reporter.ReportSoon();
+    }
+}

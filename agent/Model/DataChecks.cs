@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+
+namespace MySqlHa.Model;
+
+/// <summary>A table whose rows each server has computed by itself, in an ALTER TABLE.</summary>
+/// <param name="Id">Identifies the statement.</param>
+/// <param name="Table">Null: any table.</param>
+public sealed record AlteredTable(long Id, TableName? Table = null);
+
+/// <summary>How far a node's data is verified.</summary>
+public sealed record DataChecks
+{
+    public static readonly DataChecks None = new();
+
+    /// <summary>When the last comparison began that found all tables equal to the leader's; null: there was none.</summary>
+    public DateTimeOffset? RowsAt { get; init; }
+
+    /// <summary>When the last check began that found all pages intact; null: there was none since the data was created.</summary>
+    public DateTimeOffset? PagesAt { get; init; }
+
+    /// <summary>The node was cloned, and its pages are being checked.</summary>
+    public bool ChecksClone { get; init; }
+
+    /// <summary>What the last checks left out, and why; null: nothing.</summary>
+    public string? LeftOut { get; init; }
+
+    /// <summary>On the leader: tables that not all followers have compared since they were altered.</summary>
+    public ImmutableArray<AlteredTable> Altered { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>On a follower: the ids of the leader's <see cref="Altered"/> tables that are equal here.</summary>
+    public ImmutableArray<long> Confirmed { get => field.IsDefault ? [] : field; init; }
+}

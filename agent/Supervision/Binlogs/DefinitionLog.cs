@@ -1,0 +1,47 @@
+using MySqlHa.Model;
+
+namespace MySqlHa.Supervision;
+
+/// <summary>Reads the DDL statements about tables from the binary logs of a running server.</summary>
+internal sealed class DefinitionLog(string dataDirectory)
+{
+    /// <summary>No more of a statement than this is read.</summary>
+    private const int LongestStatement = 1 << 20;
+
+    private readonly BinlogPosition _position = new(dataDirectory);
+
+    /// <summary>Skips everything that was written so far.</summary>
+    public void SkipToEnd()
+    {
+        if (BinlogArchive.LogFiles(dataDirectory, "binlog").LastOrDefault() is { } last)
+        {
+            _position.Set(last, new FileInfo(last).Length);
+        }
+    }
+
+    /// <summary>Reads the events since the last call. Throws <see cref="SupervisionException"/> if a log cannot be read.</summary>
+    public IReadOnlyList<TableStatement> ReadNew(CancellationToken cancellation)
+    {
+        var found = new List<TableStatement>();
+        _position.ReadNew(
+            log =>
+            {
+                // The end of a log that is being written may be within an event.
+                var skipped = log.End;
+                log.ResumeAt((log.Next() ? log.InPlace : log.EndedWhileWritten()) ? skipped : BinlogReader.Magic.Length);
+                while (log.Next())
+                {
+                    if (log.End > skipped && log.Type == BinlogEvent.Query
+                        && BinlogQuery.Read(log.Body(LongestStatement), LongestStatement) is { Text: not "BEGIN" } query
+                        && TableStatement.Read(query.Schema, query.Text) is { } statement)
+                    {
+                        found.Add(statement);
+                    }
+                }
+
+                return Math.Max(log.End, skipped);
+            },
+            cancellation);
+        return found;
+    }
+}

@@ -1,0 +1,43 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Verification;
+
+/// <summary>The running node, as its checks see it.</summary>
+internal interface IVerifiedNode
+{
+    string MysqldDirectory { get; }
+
+    string StateDirectory { get; }
+
+    string ArchiveDirectory { get; }
+
+    string ErrorLog { get; }
+
+    /// <summary>The share of the time that each background check may work, from 0 (never) to 1.</summary>
+    double CheckShare { get; }
+
+    /// <summary>Null: the node's loop has not started yet.</summary>
+    ClusterView? View { get; }
+
+    ServerAccess Agent { get; }
+
+    /// <summary>The account with which the leader's tables are read.</summary>
+    MysqlAccount Cloning { get; }
+
+    /// <summary>Cancelled when the running mysqld ends.</summary>
+    CancellationToken Life { get; }
+
+    MemberView? Self => View is { } view ? view.Member(view.Self) : null;
+
+    void ReportEvent(Reason happened);
+
+    void ReportDefect(DataDefect defect);
+
+    void ReportDamageGone();
+
+    void ReportChecks(DataChecks checks);
+
+    /// <summary>A check could not run. It is tried again.</summary>
+    void ReportFailure(string check, string why);
+}

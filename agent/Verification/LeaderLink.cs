@@ -1,0 +1,63 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Verification;
+
+/// <summary>Runs work between this follower and its leader, and cancels it when its results would no longer be valid.</summary>
+internal sealed class LeaderLink(IVerifiedNode node)
+{
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+
+    private volatile int _repairs; // odd during a repair
+
+    public bool IsRepairing => _repairs % 2 == 1;
+
+    /// <summary>The leader that this node can be compared with now; null: none. Reading a damaged table could crash a server.</summary>
+    public MemberView? Leader => !IsRepairing && node.View is { Established: true, LeaderWritable: true, Leader: { } id } view
+        && view.Member(view.Self) is { Role: MemberRole.Follower, ApplierRunning: true, Defect: not { Damaged: true } }
+        && view.Member(id) is { Checks: not null, Defect: not { Damaged: true } } leader ? leader : null;
+
+    public ServerAccess AccessTo(NodeAddress leader) => ServerAccess.At(leader.Host, leader.MysqlPort, node.Cloning);
+
+    /// <param name="work">Gets a check that throws if the leader has changed or a repair has begun; a result counts only after it.</param>
+    public async Task CompareAsync(
+        MemberView leader, Func<LiveComparer, Action, CancellationToken, Task> work, CancellationToken cancellation)
+    {
+        var repairs = _repairs & ~1;
+        bool IsValid() => _repairs == repairs && IsOpen(leader.Epoch);
+        _ = await WhileAsync(IsValid, async valid =>
+        {
+            await using var comparer = new LiveComparer(AccessTo(leader.Address), node.Agent, valid);
+            await work(comparer, () => _ = IsValid() ? true : throw new OperationCanceledException(), valid);
+            return default(Nothing);
+        }, cancellation);
+    }
+
+    public async Task<T> RepairAsync<T>(long epoch, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
+    {
+        _repairs++;
+        try
+        {
+            return await WhileAsync(() => IsOpen(epoch), work, cancellation);
+        }
+        finally
+        {
+            _repairs++;
+        }
+    }
+
+    private bool IsOpen(long epoch) => node.View is { EpochOpen: true } view && view.Epoch == epoch;
+
+    private async Task<T> WhileAsync<T>(Func<bool> isValid, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
+    {
+        using var valid = CancellationTokenSource.CreateLinkedTokenSource(cancellation, node.Life);
+        var running = work(valid.Token);
+        while (!running.IsCompleted && isValid())
+        {
+            _ = await Task.WhenAny(running, Task.Delay(Poll, CancellationToken.None));
+        }
+
+        await valid.CancelAsync();
+        return await running;
+    }
+}

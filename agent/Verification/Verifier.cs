@@ -1,0 +1,127 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Verification;
+
+/// <summary>Runs all checks of this node's data, and carries out repairs of tables. The core decides what follows from a finding.</summary>
+internal sealed class Verifier
+{
+    /// <summary>The pause after a complete pass.</summary>
+    public static readonly TimeSpan BetweenPasses = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(5);
+
+    private readonly IVerifiedNode _node;
+    private readonly CheckLedger _ledger;
+    private readonly LeaderLink _link;
+    private readonly AlteredTables _altered;
+    private readonly PageChecks _pages;
+    private readonly DamageSigns _signs;
+    private readonly ConcurrentDictionary<string, string> _failures = new();
+
+    public Verifier(IVerifiedNode node)
+    {
+        (_node, _link) = (node, new LeaderLink(node));
+        _ledger = new CheckLedger(Path.Combine(node.StateDirectory, "checks.json"), node.ReportChecks);
+        (_altered, _pages) = (new AlteredTables(node, _ledger), new PageChecks(node, _ledger));
+        (_signs, Requested) = (new DamageSigns(node, _pages), new RequestedComparisons(node, _link, _ledger));
+    }
+
+    public RequestedComparisons Requested { get; }
+
+    /// <summary>Meanwhile the server has read_only without super_read_only.</summary>
+    public bool IsRepairing => _link.IsRepairing;
+
+    /// <summary>Runs until cancelled. All checks share one timer, because each wake-up costs an idle agent something.</summary>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        var rows = new RowChecks(_node, _link, _ledger);
+        (string Name, Func<CancellationToken, Task> Run)[] checks =
+        [
+            ("the rows", rows.ContinueAsync), ("the altered tables", rows.ConfirmAsync), ("the pages", _pages.ContinueAsync),
+            ("mysqld's log", life => _signs.ReadLogAsync(startFailed: false, life)), ("the shared files", _signs.CheckSharedFilesAsync),
+            ("the binary logs", _signs.CheckBinaryLogsAsync), ("the tables' keys", _altered.NameTablesWithoutKeyAsync),
+        ];
+        var running = Array.ConvertAll(checks, _ => Task.CompletedTask);
+        _node.ReportChecks(_ledger.Record.Checks);
+        while (!cancellation.IsCancellationRequested)
+        {
+            await Task.Delay(Every, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ReadAlteredTablesAsync(cancellation);
+            _ = await TryAsync("the checks' progress", () => Task.Run(_ledger.Save, CancellationToken.None));
+            for (var i = 0; i < checks.Length && _node.Self is { Mysqld: MysqldState.Running }; i++)
+            {
+                var (name, run) = checks[i];
+                running[i] = !running[i].IsCompleted ? running[i] : Task.Run(async () =>
+                {
+                    using var life = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _node.Life);
+                    await Task.Delay(await TryAsync(name, () => run(life.Token)) ? TimeSpan.Zero : AfterFailure, life.Token);
+                }, cancellation);
+            }
+        }
+
+        await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>On the leader: when this returns, the core has been told of every ALTER TABLE that has ended.</summary>
+    public Task ReadAlteredTablesAsync(CancellationToken cancellation) => TryAsync("the binary log's DDL", () =>
+    {
+        _altered.Update(cancellation);
+        return Task.CompletedTask;
+    });
+
+    /// <summary>After a start of mysqld: when this returns, the core has been told of the damage that mysqld reported.</summary>
+    public Task StartedAsync(bool endedByItself) => TryAsync("mysqld's log", () => _signs.ReadLogAsync(endedByItself, _node.Life));
+
+    /// <summary>Nothing that is known about the old data holds for the new one.</summary>
+    public void DataReplaced(bool byClone)
+    {
+        _signs.Forget();
+        _ledger.Update(_ => new CheckRecord(new DataChecks { ChecksClone = byClone }));
+    }
+
+    public Task<(Outcome<Nothing> Outcome, bool HasChanged)> RepairAsync(
+        long epoch, NodeAddress leader, IEnumerable<TableName> tables, CancellationToken cancellation) =>
+            _link.RepairAsync(epoch, async valid =>
+    {
+        var replaced = new ReplacedRows(_node.ArchiveDirectory);
+        var repair = new TableRepair(_link.AccessTo(leader), _node.Agent, replaced.SaveAsync, valid);
+        var outcome = await repair.RunAsync(tables);
+        if (replaced.Path is { } path)
+        {
+            _node.ReportEvent(new Reason("rows-archived", $"the rows that the repair replaced are in {path}"));
+        }
+
+        return (outcome, repair.HasChanged);
+    }, cancellation);
+
+    /// <summary>
+    /// No failure ends a check for good. The same one is logged once. MySQL's message is not, because it may quote a row.
+    /// </summary>
+    private async Task<bool> TryAsync(string name, Func<Task> check)
+    {
+        try
+        {
+            await check();
+        }
+        catch (OperationCanceledException)
+        {
+            // The server, the epoch or the agent has ended.
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            var why = e is DbException error ? $"MySQL's error {MysqlDriver.ErrorNumber(error)}" : e.Message;
+            if (_failures.GetValueOrDefault(name) != why)
+            {
+                _node.ReportFailure(name, _failures[name] = why);
+            }
+
+            return false;
+        }
+
+        return true;
+    }
+}

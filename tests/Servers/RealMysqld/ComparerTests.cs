@@ -1,0 +1,157 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Fixtures.Repairs;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Servers.RealMysqld;
+
+/// <summary>Comparisons and repairs of tables between a real leader and its follower.</summary>
+public sealed class ComparerTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>, IAsyncLifetime
+{
+    private readonly List<string> _saved = [];
+    private TestNodes _nodes = null!;
+
+    private ServerAccess Leader => ServerAccess.At(_nodes[0].Options.Host, _nodes[0].Options.Port, MysqldTemplate.Accounts.Cloning);
+
+    public async ValueTask InitializeAsync()
+    {
+        _nodes = await TestNodes.StartAsync(template, 2);
+        await _nodes[0].LeadAsync(acknowledgements: 1);
+        _ = await _nodes[1].FollowAsync(_nodes[0]);
+    }
+
+    public ValueTask DisposeAsync() => _nodes.DisposeAsync();
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Each_planted_difference_is_named_and_each_table_is_repaired()
+    {
+        var planted = PlantedDifference.OfTables.Concat(PlantedDifference.OfOthers).ToList();
+        await _nodes[0].ClientDoesAsync([.. planted.Select(p => p.CreateAll)]);
+        Assert.Empty(await CompareAsync(null));
+
+        await _nodes[1].AgentDoesAsync(string.Join("; ", planted.Select(p => p.PlantOnFollower)));
+        var found = await CompareAsync(null);
+        Assert.All(planted, one =>
+        {
+            var difference = Assert.Single(found, v => v.Object.Schema == one.Schema).Difference!;
+            Assert.Contains(one.Named, string.Join('\n', difference.Keys.Add(difference.What)), StringComparison.Ordinal);
+        });
+
+        await RepairAsync(found.SelectMany(v => v.Defect!.Tables));
+        await AssertEqualAsync(PlantedDifference.OfTables.Select(p => p.Schema));
+        Assert.Contains("REPLACE INTO `changed`.`t` (`id`, `v`) VALUES (2,9)", _saved);
+    }
+
+    [Fact]
+    public async Task An_applier_that_stopped_at_tables_goes_on_after_their_repair()
+    {
+        await _nodes[0].ClientDoesAsync(
+            "CREATE SCHEMA s; USE s; CREATE TABLE a (k INT UNIQUE); CREATE TABLE p (id INT PRIMARY KEY); CREATE TABLE other (id SERIAL)",
+            "CREATE TABLE c (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES p (id) ON DELETE CASCADE); CREATE TABLE d (id SERIAL, v INT)",
+            "CREATE TABLE e (id SERIAL); INSERT a VALUES (1); INSERT p VALUES (1), (2); INSERT c VALUES (2)");
+        Assert.Empty(await CompareAsync("s"));
+        await _nodes[1].AgentDoesAsync(
+            new PlantedDifference(
+                "s", "", "DELETE FROM a; DELETE FROM p WHERE id = 1; ALTER TABLE d DROP v; DROP TABLE e", "").PlantOnFollower);
+        await _nodes[0].ClientDoesAsync(
+            "USE s; BEGIN; INSERT other VALUES (); UPDATE a SET k = 2; COMMIT; DELETE FROM p; INSERT p VALUES (3); INSERT c VALUES (3)",
+            "ALTER TABLE d RENAME COLUMN v TO w; INSERT e VALUES (); INSERT other VALUES ()");
+        var stopped = await _nodes[1].UntilAsync("the applier stops", s => s.Applier is { State: ReplicationState.Off, Table: not null });
+
+        await RepairAsync([stopped.Applier.Table!]);
+        await _nodes[0].ClientDoesAsync("UPDATE s.a SET k = 3; DELETE FROM s.p");
+        await AssertEqualAsync(["s"]);
+        var after = await _nodes[1].StatusAsync();
+        Assert.True(after.SuperReadOnly && after.Purged.Contains(stopped.Received), $"{after}");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Rows_that_change_all_the_time_do_not_differ_and_hide_no_difference()
+    {
+        await _nodes[0].ClientDoesAsync(
+            $"CREATE SCHEMA s; USE s; CREATE TABLE t (id INT PRIMARY KEY, v INT) SELECT n AS id, 0 AS v FROM"
+                + $" {PlantedDifference.Numbers(2000)}",
+            "CREATE TABLE keyless SELECT 0 AS v");
+        using var done = new CancellationTokenSource();
+        var writers = Task.WhenAll(
+            WriteAsync("UPDATE s.t SET v = 1 - v WHERE id < 3"), WriteAsync("UPDATE s.keyless SET v = v + 1"),
+            WriteAsync("INSERT s.t VALUES (5000, 0); DELETE FROM s.t WHERE id = 5000; CREATE VIEW s.v AS SELECT 1; DROP VIEW s.v"));
+        for (var round = 0; round < 10; round++)
+        {
+            Assert.DoesNotContain(await CompareAsync("s"), v => v.Difference is not null);
+        }
+
+        await _nodes[1].AgentDoesAsync(new PlantedDifference("s", "", "UPDATE t SET v = 9 WHERE id = 4", "").PlantOnFollower);
+        Assert.Equal(["id = 4"], (await CompareAsync("s")).SelectMany(v => v.Difference?.Keys ?? []));
+        await RepairAsync([new TableName("s", "t"), new TableName("s", "keyless")]);
+        await done.CancelAsync();
+        await writers;
+        await AssertEqualAsync(["s"]);
+
+        async Task WriteAsync(string sql)
+        {
+            await using var client = await _nodes[0].ClientAsync();
+            for (; !done.IsCancellationRequested; await Task.Delay(2))
+            {
+                await client.ExecuteAsync(sql);
+            }
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Each_row_is_read_a_few_times_whatever_the_key_and_a_comparison_resumes()
+    {
+        var keyed = PlantedDifference.OfTables.Where(p => p.Schema is "descending" or "text_key" or "enum_key" or "binary_key").ToList();
+        await _nodes[0].ClientDoesAsync([.. keyed.Select(p => p.CreateAll)]);
+        foreach (var name in keyed.Select(p => new TableName(p.Schema, "t")))
+        {
+            await using var reader = new TableReader(Leader, TestNode.Within(120));
+            var table = (await reader.ShapeAsync(name))!;
+            var ranges = await reader.RangesAsync(table, null, null, () => 100).ToListAsync();
+            var sums = await Task.WhenAll(ranges.Select(range => reader.SumAsync(table, range)));
+            Assert.Equal([.. Enumerable.Repeat(100L, 30), 0], sums.Select(s => s.Rows));
+            Assert.InRange((await reader.RunAsync("SHOW SESSION STATUS LIKE 'Handler_read%'")).Sum(r => r.Number("Value")), 3000, 10_000);
+
+            await using var comparer = new LiveComparer(Leader, TestNode.Access(_nodes[1].Options), TestNode.Within(120));
+            comparer.Position = new TablePosition((await reader.DefinitionAsync(SchemaObject.Of(name), texts: true))!, ranges[19].Last!);
+            Assert.Equal((new Verdict(SchemaObject.Of(name)), 1000), (await comparer.CompareAsync(SchemaObject.Of(name)), comparer.Rows));
+        }
+    }
+
+    /// <summary>Returns all but the objects that are equal. Like an agent, it begins again if the follower lags.</summary>
+    private async Task<List<Verdict>> CompareAsync(string? schema)
+    {
+        await using var comparer = new LiveComparer(Leader, TestNode.Access(_nodes[1].Options), TestNode.Within(600)) { MaxKeys = 3 };
+        var verdicts = new List<Verdict>();
+        for (var objects = await comparer.ObjectsAsync(schema, null); verdicts.Count < objects.Length;)
+        {
+            var outcome = await Outcomes.OfAsync(() => comparer.CompareAsync(objects[verdicts.Count]), () => "");
+            verdicts.AddRange(outcome is Outcome<Verdict>.Refused { Refusal.Reason: RefusalReason.NotApplied } ? [] : [outcome.OrThrow()]);
+        }
+
+        return verdicts.FindAll(v => v is not { Difference: null, Skipped: null });
+    }
+
+    private async Task RepairAsync(IEnumerable<TableName> tables)
+    {
+        var repair =
+            new TableRepair(Leader, TestNode.Access(_nodes[1].Options), rows => Task.Run(() => _saved.Add(rows)), TestNode.Within(600));
+        Assert.Equal("done", ServerCalls.Sentence(await repair.RunAsync(tables)));
+    }
+
+    private async Task AssertEqualAsync(IEnumerable<string> schemas)
+    {
+        _ = (await _nodes[1].Server.WaitForAsync((await _nodes[0].StatusAsync()).Executed, TestNode.Within(60))).OrThrow();
+        await using var leader = await _nodes[0].ClientAsync();
+        await using var follower = await _nodes[1].ClientAsync();
+        foreach (var schema in schemas)
+        {
+            Assert.Equal(await SchemaContents.ReadAsync(leader, schema), await SchemaContents.ReadAsync(follower, schema));
+        }
+    }
+}
