@@ -78,6 +78,11 @@ internal static partial class Settings
     /// <summary>Tries values that look like numbers as numbers first, because only the server knows the type of a variable.</summary>
     private static async Task<(int Error, string Why)> SetAsync(DbConnection connection, string name, string? value, string suffix)
     {
+        if (name == "mysql_native_password")
+        {
+            return (ReadOnlyVariable, ""); // an option without a variable
+        }
+
         name = name == "default_time_zone" ? "time_zone" : name; // the option and the variable have different names
         var (error, why) = await TryAsync(
             connection, $"SET GLOBAL {Sql.Name(name)} = {(value is null ? "DEFAULT" : Literal(value))}{suffix}");

@@ -359,3 +359,55 @@ tests:
         eval_time: 2m
         exp_samples:
           - { labels: '{cluster="p"}', value: 1 }
+
+  - name: 'MysqlhaDataDefect'
+    interval: 1m
+    input_series:
+      - series: 'mysqlha_member_defect{instance="a",cluster="p",member="n2"}'
+        values: '0x5 1 0x5'
+    promql_expr_test:
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaDataDefect",alertstate="firing"})'
+        eval_time: 4m
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaDataDefect",alertstate="firing"})'
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{cluster="p"}', value: 1 }
+
+  - name: 'MysqlhaNotVerified'
+    interval: 5m
+    input_series:
+      - series: 'mysqlha_member_verified_timestamp_seconds{instance="a",cluster="p",member="n2"}'
+        values: '-700000x40'
+    promql_expr_test:
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaNotVerified",alertstate="firing"})'
+        eval_time: 2h
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaNotVerified",alertstate="firing"})'
+        eval_time: 185m
+        exp_samples:
+          - { labels: '{cluster="p"}', value: 1 }
+
+  - name: 'MysqlhaSlowDisk'
+    interval: 1m
+    input_series:
+      - series: 'mysqlha_member_sync_seconds{instance="a",cluster="p",member="n2"}'
+        values: '0.2x9'
+    promql_expr_test:
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaSlowDisk",alertstate="firing"})'
+        eval_time: 1m
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaSlowDisk",alertstate="firing"})'
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{cluster="p"}', value: 1 }
+
+  - name: 'MysqlhaCertificateExpires'
+    interval: 1m
+    input_series:
+      - series: 'mysqlha_member_certificate_expiry_timestamp_seconds{instance="a",cluster="p",member="n2"}'
+        values: '86400x9'
+    promql_expr_test:
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaCertificateExpires",alertstate="firing"})'
+        eval_time: 1m
+      - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaCertificateExpires",alertstate="firing"})'
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{cluster="p"}', value: 1 }

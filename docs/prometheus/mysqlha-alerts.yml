@@ -72,7 +72,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A failover of {{ $labels.cluster }} would take {{ $value | humanizeDuration }} or more"
-          description: "Every follower lags that much, and has to catch up before it can lead. The leader slows its commits down meanwhile. Check what writes so much."
+          description: "Every follower lags that much, and has to catch up before it can lead. Check what writes so much."
           runbook: docs/operations.md#mysqlhaslowfailover
 
       - alert: MysqlhaMemberGone
@@ -110,8 +110,43 @@ groups:
           description: "The guard stops mysqld if the agent freezes. Without one, the node does not lead if another can. Start mysqlha-guard.service, or read guard.log below its 'data'."
           runbook: docs/operations.md#mysqlhaunguarded
 
+      - alert: MysqlhaDataDefect
+        expr: max by (cluster, member) (max_over_time(mysqlha_member_defect[10m])) == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "The data of {{ $labels.member }} differed or was damaged"
+          description: "The cluster repairs it by itself. Find the cause: a table without a key, or a failing disk."
+          runbook: docs/operations.md#mysqlhadatadefect
+
+      - alert: MysqlhaNotVerified
+        expr: time() - max by (cluster, member) (mysqlha_member_verified_timestamp_seconds) > 7 * 86400
+        for: 3h
+        labels: { severity: warning }
+        annotations:
+          summary: "The data of {{ $labels.member }} is not verified"
+          description: "No check of all its rows and pages is younger than a week. Run mysqlha compare, or raise check-percent."
+          runbook: docs/operations.md#mysqlhanotverified
+
+      - alert: MysqlhaSlowDisk
+        expr: max by (cluster, member) (mysqlha_member_sync_seconds) > 0.05
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A sync of the disk of {{ $labels.member }} takes {{ $value | humanizeDuration }}"
+          description: "Each commit of a leader needs two. Check the limits of the volume."
+          runbook: docs/operations.md#mysqlhaslowdisk
+
+      - alert: MysqlhaCertificateExpires
+        expr: min by (cluster, member) (mysqlha_member_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.member }} expires within two weeks"
+          description: "Clients that verify it will be unable to connect. Replace its files; mysqld needs no restart."
+          runbook: docs/operations.md#mysqlhacertificateexpires
+
       - alert: MysqlhaMemberProblem
-        expr: max by (cluster, member, code) (mysqlha_member_problem{code!~"disk-full|unguarded|catching-up|maintenance"}) == 1
+        expr: max by (cluster, member, code) (mysqlha_member_problem{code!~"disk-full|unguarded|catching-up|maintenance|slow-disk"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:

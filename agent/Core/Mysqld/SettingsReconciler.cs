@@ -181,7 +181,8 @@ internal sealed class SettingsReconciler(NodeContext node)
 
     public IEnumerable<Reason> Problems()
     {
-        if (IsRefusedHere)
+        // If mysqld does not start with the earlier settings either, they may not be the cause.
+        if (IsRefusedHere && !node.Mysqld.Starts.CannotStart)
         {
             yield return new Reason(
                 "configuration-refused",

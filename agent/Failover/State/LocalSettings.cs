@@ -57,7 +57,7 @@ public sealed record LocalSettings
     public LocalSettings Started() => Begun == Good && Failures == 0 ? this : this with { Good = Begun, Failures = 0 };
 
     /// <summary>mysqld ended by itself before it answered.</summary>
-    public LocalSettings Failed(string why) => Begun.SameValues(Good) ? TriedAgain() // the settings are not the cause
+    public LocalSettings Failed(string why) => Begun.SameValues(Good) ? this
         : Failures + 1 < MaxFailures ? this with { Failures = Failures + 1 }
         : this with { Failures = 0, Refused = Begun.Version, RefusedBecause = why };
 

@@ -32,12 +32,13 @@ internal static class Catalog
             "CONSTRAINT_NAME ENFORCED", "CHECK_CLAUSE"),
         new("table", "PARTITIONS", "PARTITION_NAME SUBPARTITION_NAME PARTITION_METHOD", "PARTITION_EXPRESSION PARTITION_DESCRIPTION")
         { Where = "PARTITION_NAME IS NOT NULL" },
-        new("table", "TRIGGERS", "TRIGGER_NAME EVENT_MANIPULATION ACTION_TIMING ACTION_ORDER DEFINER", "ACTION_STATEMENT")
+        new("table", "TRIGGERS", "TRIGGER_NAME EVENT_MANIPULATION ACTION_TIMING ACTION_ORDER DEFINER", Body("ACTION_STATEMENT"))
         { Schema = "EVENT_OBJECT_SCHEMA", Name = "EVENT_OBJECT_TABLE" },
         new("view", "VIEWS", "CHECK_OPTION SECURITY_TYPE DEFINER", "VIEW_DEFINITION"),
         .. Routine("procedure"),
         .. Routine("function"),
-        new("event", "EVENTS", "INTERVAL_VALUE INTERVAL_FIELD", "EVENT_DEFINITION") { Schema = "EVENT_SCHEMA", Name = "EVENT_NAME" },
+        new("event", "EVENTS", "INTERVAL_VALUE INTERVAL_FIELD", Body("EVENT_DEFINITION"))
+        { Schema = "EVENT_SCHEMA", Name = "EVENT_NAME" },
     ];
 
     public static bool IsUsers(string schema) => !OwnSchemas.Contains(schema);
@@ -123,11 +124,14 @@ internal static class Catalog
 
     private static Part[] Routine(string kind) =>
     [
-        new(kind, "ROUTINES", "SECURITY_TYPE DEFINER", "ROUTINE_DEFINITION")
+        new(kind, "ROUTINES", "SECURITY_TYPE DEFINER", Body("ROUTINE_DEFINITION"))
         { Schema = "ROUTINE_SCHEMA", Name = "ROUTINE_NAME", Where = $"ROUTINE_TYPE = '{kind.ToUpperInvariant()}'" },
         new(kind, "PARAMETERS", "ORDINAL_POSITION PARAMETER_MODE PARAMETER_NAME DATA_TYPE")
         { Schema = "SPECIFIC_SCHEMA", Name = "SPECIFIC_NAME", Where = $"ROUTINE_TYPE = '{kind.ToUpperInvariant()}'" },
     ];
+
+    /// <summary>MySQL may keep the semicolon after a body that was one of several statements in a query.</summary>
+    private static string Body(string column) => $"TRIM(TRAILING(';')FROM({column}))";
 
     private static TableName TableOf(Row row) => new(row.Text("TABLE_SCHEMA"), row.Text("TABLE_NAME"));
 

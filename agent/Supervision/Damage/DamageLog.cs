@@ -43,10 +43,11 @@ internal sealed partial class DamageLog(string path)
             ? $"mysqld reports: {Quoted.Of(MysqlWords.OfLog(found.Groups["text"].Value))}"
             : null;
 
-    // The patterns begin with the line, because other messages quote clients' statements and names.
+    // The patterns begin with the line, because other messages quote clients' statements and names. A page of zeros passes InnoDB's
+    // checksum, and fails an assertion about the links between pages or about their records.
     [GeneratedRegex(Line + @"(?:\[MY-(?:011906|011899|012153)\] |\[MY-[0-9]+\] \[InnoDB\] (?:\[FATAL\] )?(?:Database page corruption"
         + "|Apparent corruption|Corruption (?:of|in) |Probable data corruption|Flagged corruption|Compressed page checksum mismatch"
-        + "|Space id and page no stored in the page)).{0,160})")]
+        + "|Space id and page no stored in the page|Assertion failure: (?:btr0pcur|btr0btr|page0|rem0))).{0,160})")]
     private static partial Regex Certain();
 
     // InnoDB's error 71 is a missing file. The two codes are those of a binary log that cannot be opened or recovered.

@@ -30,9 +30,10 @@ public sealed class SystemCertificatesTests : IDisposable
             RingCertificate = ApiCertificate.Mint(key, ["127.0.61.10"]),
         });
         string[] at = ["--address", api.Address.Authority];
+        string[] wait = ["wait", "--self"]; // 'status' gives a node 3 s, which the first request of a busy process may exceed
 
-        Assert.Equal((0, false), await RunAsync(["status", .. at, "--ring-key", "ring.key"]));
-        Assert.Equal((0, true), await RunAsync(["status", .. at, "--ca", "other.pem"]));
+        Assert.Equal((0, false), await RunAsync([.. wait, .. at, "--ring-key", "ring.key"]));
+        Assert.Equal((0, true), await RunAsync([.. wait, .. at, "--ca", "other.pem"]));
         // This command queries the cluster first, then fails because it has no account.
         string[] restore = ["restore-schema", "shop", "--from", "backups", "--key", "none", "--temp", "new", "--mysqld", "other.pem"];
         Assert.True((await RunAsync([.. restore, .. at, "--ring-key", "ring.key"])).WereRead);

@@ -85,6 +85,7 @@ public sealed class AdoptTests : IAsyncLifetime
             async () => (await second.ReadAsync("SELECT item FROM shop.orders WHERE id = 3")).SequenceEqual(["bread"]),
             within: 10);
         Assert.Contains("belongs to the cluster now", adopter.Printed, StringComparison.Ordinal);
+        Assert.DoesNotContain("have to be cloned from this node", adopter.Printed, StringComparison.Ordinal);
 
         // The data now belongs to the cluster: a restart needs no --adopt and does not log old events again.
         Assert.Contains("epoch 1 is established", adopter.Printed, StringComparison.Ordinal);

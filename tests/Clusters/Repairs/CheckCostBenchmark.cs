@@ -14,14 +14,17 @@ namespace MySqlHa.Tests.Clusters.Repairs;
 /// <summary>Measures what the checks and a repair cost. It prints figures, and asserts only that the data is right.</summary>
 [Collection(RepairCollection.Name)]
 [Trait(Tier.Name, Tier.Script)]
-public sealed class CheckCostBenchmark(RepairCluster cluster, ITestOutputHelper output)
+public sealed class CheckCostBenchmark(RepairCluster cluster)
 {
     private const int Rounds = 6;
+    private static readonly string Figures = Path.Combine(Repository.Root, "TestResults", "check-costs.txt");
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
     [Fact]
     public async Task Comparisons_background_checks_and_a_repair()
     {
+        _ = Directory.CreateDirectory(Path.GetDirectoryName(Figures)!);
+        File.Delete(Figures);
         var (l, f, _) = await cluster.RolesAsync();
         await cluster.SqlAsync(l, "CREATE SCHEMA cost");
         foreach (var (table, rows) in new[] { ("small", 200_000), ("large", 2_000_000) })
@@ -91,5 +94,5 @@ public sealed class CheckCostBenchmark(RepairCluster cluster, ITestOutputHelper 
         await cluster.UntilAsync("all is applied", leader, view => view.Members.All(m => m.Executed.Equals(view.Members[0].Executed)));
     }
 
-    private void Print(FormattableString figure) => output.WriteLine(FormattableString.Invariant(figure));
+    private static void Print(FormattableString figure) => File.AppendAllLines(Figures, [FormattableString.Invariant(figure)]);
 }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MySqlHa.Model;
@@ -115,5 +116,37 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
         await cluster.SqlAsync(l, "USE slow; ALTER TABLE t ADD v INT");
         await cluster.UntilAsync("it is named", l, view =>
             ExplanationText.Of(view.Explanation!).Contains("is applying ALTER TABLE slow.t", StringComparison.Ordinal));
+    }
+
+    /// <summary>
+    /// With one follower away, each switchover takes the longer way, in which servers disconnect their clients one by one.
+    /// </summary>
+    [Fact]
+    public async Task Switchovers_with_many_clients_on_busy_processors_kill_no_server()
+    {
+        var (l, f, g) = await cluster.RolesAsync();
+        _ = await RunAsync("kill", $"{g}", "--machine");
+        int[] Servers() => [.. new[] { l, f }.SelectMany(n => Processes(n).Mysqlds).Select(p => p.Pid).Order()];
+        var servers = Servers();
+        await using var writers = await WritersProbe.StartAsync(cluster, l);
+        writers.Slow(TimeSpan.FromMilliseconds(20));
+        for (var round = 0; round < 3; round++, (l, f) = (f, l))
+        {
+            var clients = await Task.WhenAll(Enumerable.Range(0, 300).Select(n => cluster.ConnectAsync(n % 2 == 0 ? l : f, Patience)));
+            var busy = Enumerable.Range(0, Environment.ProcessorCount * 3).Select(
+                _ => Process.Start("setsid", ["sha256sum", "/dev/zero"])).ToList();
+            try
+            {
+                _ = await TryAsync("switchover", $"{f}");
+                await writers.ProgressAsync(Stopwatch.GetTimestamp(), Patience, notBy: l);
+            }
+            finally
+            {
+                busy.ForEach(process => process.Kill());
+                Array.ForEach(clients, client => Abandon(client));
+            }
+        }
+
+        Assert.Equal(servers, Servers());
     }
 }

@@ -11,7 +11,8 @@ public sealed partial class ReasonCodeTests
     private const string Heading = "Reason codes";
 
     private static readonly string[] Parts = ["What it means", "What to check", "What to do"];
-    private static readonly string[] Folders = ["agent/Failover/", "agent/Core/", "agent/Runtime/", "agent/Backups/Keeping/"];
+    private static readonly string[] Folders = ["agent/Failover/", "agent/Core/", "agent/Runtime/", "agent/Backups/Keeping/",
+        "agent/Verification/Requested", "agent/Model/DataDefect"];
 
     // Reasons for routine actions. Members do not report them (StatusReporter); they appear only in the node's log.
     private static readonly string[] RoutineCodes =

@@ -99,7 +99,8 @@ public sealed class FailoverForecastTests
             var decision = ControllerPolicy.Decide(then);
             Assert.Equal((decision.Proposal as OpenEpoch)?.Epoch.Leader, result.Next);
             Assert.Equal(
-                decision.Reasons.Select(r => r.Code), result.Obstacles.Where(o => o.Code != "no-quorum-left").Select(r => r.Code));
+                decision.Reasons.Select(r => r.Code).Where(code => code != "way-out"),
+                result.Obstacles.Select(r => r.Code).Where(code => code is not ("no-quorum-left" or "no-ackers-left")));
             Assert.All(result.Members, m => Assert.NotEqual(m.Rank > 0, m.Reasons.Length > 0));
         }
     }
@@ -238,9 +239,22 @@ public sealed class FailoverForecastTests
     }
 
     [Fact]
+    public void No_failover_is_promised_if_the_other_follower_could_not_acknowledge_afterwards()
+    {
+        var other = Follower(C, 9);
+        MemberReport[] unable =
+        [
+            other with { DiskFull = true }, other with { CannotApply = true }, other with { NeedsClone = true },
+            other with { CannotReceive = "error 13122" }, other with { Defect = DataDefect.OfFile("a.ibd", "it is missing") },
+        ];
+        Assert.All(unable, report => Assert.Equal(
+            ["no-ackers-left"], FailoverForecast.Of(Input([A, B, C], Leader(10), Follower(B, 10), report)).Obstacles.Select(o => o.Code)));
+    }
+
+    [Fact]
     public void The_text_has_one_line_per_item_and_no_control_characters()
     {
-        var input = Input([A, B, C], Leader(10), Follower(B, 10), Follower(C, 9) with { DiskFull = true });
+        var input = Input([A, B, C], Leader(10), Follower(B, 10), Follower(C, 9));
         var info = input.State.Members[C];
         var text = ExplanationText.Of(FailoverForecast.Of(input with
         {

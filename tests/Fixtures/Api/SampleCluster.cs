@@ -53,6 +53,10 @@ internal static class SampleCluster
             {
                 Acker = true,
                 LagSeconds = 2.5,
+                Checks = new DataChecks { PagesAt = DateTimeOffset.UnixEpoch.AddDays(20_514), RowsAt =
+                    DateTimeOffset.UnixEpoch.AddDays(20_513) },
+                SyncMilliseconds = 2,
+                CertificateExpires = DateTimeOffset.UnixEpoch.AddDays(40_000),
                 Executed = GtidSet.Parse($"{Uuid1}:1-90"),
                 Received = GtidSet.Parse($"{Uuid1}:91-97"),
             },

@@ -52,7 +52,7 @@ internal sealed record PlantedDifference(string Schema, string Create, string Pl
         new("no_index", Plain, "DROP INDEX v ON t", Definition),
         new("column_type", Plain, "ALTER TABLE t MODIFY v BIGINT", Definition),
         new("no_check", $"{Plain}; ALTER TABLE t ADD CONSTRAINT c CHECK (v > 0)", "ALTER TABLE t DROP CHECK c", Definition),
-        new("no_trigger", $"{Plain}; CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.v = 7", "DROP TRIGGER g", Definition),
+        new("no_trigger", $"{Plain}; CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.v = 7; DO 0", "DROP TRIGGER g", Definition),
         new("no_table", Plain, "DROP TABLE t", "is missing"),
         new("more_tables", Plain, "CREATE TABLE u SELECT 1 AS v", "does not exist on the leader"),
     ];

@@ -64,7 +64,10 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
             "CREATE DATABASE shop", Orders, Rows(400), "CREATE TABLE shop.swapped (name VARCHAR(20) PRIMARY KEY, text CHAR(1))",
             "INSERT INTO shop.swapped VALUES ('a', 'x'), ('b', 'y')", "CREATE TABLE shop.more (id INT PRIMARY KEY)",
             "INSERT INTO shop.more VALUES (1)",
-            "CREATE TABLE shop.same (id INT PRIMARY KEY)", "CREATE TABLE shop.gone (id INT PRIMARY KEY)");
+            "CREATE TABLE shop.same (id INT PRIMARY KEY)", "CREATE TABLE shop.gone (id INT PRIMARY KEY)",
+            "CREATE TABLE shop.keyed (v INT, KEY (v))", "CREATE VIEW shop.seen AS SELECT 1", "CREATE PROCEDURE shop.kept () DO 1",
+            "CREATE EVENT shop.daily ON SCHEDULE EVERY 1 DAY DO DO 1", "CREATE TABLE shop.twins SELECT 1 AS v UNION ALL SELECT 1",
+            "CREATE DATABASE `shop.a`", "CREATE TABLE `shop.a`.b (v INT)", "CREATE TABLE shop.`a.b` (v INT)");
         await using var follower = await FollowerAsync(leader, 78);
         await using (var agent = await follower.AgentAsync())
         {
@@ -72,7 +75,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
             await agent.ExecuteAsync("UPDATE shop.orders SET text = 'another' WHERE id = 300");
             await agent.ExecuteAsync("UPDATE shop.swapped SET text = IF(text = 'x', 'y', 'x')"); // a sum of CRCs would stay the same
             await agent.ExecuteAsync("DELETE FROM shop.more");
-            await agent.ExecuteAsync("DROP TABLE shop.gone");
+            await agent.ExecuteAsync("DROP TABLE shop.gone; DROP INDEX v ON shop.keyed; DROP VIEW shop.seen; UPDATE shop.twins SET v = 2");
             await agent.ExecuteAsync("SET GLOBAL super_read_only = 1");
         }
 
@@ -81,7 +84,8 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
         Assert.Equal(
             [
                 "shop.more differs in its rows", "shop.orders differs in the rows with id", "shop.swapped differs in its rows",
-                "shop.gone is in the backup, and was not in the cluster",
+                "shop.twins differs in its rows", "shop.gone is in the backup, and was not in the cluster",
+                "shop.keyed has another definition in the backup", "view shop.seen is in the backup, and was not in the cluster",
             ],
             proof.Differences.Select(d => d.Split(" > ")[0]));
         var limits = proof.Differences[1].Split(' ').Where(w => int.TryParse(w, out _)).Select(int.Parse).ToList();

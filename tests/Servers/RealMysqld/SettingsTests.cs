@@ -56,13 +56,14 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
             ["max_connections"] = "444",
             ["innodb_buffer_pool_size"] = "128M", // a multiple of this server's chunk size, 128M
             ["innodb_read_io_threads"] = "8",
+            ["mysql_native_password"] = "ON",
             ["slow_query_log"] = "ON",
             ["long_query_time"] = "0.25",
             ["character_set_server"] = "latin1",
             ["max_allowed_packet"] = "1000", // not a multiple of 1024, so the server refuses it
         };
         var done = (await node.Server.ApplySettingsAsync(values, TestNode.Within(40))).OrThrow();
-        Assert.Equal("innodb_read_io_threads", Assert.Single(done.AtStartOnly));
+        Assert.Equal(["innodb_read_io_threads", "mysql_native_password"], done.AtStartOnly.Order());
         Assert.Equal("max_allowed_packet", Assert.Single(done.NotTaken).Key);
         Assert.Equal("444 134217728 1 0.250000 latin1", await ReadAsync(node));
 
@@ -80,6 +81,7 @@ public sealed class SettingsTests(MysqldTemplate template) : IClassFixture<Mysql
 
     [Theory]
     [InlineData("innodb_read_io_threads", "8", null)]
+    [InlineData("mysql_native_password", "maybe", "native")]
     [InlineData("time_zone", "+02:00", null)]
     [InlineData("innodb_read_io_threads", "800", "unsigned value 800 adjusted to 64")]
     [InlineData("innodb_flush_method", "nonsense", "innodb_flush_method: Error while setting value 'nonsense'")]

@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using MySqlHa.Backups;
+using MySqlHa.Cli;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Runtime;
+using MySqlHa.Tests.Fixtures.Api;
+using MySqlHa.Tests.Support;
+using MySqlHa.Verification;
+using Xunit;
+
+namespace MySqlHa.Tests.Agent.Verification;
+
+/// <summary>The pace and order of checks, and what commands conclude from them.</summary>
+public sealed class CheckRulesTests
+{
+    [Fact]
+    public void Work_keeps_to_its_share_even_after_a_long_rest()
+    {
+        var (clock, step) = (new HandClock(), TimeSpan.FromMilliseconds(100));
+        var pace = new CheckPace(0.02, clock);
+        clock.Advance(TimeSpan.FromDays(1));
+        var begun = clock.GetTimestamp();
+        for (var steps = 0; steps < 1000; steps++)
+        {
+            clock.Advance(step);
+            clock.Advance(pace.After(step));
+        }
+
+        Assert.InRange(step * 1000 / clock.GetElapsedTime(begun), 0.02, 0.0203);
+    }
+
+    [Fact]
+    public void An_altered_table_is_followed_through_a_rename_and_many_become_all()
+    {
+        static IEnumerable<string?> After(params IEnumerable<string> statements) => statements.Select(s => TableStatement.Read("s", s)!)
+            .Aggregate(ImmutableArray<AlteredTable>.Empty, AlteredTables.With).Select(a => a.Table?.Name);
+        Assert.Empty(After("RENAME TABLE a TO b", "ALTER TABLE b ADD INDEX (v)"));
+        Assert.Equal(["a", "b"], After("ALTER TABLE a ADD id SERIAL", "RENAME TABLE a TO b"));
+        Assert.Equal([null], After(Enumerable.Range(0, 33).Select(n => $"ALTER TABLE t{n} ADD id SERIAL")));
+    }
+
+    [Fact]
+    public void A_table_that_used_up_the_time_of_a_proof_comes_last_in_the_next()
+    {
+        ImmutableArray<TableShape> tables = [.. "abc".Select(n => new TableShape(new TableName("s", $"{n}"), [], "", []))];
+        var order = SummedTables.InOrder(tables, [new("s.b", "the time ended while it was read"), new("s.c", "there was no time left")]);
+        Assert.Equal(["c", "a", "b"], order.Select(t => t.Name.Name));
+    }
+
+    [Fact]
+    public void Compare_succeeds_only_if_everything_was_compared_and_equal()
+    {
+        var refused = new OperatorAnswer(OperatorOutcome.Refused, new Reason("not-heard", ""));
+        var equal = new OperatorAnswer(OperatorOutcome.Done, refused.Reason) { Comparison = new ComparisonView(1, Done: true, 1, 1) };
+        var part = equal with { Comparison = equal.Comparison with { NotCompared = ["t"] } };
+        var differs = equal with { Comparison = equal.Comparison with { Differences = [new DifferenceView("t", "is missing")] } };
+        OperatorAnswer[][] results = [[equal, equal], [refused, differs], [refused, refused], [equal, refused], [equal, part]];
+        Assert.Equal([0, 1, 4, 5, 5], results.Select(CompareCommand.ExitCodeOf));
+    }
+
+    [Fact]
+    public void Wait_needs_a_known_lag_and_a_possible_failover()
+    {
+        var (view, why) = (SampleCluster.SeenByLeader, new Reason("no-ackers-left", ""));
+        var follower = view.Members.First(m => m.Role == MemberRole.Follower);
+        var behind = view with { Self = follower.Id, Members = view.Members.Replace(follower, follower with { LagSeconds = null }) };
+        Assert.Equal(["catching-up"], WaitCommand.WaitReasons(behind, selfOnly: true).Select(r => r.Code));
+
+        var exposed =
+            view with { VotersExpected = 3, Explanation = new Explanation { Epoch = 1, Why = why, Loss = why, Obstacles = [why] } };
+        Assert.Equal([why.Code], WaitCommand.WaitReasons(exposed).Select(r => r.Code));
+        Assert.Empty(WaitCommand.WaitReasons(exposed, selfOnly: true));
+        Assert.Empty(WaitCommand.WaitReasons(exposed with { VotersExpected = 1 }));
+    }
+
+    [Fact]
+    public async Task A_deadline_ends_work_only_when_the_server_is_no_longer_busy_with_it()
+    {
+        var looks = 0;
+        var endedAt = await ServerCalls.WhileBusyAsync(TimeSpan.FromMilliseconds(1), _ => Task.FromResult(++looks <= 10), limit =>
+        {
+            var ended = new TaskCompletionSource<int>();
+            _ = limit.Register(() => ended.SetResult(looks));
+            return ended.Task;
+        }, CancellationToken.None);
+        Assert.Equal(12, endedAt);
+    }
+
+    [Theory]
+    [InlineData("mysql_native_password", true)]
+    [InlineData("disconnect_on_expired_password", true)]
+    [InlineData("report_password", false)]
+    public void A_switch_that_is_named_like_a_password_is_no_secret(string name, bool allowed) =>
+        Assert.Equal(allowed, SettingRules.Refusal(name, "ON") is null);
+}
