@@ -360,7 +360,7 @@ tests:
         exp_samples:
           - { labels: '{cluster="p"}', value: 1 }
 
-  - name: 'MysqlhaDataDefect'
+  - name: 'MysqlhaDataDefect: also after the repair'
     interval: 1m
     input_series:
       - series: 'mysqlha_member_defect{instance="a",cluster="p",member="n2"}'
@@ -373,7 +373,7 @@ tests:
         exp_samples:
           - { labels: '{cluster="p"}', value: 1 }
 
-  - name: 'MysqlhaNotVerified'
+  - name: 'MysqlhaNotVerified: after a week'
     interval: 5m
     input_series:
       - series: 'mysqlha_member_verified_timestamp_seconds{instance="a",cluster="p",member="n2"}'
@@ -386,7 +386,7 @@ tests:
         exp_samples:
           - { labels: '{cluster="p"}', value: 1 }
 
-  - name: 'MysqlhaSlowDisk'
+  - name: 'MysqlhaSlowDisk: slow syncs that last'
     interval: 1m
     input_series:
       - series: 'mysqlha_member_sync_seconds{instance="a",cluster="p",member="n2"}'
@@ -399,7 +399,7 @@ tests:
         exp_samples:
           - { labels: '{cluster="p"}', value: 1 }
 
-  - name: 'MysqlhaCertificateExpires'
+  - name: 'MysqlhaCertificateExpires: a day is left'
     interval: 1m
     input_series:
       - series: 'mysqlha_member_certificate_expiry_timestamp_seconds{instance="a",cluster="p",member="n2"}'

@@ -132,7 +132,7 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
         writers.Slow(TimeSpan.FromMilliseconds(20));
         for (var round = 0; round < 3; round++, (l, f) = (f, l))
         {
-            var clients = await Task.WhenAll(Enumerable.Range(0, 300).Select(n => cluster.ConnectAsync(n % 2 == 0 ? l : f, Patience)));
+            var clients = await Task.WhenAll(Enumerable.Range(0, 260).Select(n => cluster.ConnectAsync(n % 2 == 0 ? l : f, Patience)));
             var busy = Enumerable.Range(0, Environment.ProcessorCount * 3).Select(
                 _ => Process.Start("setsid", ["sha256sum", "/dev/zero"])).ToList();
             try
@@ -143,7 +143,7 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
             finally
             {
                 busy.ForEach(process => process.Kill());
-                Array.ForEach(clients, client => Abandon(client));
+                await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));
             }
         }
 

@@ -27,6 +27,7 @@ public sealed class RunbookCommandTests
         ["mysqlha failover --to N --accept-data-loss"] = nameof(LastResortTests),
         ["mysqlha stop --yes"] = nameof(LastResortTests),
         ["mysqlha ring new"] = "ProgramTests",
+        ["mysqlha compare"] = "DifferingRowsTests",
     };
 
     /// <summary>Commands mentioned by name only, without arguments. DocumentedCommandTests checks that they exist.</summary>

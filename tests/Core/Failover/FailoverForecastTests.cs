@@ -265,7 +265,7 @@ public sealed class FailoverForecastTests
         Assert.Contains("  nb (10.0.0.b): first in line\n", text, StringComparison.Ordinal);
         Assert.Contains("no candidate; lacks 1 transaction by the last reports\n", text, StringComparison.Ordinal);
         Assert.DoesNotContain('\u001b', text);
-        Assert.Equal(9, text.TrimEnd('\n').Split('\n').Length);
+        Assert.Equal(8, text.TrimEnd('\n').Split('\n').Length);
     }
 
     internal static GtidSet Set(int last) => GtidSet.Of("11111111-1111-1111-1111-111111111111", 1, last);
