@@ -47,8 +47,10 @@ internal sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, 
         job.AskedAt = Stopwatch.GetTimestamp();
         if (await Task.WhenAny(job.Work, Task.Delay(AnswerAfter, cancellation)) != job.Work)
         {
-            return new OperatorAnswer(
-                OperatorOutcome.Done, new Reason("comparing", "the comparison is under way")) { Comparison = job.View };
+            return new OperatorAnswer(OperatorOutcome.Done, new Reason("comparing", "the comparison is under way"))
+            {
+                Comparison = job.View,
+            };
         }
 
         return await job.Work ?? new OperatorAnswer(OperatorOutcome.Done, new Reason("compared", "the comparison has ended"))

@@ -21,7 +21,8 @@ internal static class SchemaContents
             ("EVENT_NAME", "EVENTS", "EVENT"), ("CONSTRAINT_NAME", "TABLE_CONSTRAINTS", "CONSTRAINT"),
         }.Select(o => $"SELECT {o.Item1} AS line FROM information_schema.{o.Item2} WHERE {o.Item3}_SCHEMA = {name}");
         var lines =
-            (await connection.QueryAllAsync(string.Join("; ", rows.Concat(objects)))).SelectMany(r => r).Select(r => r.Text("line"));
+            (await connection.QueryAllAsync(string.Join("; ", rows.Concat(objects)))).SelectMany(r => r)
+                .Select(r => r.Text("line").TrimEnd(';'));
         return [.. lines.Concat(columns.Select(c => $"{c["t"]} {c["c"]} {c["type"]}")).Order(StringComparer.Ordinal)];
     }
 
