@@ -66,8 +66,9 @@ internal static class Errants
     /// A client was told that an XA transaction has ended here, and the leader, which is heard, has not committed that yet.
     /// </summary>
     public static bool AreOnlyHere(MysqldInput seen, EpochRecord open) =>
-        MayHaveXaEnds(seen.Reports.GetValueOrDefault(seen.Self)) && seen.Reports.GetValueOrDefault(open.Leader) is { Errants: not null }
-        && !Pending(seen, open).IsEmpty;
+        seen.Reports.GetValueOrDefault(open.Leader) is { Errants: not null } && Pending(seen, open) is { IsEmpty: false } pending
+        && seen.Reports.GetValueOrDefault(seen.Self) is { Errants: { } reported } own
+        && (MayHaveXaEnds(own) || own.Status is null || !reported.All.Contains(pending)); // the report may predate the last probe
 
     /// <summary>The leader is not heard, so it is not known whether it has committed what this server wrote.</summary>
     public static bool MayBeNowhereElse(MysqldInput seen, EpochRecord open) =>

@@ -27,9 +27,7 @@ internal sealed class ServerProbe(AgentOptions options, string socket, DeferredL
             ProbeOutcome.Answered { Status: var status } =>
                 new EffectResult
                 {
-                    // A repair switches super_read_only off for itself, which is no reason to fence the server.
-                    Status = SeenServer.StatusOf(wasRepairing || isRepairing() ? status with { SuperReadOnly = status.ReadOnly } : status)
-                        with { RelayLogProblem = RelayLogProblem(status) },
+                    Status = SeenServer.StatusOf(BesideRepair(status)) with { RelayLogProblem = RelayLogProblem(status) },
                     MysqldPid = pid,
                 },
             ProbeOutcome.TurnedAway turned => EffectResults.Failed("turned-away", turned.Sentence),
@@ -37,6 +35,10 @@ internal sealed class ServerProbe(AgentOptions options, string socket, DeferredL
             ProbeOutcome.Hangs hangs => EffectResults.Failed("hangs", hangs.Sentence),
             var outcome => EffectResults.Failed("unknown", outcome.ToString() ?? ""),
         };
+
+        // A repair switches super_read_only off for itself, which is no reason to fence the server.
+        ServerStatus BesideRepair(ServerStatus status) =>
+            wasRepairing || isRepairing() ? status with { SuperReadOnly = status.ReadOnly } : status;
     }
 
     /// <inheritdoc cref="SignsOfLife.WaitAsync"/>
