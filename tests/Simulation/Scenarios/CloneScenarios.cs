@@ -23,10 +23,11 @@ internal static class CloneScenarios
     });
 
     /// <summary>n0's host fails during a clone, so n0 loses all its data. It must be cloned again, not merely replay binary logs.</summary>
-    public static readonly Scenario Interrupted = new("a node whose reinit was interrupted is cloned", 3, s =>
+    public static readonly Scenario Interrupted = new("a node whose clone was interrupted is cloned", 3, s =>
     {
         var t = WriteAndFollow(s);
-        s.Ask(s[0], new ReinitRequest(2, s[0].Id));
+        s[0].Mysqld.PageDamaged = true; // a reinit would begin again by itself
+        SimChecks.Start(s.World);
         s.Until("n0 is being cloned", () => s[0].Mysqld.HalfMade);
         s[0].LosePower();
         s.For(1);
@@ -38,7 +39,8 @@ internal static class CloneScenarios
     public static readonly Scenario Unseen = new("a clone that nobody sees to its end is begun again", 3, s =>
     {
         var t = WriteAndFollow(s);
-        s.Ask(s[0], new ReinitRequest(2, s[0].Id));
+        s[0].Mysqld.PageDamaged = true; // a reinit would begin again by itself
+        SimChecks.Start(s.World);
         s.Until("n0 is being cloned", () => s[0].Mysqld.HalfMade);
         s.RestartAgent(s[0]);
         DemandCopied(s, t);

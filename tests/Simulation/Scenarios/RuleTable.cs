@@ -40,7 +40,7 @@ internal static partial class RuleTable
                 Mysqld = new MysqldRules { ApplyBeforePromotion = false },
             }, "NothingLost"),
         new("R2", LeaderSelectionScenarios.PurgedLogs, "a follower that needs purged logs is not cloned",
-            new() { Mysqld = new MysqldRules { CloneWhenPurged = false } }, "MajorityLeads"),
+            new() { Mysqld = new MysqldRules { CloneWhenPurged = false, CloneWhenReceiverFails = false } }, "MajorityLeads"),
 
         new("R5", MembershipScenarios.OnlyAckersAcknowledge, "who is no acker acknowledges too",
             new() { Mysqld = new MysqldRules { OnlyAckersAcknowledge = false } }, "NothingLost"),
