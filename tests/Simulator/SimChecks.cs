@@ -26,6 +26,7 @@ internal static class SimChecks
                 && node.Core!.View(node.LocalNow).Members.Any(m => m.Problems.Any(p => p.Code == "receiver-error")))
             {
                 node.StepWhenAwake(new DefectFound(new DataDefect("a binary log is damaged")));
+                node.Mysqld.RotateDamagedLog();
             }
         }
 

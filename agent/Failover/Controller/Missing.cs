@@ -13,8 +13,9 @@ internal static class Missing
         new("no-failover-possible", $"No failover is possible now: {Describe(seen, Unable(seen, open))}");
 
     /// <summary>The voters besides the leader that could not help in a failover: they cannot promise, lead or acknowledge.</summary>
-    public static IReadOnlyList<NodeId> Unable(ControllerInput seen, EpochRecord open) =>
-        [.. open.Ackers.Union(seen.Voters).Where(a => a != open.Leader && !IsAble(seen, seen.Reports.GetValueOrDefault(a)))];
+    /// <param name="blamesLeader">Receivers that fail are expected to work with another leader.</param>
+    public static IReadOnlyList<NodeId> Unable(ControllerInput seen, EpochRecord open, bool blamesLeader = false) =>
+        [.. open.Ackers.Union(seen.Voters).Where(a => a != open.Leader && !IsAble(seen, seen.Reports.GetValueOrDefault(a), blamesLeader))];
 
     /// <summary>Enough ackers could promise, and enough voters could lead and acknowledge afterwards.</summary>
     public static bool CouldFailOver(ControllerInput seen, EpochRecord open) => Unable(seen, open) is var unable
@@ -46,13 +47,14 @@ internal static class Missing
         return $"{string.Join("; ", all.Select(w => w.What))}. {string.Join(" ", remedies)}";
     }
 
-    private static bool IsAble(ControllerInput seen, MemberReport? node) => node?.MayPromise() == true
+    private static bool IsAble(ControllerInput seen, MemberReport? node, bool blamesLeader) => node?.MayPromise() == true
         && (!seen.Rules.ForecastAckers
             || (node is { NeedsClone: false, DiskFull: false } && node.Defect?.SpoilsTables() != true && !node.ApplierHasFailed()
-                && (node.CannotReceive is null || LeaderMayBeAtFault(seen))));
+                && (blamesLeader || !ReceiverFails(node))));
 
-    /// <summary>A receiver that fails alone may fail with the next leader too.</summary>
-    private static bool LeaderMayBeAtFault(ControllerInput seen) => seen.Reports.Values.Count(r => r.CannotReceive is not null) > 1;
+    /// <summary>It may fail with the next leader too. Errors from 2000 to 2999 are those of the network.</summary>
+    private static bool ReceiverFails(MemberReport node) =>
+        node.CannotReceive is not null || node.Status is { ReceiverRunning: false, ReceiverErrorNumber: > 0 and (< 2000 or > 2999) };
 
     private static string Host(ControllerInput seen, NodeId node) =>
         seen.State.Members.GetValueOrDefault(node)?.Address.Host ?? "its machine";

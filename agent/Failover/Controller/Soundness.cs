@@ -45,7 +45,9 @@ internal static class Soundness
             return null;
         }
 
-        var able = open.Ackers.Except(Missing.Unable(seen, open)).Select(a => seen.Reports[a]).ToList();
+        // A receiver that fails alone may fail with the next leader too.
+        var blamesLeader = seen.Reports.Values.Count(r => r.CannotReceive is not null) > 1;
+        var able = open.Ackers.Except(Missing.Unable(seen, open, blamesLeader)).Select(a => seen.Reports[a]).ToList();
         return able.Count >= open.PromisesNeeded && able.Count(r => r.CannotReceive is null) < open.AcksNeeded
             && !ClosedLately(seen, Unreadable, TimeSpan.FromMinutes(1))
                 ? Unreadable

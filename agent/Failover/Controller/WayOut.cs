@@ -28,7 +28,7 @@ internal static class WayOut
     }
 
     private static bool IsWritable(ControllerInput seen, EpochRecord open) =>
-        seen.Reports.GetValueOrDefault(open.Leader) is { Status.Writable: true };
+        seen.Reports.GetValueOrDefault(open.Leader) is { Status.Writable: true, AckersMissing: false };
 
     private static bool IsApplying(MemberReport node) =>
         node is { CannotApply: false, Status: { ApplierRunning: true, AllApplied: false } };

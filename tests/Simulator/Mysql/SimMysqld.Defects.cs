@@ -5,6 +5,8 @@ namespace MySqlHa.Tests.Simulator;
 /// <summary>Faults of the data. They last until the data is repaired or replaced.</summary>
 internal sealed partial class SimMysqld
 {
+    private GtidSet? _damagedLogEnd;
+
     /// <summary>The table with all rows of the model.</summary>
     public static readonly TableName Table = new("shop", "orders");
 
@@ -32,9 +34,15 @@ internal sealed partial class SimMysqld
 
     public void DamageBinlog()
     {
-        BinlogDamaged = true;
+        (BinlogDamaged, _damagedLogEnd) = (true, null);
         Dumps.ToList().ForEach(dump => dump.Drop());
     }
+
+    /// <summary>Begins a new log, as the agent does when it finds the damage.</summary>
+    public void RotateDamagedLog() => _damagedLogEnd ??= Logged;
+
+    /// <summary>A follower that holds all of the damaged log is served from the next one.</summary>
+    public bool CannotServe(SimMysqld follower) => BinlogDamaged && (_damagedLogEnd is not { } end || !follower.Holds.Contains(end));
 
     public void BreakReceiver()
     {

@@ -36,9 +36,9 @@ internal sealed class SimReceiver(World world, SimNode source, SimNode follower,
             return;
         }
 
-        if (source.Mysqld.BinlogDamaged || follower.Mysqld.ReceiverBroken)
+        if (source.Mysqld.CannotServe(follower.Mysqld) || follower.Mysqld.ReceiverBroken)
         {
-            Error = source.Mysqld.BinlogDamaged ? 13114 : 13122;
+            Error = source.Mysqld.CannotServe(follower.Mysqld) ? 13114 : 13122;
             return;
         }
 
