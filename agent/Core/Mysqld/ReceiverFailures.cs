@@ -25,9 +25,7 @@ internal sealed class ReceiverFailures(NodeContext node)
             _failing = null;
         }
 
-        // Errors from 2000 to 2999 are those of the network, which LeaderReachability handles.
-        if (node.Mysqld.Role == MysqldRole.Following
-            && status is { ReceiverRunning: false, ReceiverErrorNumber: > 0 and (< 2000 or > 2999) })
+        if (node.Mysqld.Role == MysqldRole.Following && status?.ReceiverHasFailed() == true)
         {
             _failing = (_failing?.First ?? node.Now, node.Now, status, node.CurrentEpoch);
         }

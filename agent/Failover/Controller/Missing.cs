@@ -52,9 +52,8 @@ internal static class Missing
             || (node is { NeedsClone: false, DiskFull: false } && node.Defect?.SpoilsTables() != true && !node.ApplierHasFailed()
                 && (blamesLeader || !ReceiverFails(node))));
 
-    /// <summary>It may fail with the next leader too. Errors from 2000 to 2999 are those of the network.</summary>
-    private static bool ReceiverFails(MemberReport node) =>
-        node.CannotReceive is not null || node.Status is { ReceiverRunning: false, ReceiverErrorNumber: > 0 and (< 2000 or > 2999) };
+    /// <summary>It may fail with the next leader too.</summary>
+    private static bool ReceiverFails(MemberReport node) => node.CannotReceive is not null || node.Status?.ReceiverHasFailed() == true;
 
     private static string Host(ControllerInput seen, NodeId node) =>
         seen.State.Members.GetValueOrDefault(node)?.Address.Host ?? "its machine";

@@ -71,7 +71,8 @@ internal static class RepairPolicy
 
         var others = open.Ackers.Count(a => a != seen.Self && seen.Reports.GetValueOrDefault(a) is { } report && report.Receives(open));
         return (others >= open.AcksNeeded && seen.Reports.ContainsKey(open.Leader)) || !seen.Rules.RepairInTurn
-            ? ClonePolicy.Reseed(seen, open, GtidSet.Empty, new Reason("repair", "this node has to be cloned"))
+            ? ClonePolicy.Reseed(seen, open, GtidSet.Empty,
+                new Reason("repair", seen.State.Paused ? "this node needs a repair" : "this node has to be cloned"))
             : Waits("this node is cloned when other nodes can acknowledge commits meanwhile");
     }
 

@@ -71,4 +71,7 @@ public sealed record MysqldStatus
     public CloneFacts? ForClone { get; init; }
 
     public bool AllApplied => Executed.Contains(Received);
+
+    /// <summary>The receiver has stopped with an error. Those from 2000 to 2999 are the network's, and do not count.</summary>
+    public bool ReceiverHasFailed() => !ReceiverRunning && ReceiverErrorNumber is > 0 and (< 2000 or > 2999);
 }

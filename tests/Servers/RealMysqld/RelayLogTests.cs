@@ -84,6 +84,49 @@ public sealed class RelayLogTests(MysqldTemplate template) : IClassFixture<Mysql
             await leader.ClientReadsAsync("COUNT(*) FROM shop.orders"), await follower.ClientReadsAsync("COUNT(*) FROM shop.orders"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_damaged_binary_log_stops_receivers_until_they_need_only_the_next_log(bool restarts)
+    {
+        await using var nodes = await TestNodes.StartAsync(template, 3);
+        var (leader, current, behind) = (nodes[0], nodes[1], nodes[2]);
+        await PrepareAsync(leader, current);
+        await leader.ClientDoesAsync("INSERT shop.orders VALUES (1)");
+        await current.AgentDoesAsync("STOP REPLICA IO_THREAD");
+        var log = BinlogRewind.LastLog(leader.Options.DataDirectory, out _)!;
+        if (restarts)
+        {
+            await leader.KillAsync();
+            await leader.StartAgainAsync();
+            await leader.LeadAsync(acknowledgements: 1);
+        }
+
+        using (var file = File.OpenHandle(log, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+        {
+            await RandomAccess.WriteAsync(file, new byte[200], RandomAccess.GetLength(file) / 2);
+        }
+
+        if (!restarts)
+        {
+            await FailsAsync(current);
+            await leader.AgentDoesAsync("FLUSH LOCAL BINARY LOGS");
+        }
+
+        await FailsAsync(behind);
+        _ = await current.FollowAsync(leader);
+        await leader.ClientDoesAsync("INSERT shop.orders VALUES (2)");
+        _ = await current.UntilAsync(
+            "both rows are applied", async _ => await current.ClientReadsAsync("COUNT(*) FROM shop.orders") == "2");
+
+        async Task FailsAsync(TestNode follower)
+        {
+            _ = await follower.Server.FollowAsync(follower.OrderTo(leader), TestNode.Within(40));
+            _ = await follower.UntilAsync("the receiver has failed", status => status.Receiver.ErrorNumber is 13114 or 13122);
+        }
+    }
+
     private static async Task PrepareAsync(TestNode leader, TestNode follower)
     {
         await leader.LeadAsync(acknowledgements: 1);

@@ -38,8 +38,8 @@ internal sealed partial class SimMysqld
         Dumps.ToList().ForEach(dump => dump.Drop());
     }
 
-    /// <summary>Begins a new log, as the agent does when it finds the damage.</summary>
-    public void RotateDamagedLog() => _damagedLogEnd ??= Logged;
+    /// <summary>Begins a new log, as each start does, and as the agent does when it finds the damage.</summary>
+    public void RotateDamagedLog() => _damagedLogEnd ??= BinlogDamaged ? Logged : null;
 
     /// <summary>A follower that holds all of the damaged log is served from the next one.</summary>
     public bool CannotServe(SimMysqld follower) => BinlogDamaged && (_damagedLogEnd is not { } end || !follower.Holds.Contains(end));

@@ -102,6 +102,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     {
         (Running, ReadOnly, Offline, SemiSyncSource, EffectsLock, RunsEvents) = (true, true, true, false, 0, false);
         BeginLog();
+        RotateDamagedLog();
         _life++;
         _applying = _applies = false; // skip_replica_start
         ApplierErrorNumber = 0;
