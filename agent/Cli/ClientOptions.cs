@@ -99,7 +99,7 @@ internal static class ClientOptions
         {
             try
             {
-                SystemCertificates.MayBeIgnored &= !RestoreSource.IsUsedBy(command); // needed to verify a bucket
+                SystemCertificates.MayBeIgnored &= !BackupSource.IsUsedBy(command); // needed to verify a bucket
                 ClusterClient ClientOf(IReadOnlyList<PeerAddress> addresses) => new(addresses, Credentials.Find(
                     parse.GetValue(TokenFile), parse.GetValue(Authority), parse.GetValue(RingKey), parse.GetValue(Plain), addresses));
                 var given = command.Options.Contains(Address) ? parse.GetValue(Address) ?? [] : [];

@@ -71,6 +71,7 @@ public static class MysqlhaCommand
         BackupCommand.Build(),
         RestoreCommand.Build(),
         RestoreSchemaCommand.Build(),
+        UndoCommand.Build(),
         RingCommand.Build(),
         TokenCommand.Build(),
         InSandbox(),
@@ -85,6 +86,7 @@ public static class MysqlhaCommand
         sandbox.Subcommands.Add(ElectionCommand.BuildForSandbox());
         sandbox.Subcommands.Add(UserCommand.BuildForSandbox());
         sandbox.Subcommands.Add(BackupCommand.BuildForSandbox());
+        sandbox.Subcommands.Add(UndoCommand.BuildForSandbox());
         sandbox.Subcommands.Add(CompareCommand.BuildForSandbox());
         return sandbox;
     }

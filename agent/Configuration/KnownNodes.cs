@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using MySqlHa.Backups;
 
 namespace MySqlHa.Configuration;
 
@@ -30,6 +31,9 @@ public static class KnownNodes
 
     /// <summary>The data directory; null: the file cannot be read, or does not name it.</summary>
     public static string? DataOf(string path) => ReaderOf(path)?.Path("data", "");
+
+    /// <summary>Null: the file cannot be read, or names no backups.</summary>
+    public static BackupSettings? BackupOf(string path) => ReaderOf(path) is { } read ? BackupSection.Read(read) : null;
 
     private static OptionsReader? ReaderOf(string path)
     {

@@ -46,7 +46,12 @@ public sealed record BackupsStatus
 /// <param name="Seconds">How long it took.</param>
 /// <param name="Holds">The backups were restored, and no table differs.</param>
 /// <param name="Tables">How many tables were compared.</param>
-public sealed record ProofStatus(DateTimeOffset Begun, long Seconds, bool Holds, int Tables);
+public sealed record ProofStatus(DateTimeOffset Begun, long Seconds, bool Holds, int Tables)
+{
+    /// <summary>The share of the data that was compared; null: an older agent reports.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Percent { get; init; }
+}
 
 /// <param name="Epoch">The epoch whose leader needs the transactions.</param>
 /// <param name="Transactions">The transactions that it lacks.</param>
@@ -60,4 +65,8 @@ public sealed record StoredStatus(DateTimeOffset At, long Bytes, long Objects)
     /// <summary>Approximate monthly cost of storage and writes, in US cents; null: the storage is not Amazon's S3.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? MonthlyCents { get; init; }
+
+    /// <summary>The size of deleted objects that a versioned bucket still keeps; null: the bucket does not tell.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? OldVersionBytes { get; init; }
 }

@@ -6,9 +6,9 @@ namespace MySqlHa.Model;
 /// <summary>The backups of a cluster, as they are in their storage.</summary>
 /// <param name="Place">The location, for display: 's3://BUCKET/PREFIX/CLUSTER', or a folder.</param>
 /// <param name="Key">Id of the key that encrypts new objects.</param>
-/// <param name="From">The earliest moment that can be restored; null: there is no base copy yet, so there is no backup.</param>
-/// <param name="Until">Everything that was committed up to this moment is archived; null: nothing is.</param>
-/// <param name="Copies">Base copies, newest first.</param>
+/// <param name="From">The beginning of the newest period that can be restored; null: there is no usable base copy.</param>
+/// <param name="Until">The end of that period; null: nothing is archived.</param>
+/// <param name="Copies">Usable base copies, newest first.</param>
 public sealed record BackupsView(string Place, string Key, DateTimeOffset? From, DateTimeOffset? Until, ImmutableArray<BaseCopyView> Copies)
 {
     /// <summary>A challenge to prove that the key is also kept outside the cluster; null: that was already proven.</summary>
@@ -18,7 +18,26 @@ public sealed record BackupsView(string Place, string Key, DateTimeOffset? From,
     /// <summary>The newest verification; null: there was none yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ProofView? Proof { get; init; }
+
+    /// <summary>The periods in which every moment can be restored, oldest first; null: an older agent answers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RestorablePeriod>? Periods { get; init; }
+
+    /// <summary>Objects that are damaged or missing, and other remarks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Notes { get; init; }
+
+    /// <summary>The base copy or proof that the answering node works on; null: none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Doing { get; init; }
+
+    /// <summary>Why the answering node's last base copy failed; null: it did not fail.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CopyError { get; init; }
 }
+
+/// <summary>Every moment between these two can be restored.</summary>
+public sealed record RestorablePeriod(DateTimeOffset From, DateTimeOffset Until);
 
 /// <summary>A challenge that only a holder of the backup key can answer.</summary>
 /// <param name="Name">The name under which the object is sealed.</param>

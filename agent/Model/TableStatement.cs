@@ -28,7 +28,8 @@ public sealed partial record TableStatement(string Verb, TableName Table, string
             return null;
         }
 
-        var (verb, rest) = ($"{head.Groups["verb"]} {head.Groups["noun"]}".ToUpperInvariant(), bare[head.Length..]);
+        var noun = head.Groups["noun"].Success ? head.Groups["noun"].Value : "TABLE";
+        var (verb, rest) = ($"{head.Groups["verb"]} {noun}".ToUpperInvariant(), bare[head.Length..]);
         return new TableStatement(verb, NameOf(head), Tokens().Replace(rest, " "))
         {
             NewNames = [.. (verb == "RENAME TABLE" ? To() : Rename()).Matches(rest).Select(NameOf)],
@@ -47,7 +48,7 @@ public sealed partial record TableStatement(string Verb, TableName Table, string
     private static partial Regex Tokens();
 
     [GeneratedRegex(@"\A\s*(?<verb>CREATE|ALTER|DROP|RENAME|TRUNCATE|OPTIMIZE)\s+(?:(?<noun>TABLE)S?\b\s*(?:IF\s+(?:NOT\s+)?EXISTS\b\s*)?"
-        + $@"|(?:\w+\s+)?(?<noun>INDEX)\b\s*{Part}\s*(?:USING\s+\w+\s+)?\bON\b\s*){Name}", Options)]
+        + $@"|(?:\w+\s+)?(?<noun>INDEX)\b\s*{Part}\s*(?:USING\s+\w+\s+)?\bON\b\s*|(?<=TRUNCATE\s+)){Name}", Options)]
     private static partial Regex Head();
 
     [GeneratedRegex($@"\bTO\b\s*{Name}", Options)]

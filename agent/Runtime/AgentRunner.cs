@@ -147,6 +147,7 @@ public static class AgentRunner
             guard.WatchAsync(loop, ends.Token),
             effects.Upkeep.RunAsync(ends.Token),
             effects.Backups.RunAsync(ends.Token),
+            RestoredConfiguration.RunAsync(options.MysqldDirectory, loop, logger, ends.Token),
             effects.Verifier.RunAsync(ends.Token),
             RunHooksAsync(options, loop, logger, ends.Token));
         try

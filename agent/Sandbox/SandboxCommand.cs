@@ -271,9 +271,10 @@ public static class SandboxCommand
         {
             Description = "latest, a time (2026-12-31T23:59:00Z) or a GTID (UUID:NUMBER). Default: latest", HelpName = "WHEN",
         };
+        var before = new Option<bool>("--before") { Description = "Stop just before the --to transaction" };
         const string Purpose = "Restores one schema, or some of its tables, from the sandbox's backups, as a new schema";
         return WithAction(
-            new Command("restore-schema", Purpose) { schema, tables, name, to },
+            new Command("restore-schema", Purpose) { schema, tables, name, to, before },
             async (place, _, parsed, cancellation) =>
             {
                 var settings = place.Required().Settings!;
@@ -283,7 +284,7 @@ public static class SandboxCommand
                     [
                         "restore-schema", parsed.GetRequiredValue(schema), "--from", folder, "--key", place.BackupKeyFile,
                         "--temp", Path.Combine(place.Directory, "restore"), "--mysqld", settings.Mysqld,
-                        "--to", parsed.GetValue(to) ?? "latest",
+                        "--to", parsed.GetValue(to) ?? "latest", .. parsed.GetValue(before) ? ["--before"] : Array.Empty<string>(),
                         .. (parsed.GetValue(tables) ?? []).SelectMany(table => new[] { "--table", table }),
                         .. parsed.GetValue(name) is { } other ? new[] { "--as", other } : [],
                         .. place.Nodes.SelectMany(node => new[] { "--address", node.Ip }),

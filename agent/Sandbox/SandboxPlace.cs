@@ -112,7 +112,8 @@ public sealed class SandboxPlace
             ? With(address, home).Select(place => place.RingKeyFile).FirstOrDefault(File.Exists)
             : null;
 
-    private static IEnumerable<SandboxPlace> With(string address, string home) => System.IO.Directory.Exists(home)
+    /// <summary>Returns the sandboxes that have a node with this address.</summary>
+    public static IEnumerable<SandboxPlace> With(string address, string home) => System.IO.Directory.Exists(home)
         ? System.IO.Directory.EnumerateDirectories(home).Select(Path.GetFileName).Where(name => IsBase(name ?? ""))
             .Select(name => At(name!, home)).Where(place => place.Nodes.Any(n => n.Ip == address))
         : [];

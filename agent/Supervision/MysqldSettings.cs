@@ -257,6 +257,7 @@ public static partial class MysqldSettings
         string.Create(CultureInfo.InvariantCulture, $"replica_parallel_workers = {replay.Workers}"),
         string.Create(CultureInfo.InvariantCulture, $"innodb_buffer_pool_size = {replay.BufferPool}"),
         "innodb_redo_log_capacity = 512M", "innodb_flush_log_at_trx_commit = 0", "innodb_doublewrite = OFF",
+        "innodb_buffer_pool_load_at_startup = OFF", "max_allowed_packet = 1G",
         "max_connections = 20", NoFilePriv, "log_error_verbosity = 2",
     ]);
 

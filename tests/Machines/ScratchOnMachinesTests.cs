@@ -43,7 +43,7 @@ public sealed class ScratchOnMachinesTests(BackedUpStack stack) : IClassFixture<
             await OnAllAsync($"findmnt --fstab -no SOURCE {Scratch}"), line => Assert.Matches(@"\AUUID=[0-9a-f-]{36}\s*\z", line));
 
         // Remove the volume while a base copy is being written to it.
-        await UntilAsync("mysqlha backup now", "is making a base copy");
+        await UntilAsync("mysqlha backup now --no-wait", "is making a base copy");
         await UpAsync(null);
         Assert.Equal(3, new Volumes(stack.Room.Place).All.Count);
         Assert.All(await OnAllAsync("cat /etc/fstab /proc/mounts"), all => Assert.DoesNotContain(Scratch, all, StringComparison.Ordinal));

@@ -29,6 +29,8 @@ public static class Has
 
     public static bool Moto => Programs.Tool("fetch-object-store") is not null;
 
+    public static bool Minio => Programs.Minio is not null;
+
     public static bool Applications => Programs.Tool("fetch-applications --short") is not null;
 
     public static bool NodeDriver => Fetched(Path.Combine(Programs.NodePackages, "mysql2"));

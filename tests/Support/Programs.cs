@@ -17,6 +17,8 @@ internal static class Programs
 
     public static string Moto => Fetched("object-store/bin/moto_server");
 
+    public static string? Minio => Tool("fetch-minio");
+
     public static string? Haproxy => Tool("fetch-balancer haproxy --where");
 
     public static string? Prometheus => Tool("fetch-balancer prometheus --where");

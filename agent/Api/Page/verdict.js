@@ -55,7 +55,7 @@ function drawFacts(view) {
     ["Clients here", view.proxy ? String(view.proxy.readWrite.clients + view.proxy.readOnly.clients) : "–",
       view.proxy ? `${view.proxy.readWrite.clients} write, ${view.proxy.readOnly.clients} read` : "no proxy on this node"],
   ];
-  if (view.backups) facts.push(backupFact(view.backups));
+  facts.push(view.backups ? backupFact(view.backups) : ["Backups", "none", "deleted data cannot be restored"]);
   show(byId("facts"), facts.map(([name, value, more]) => {
     const fact = make("div");
     fact.append(make("dt", "", name), make("dd", "", String(value)), make("dd", "", more));
@@ -66,10 +66,11 @@ function drawFacts(view) {
 // The proof comes first: what was never restored is only a hope.
 function backupFact(backups) {
   const ago = time => span(Math.max(0, Date.now() - Date.parse(time)) / 1000), proof = backups.proof;
-  const value = proof ? proof.holds ? "proved" : "not restorable" : backups.copied ? "not proved yet" : "no copy yet";
+  const value = proof && !proof.holds ? "proof failed" : proof?.tables > 0 ? "proved" : backups.copied ? "not proved yet" : "no copy yet";
   const details = [
     proof ? `${ago(proof.begun)} ago, in ${span(proof.seconds)}` : backups.copied && `copied ${ago(backups.copied)} ago`,
-    backups.stored && `${size(backups.stored.bytes)} stored`,
+    proof?.tables > 0 && proof.percent >= 0 && `${proof.percent} % compared`,
+    backups.stored && `${size(backups.stored.bytes + (backups.stored.oldVersionBytes ?? 0))} stored`,
     backups.stored?.monthlyCents >= 0 && `about $${Math.max(1, Math.round(backups.stored.monthlyCents / 100))} a month`,
   ];
   return ["Backups", value, details.filter(Boolean).join("; ")];

@@ -71,7 +71,7 @@ function worksOn(view, m) {
     tells: () => [["ok", "Clients are unaffected. The request returns when the copy starts."]],
     act: seenEpoch => ask("POST", `${path}/backup`, { seenEpoch }),
   });
-  if (view.backups && !leads && m.mysqld === "running" && !isGone(m)) list.push({
+  if (view.backups && (!leads || isAlone(view)) && m.mysqld === "running" && !isGone(m)) list.push({
     name: "Verify the backups", more: "against its data", verb: "Verify the backups",
     tells: () => [["ok", `The newest backup is restored beside ${called(m)}, and all tables are compared.`],
       ["ok", "The request returns when verification starts. The result appears under Backups."]],

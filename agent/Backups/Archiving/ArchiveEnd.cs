@@ -5,37 +5,47 @@ namespace MySqlHa.Backups;
 
 /// <summary>Where the archived log of a cluster ends.</summary>
 /// <param name="Transactions">All archived transactions, and those from before archiving began.</param>
-/// <param name="Hash">SHA-256 of the last object's content, in hex; empty: there is none yet.</param>
+/// <param name="Hash">SHA-256 of the last object's content, in hex; empty: there is no usable one.</param>
 /// <param name="Number">The number of the last object in the requested epoch; 0: the epoch has no objects.</param>
 /// <param name="Until">Everything up to this moment is archived.</param>
 public sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, DateTimeOffset Until)
 {
+    /// <summary>How many objects are tried at an end of the log.</summary>
+    private const int MaxDamaged = 32;
+
     /// <summary>See <see cref="LogHead.Lost"/>.</summary>
     public GtidSet Lost { get; init; } = GtidSet.Empty;
 
     /// <summary>Returns the end of an archive whose last object is this one.</summary>
     public static ArchiveEnd After(LogHead head, ReadOnlySpan<byte> content) =>
-        new(head.Before.Union(head.Holds).Minus(head.Undone), Convert.ToHexStringLower(SHA256.HashData(content)), head.Number, head.Until)
+        new(head.After, Convert.ToHexStringLower(SHA256.HashData(content)), head.Number, head.Until)
         {
             Lost = head.Lost.Minus(head.Undone),
         };
 
-    /// <summary>Reads the newest object; null: nothing was ever archived. Throws <see cref="BackupDamagedException"/>.</summary>
+    /// <summary>
+    /// Reads the newest usable object, so that the transactions of damaged ones after it are archived again. Null: nothing was ever
+    /// archived.
+    /// </summary>
     /// <param name="vault">The cluster's backups.</param>
     /// <param name="epoch">Objects of later epochs are ignored.</param>
     /// <param name="cancellation">Ends the search.</param>
     public static async Task<ArchiveEnd?> FindAsync(BackupVault vault, long epoch, CancellationToken cancellation)
     {
-        if (await LastAsync(vault, epoch, cancellation) is not { } last)
+        var (access, number, tried) = (new ArchiveAccess(vault, retries: false), 0L, 0);
+        foreach (var of in (await access.EpochsAsync(cancellation)).Where(e => e <= epoch).Reverse().TakeWhile(_ => tried < MaxDamaged))
         {
-            return null;
+            var last = await access.LastOfAsync(of, 0, cancellation);
+            for (number = of == epoch ? last : number; last > 0 && tried++ < MaxDamaged; last--)
+            {
+                if (await BackupDamagedException.OrNullAsync(AfterAsync(vault, ObjectNames.Log(of, last), cancellation)) is { } end)
+                {
+                    return end with { Number = number };
+                }
+            }
         }
 
-        var name = ObjectNames.Log(last.Epoch, last.Number);
-        var content = await vault.ReadAsync(name, cancellation)
-            ?? throw new BackupDamagedException(name, "disappeared after it was listed");
-        var end = After(LogObjectFormat.ReadHead(name, content), content);
-        return last.Epoch == epoch ? end : end with { Number = 0 };
+        return tried == 0 ? null : new ArchiveEnd(GtidSet.Empty, "", number, default);
     }
 
     /// <summary>
@@ -43,11 +53,12 @@ public sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, 
     /// </summary>
     public static async Task<GtidSet?> BeganWithAsync(BackupVault vault, CancellationToken cancellation)
     {
-        await foreach (var first in vault.ListAsync(ObjectNames.Logs, "", cancellation))
+        await foreach (var first in vault.ListAsync(ObjectNames.Logs, ObjectNames.Log(0, 0), cancellation).Take(MaxDamaged))
         {
-            return await vault.ReadAsync(first.Name, cancellation) is { } content
-                ? LogObjectFormat.ReadHead(first.Name, content).Before
-                : null;
+            if (await BackupDamagedException.OrNullAsync(vault.ReadAsync(first.Name, cancellation)) is { } content)
+            {
+                return LogObjectFormat.ReadHead(first.Name, content).Before;
+            }
         }
 
         return null;
@@ -80,67 +91,6 @@ public sealed record ArchiveEnd(GtidSet Transactions, string Hash, long Number, 
         return false;
     }
 
-    /// <summary>
-    /// Returns the last object of the newest epoch up to this one. An archive may have hundreds of thousands of objects, so this does not
-    /// list them all. Because epochs and numbers only grow, it can search in growing steps, and then with a binary search.
-    /// </summary>
-    private static async Task<(long Epoch, long Number)?> LastAsync(BackupVault vault, long epoch, CancellationToken cancellation)
-    {
-        for (var back = 1L; ; back = Math.Min(back, long.MaxValue / 8) * 8)
-        {
-            var from = Math.Max(0, epoch - back);
-            var found = (Epoch: -1L, Number: 0L);
-            // This goes from one epoch to the next one that has objects, and never lists the objects of an epoch.
-            while (found.Epoch < epoch && await FirstAsync(ObjectNames.Log(Math.Max(from, found.Epoch + 1), 0)) is { } next
-                && next.Epoch <= epoch)
-            {
-                found = next;
-            }
-
-            if (found.Epoch >= 0)
-            {
-                return (found.Epoch, await LastOfAsync(found.Epoch, found.Number));
-            }
-
-            if (from == 0)
-            {
-                return null;
-            }
-        }
-
-        async Task<long> LastOfAsync(long of, long known)
-        {
-            var step = 1L;
-            while (await HasAsync(of, known + step))
-            {
-                (known, step) = (known + step, step * 2);
-            }
-
-            // The object 'known' exists, and 'known + step' does not.
-            while (step > 1)
-            {
-                step /= 2;
-                known = await HasAsync(of, known + step) ? known + step : known;
-            }
-
-            return known;
-        }
-
-        // Numbers have no gaps: if this object does not exist, the epoch has no later one either.
-        async Task<bool> HasAsync(long of, long number) =>
-            await FirstAsync(ObjectNames.Log(of, number - 1)) is { } next && next.Epoch == of;
-
-        async Task<(long Epoch, long Number)?> FirstAsync(string after)
-        {
-            await foreach (var found in vault.ListAsync(ObjectNames.Logs, after, cancellation))
-            {
-                if (ObjectNames.ReadLog(found.Name) is { } log)
-                {
-                    return log;
-                }
-            }
-
-            return null;
-        }
-    }
+    private static async Task<ArchiveEnd?> AfterAsync(BackupVault vault, string name, CancellationToken cancellation) =>
+        await vault.ReadAsync(name, cancellation) is { } content ? After(LogObjectFormat.ReadHead(name, content), content) : null;
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
@@ -23,6 +24,8 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     private DateTimeOffset _lastWrite;
     private DateTimeOffset _asked; // or when a member last supplied something
     private int _supplied;
+    private long _noDdlFrom;
+    private ImmutableSortedDictionary<string, string>? _settings;
     private (GtidSet Executed, DateTimeOffset Read) _round = (GtidSet.Empty, default);
 
     /// <summary>
@@ -77,7 +80,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     private async Task ArchiveAllAsync(Executed server, DateTimeOffset read, CancellationToken cancellation)
     {
         var executed = server.All;
-        _round = (executed, read);
+        (_round, _settings) = ((executed, read), server.Settings);
         var end = _end ?? await BeginAsync(executed, read, cancellation);
         if (server.Purged.Minus(end.Transactions) is { IsEmpty: false } gone)
         {
@@ -152,10 +155,19 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
             return null;
         }
 
+        // What no member has is older than what one supplied, and no moment after it may seem complete.
+        if (gone.Minus(holds) is { IsEmpty: false } oldest)
+        {
+            end = await RecordLostAsync(end, oldest, cancellation);
+        }
+
         foreach (var name in names)
         {
-            var content = await vault.ReadAsync(name, cancellation)
-                ?? throw new BackupDamagedException(name, "disappeared after it was listed");
+            if (await BackupDamagedException.OrNullAsync(vault.ReadAsync(name, cancellation)) is not { } content)
+            {
+                break;
+            }
+
             var (given, events) = LogObjectFormat.Read(name, content);
             if (given.Part is null && end.Transactions.Contains(given.Holds))
             {
@@ -184,10 +196,11 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
     }
 
     /// <summary>Records transactions that no node has as lost, and continues after them.</summary>
-    private Task<ArchiveEnd> RecordLostAsync(ArchiveEnd end, GtidSet lost, CancellationToken cancellation)
+    private async Task<ArchiveEnd> RecordLostAsync(ArchiveEnd end, GtidSet lost, CancellationToken cancellation)
     {
         end = end with { Transactions = end.Transactions.Union(lost), Lost = end.Lost.Union(lost) };
-        return WriteAsync(end, Head(end), [], cancellation);
+        await ArchiveSurvey.SuspectAsync(vault, ObjectNames.Log(epoch, end.Number + 1), cancellation);
+        return await WriteAsync(end, Head(end), [], cancellation);
     }
 
     /// <summary>Finds the end of the archive, or begins a new archive.</summary>
@@ -196,9 +209,10 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
         cutter.SearchAgain();
         await LogFill.ClearAsync(vault, epoch, cancellation); // a member may have answered an earlier leader too late
         var end = await ArchiveEnd.FindAsync(vault, epoch, cancellation);
-        if (end is null)
+        _noDdlFrom = (end?.Number ?? 0) + 1;
+        if (end is null or { Hash: "" })
         {
-            end = new ArchiveEnd(executed, "", 0, read);
+            end = new ArchiveEnd(executed, "", end?.Number ?? 0, read) { Lost = end is null ? GtidSet.Empty : executed };
             return await WriteAsync(end, Head(end), [], cancellation);
         }
 
@@ -217,6 +231,8 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
         Lost = end.Lost,
         Until = end.Until,
         Server = server,
+        Settings = _settings,
+        NoDdlFrom = _noDdlFrom,
     };
 
     private async Task<ArchiveEnd> WriteAsync(ArchiveEnd end, LogHead head, byte[] events, CancellationToken cancellation)
@@ -228,6 +244,7 @@ public sealed class LogArchiver(BackupVault vault, LogCutter cutter, long epoch,
         var content = LogObjectFormat.Write(new LogObject(head, events));
         await vault.WriteAsync(ObjectNames.Log(head.Epoch, head.Number), content, cancellation);
         _lastWrite = clock.GetUtcNow();
+        _noDdlFrom = LogEvents.MayHaveDdl(new LogObject(head, events)) ? head.Number + 1 : _noDdlFrom;
         return _end = ArchiveEnd.After(head, content);
     }
 }

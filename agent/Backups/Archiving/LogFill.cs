@@ -61,7 +61,7 @@ public static class LogFill
         foreach (var run in names.GroupBy(name => name[..name.LastIndexOf('/')]))
         {
             // The last object has no events, and names the transactions of the others.
-            if (await vault.ReadAsync(run.Last(), cancellation) is { } last
+            if (await BackupDamagedException.OrNullAsync(vault.ReadAsync(run.Last(), cancellation)) is { } last
                 && LogObjectFormat.Read(run.Last(), last) is { Events.Length: 0, Head.Before: var holds } && holds.Count > best.Holds.Count)
             {
                 best = ([.. run.SkipLast(1)], holds);

@@ -101,6 +101,7 @@ public sealed class BaseCopier : IAsyncDisposable
             Transactions = held, Begun = begun, Ended = DateTimeOffset.UtcNow, Node = _order.Node, Server = source.Version,
             Settings = source.Settings, Files = files.Files, Folders = files.EmptyFolders, PartLength = _order.PartLength, Parts = parts,
             PagesChecked = pages.Checked, NotChecked = [.. pages.NotChecked.Select(CopiedFiles.NameOf)], Format = _order.Format,
+            DataSettings = source.DataSettings, Configured = _order.Configured,
         };
         await CopyManifests.WriteAsync(_vault, copyId, copy, cancellation);
         return copy;
@@ -125,7 +126,8 @@ public sealed class BaseCopier : IAsyncDisposable
     {
         var options = new ScratchOptions
         {
-            Command = _order.Mysqld.Command, DataDirectory = _scratch.Data, RunDirectory = _scratch.Run, Settings = source.Settings,
+            Command = _order.Mysqld.Command, DataDirectory = _scratch.Data, RunDirectory = _scratch.Run,
+            Settings = source.Settings.SetItems(source.DataSettings), // a start indexes the newest rows for full-text search
         };
         try
         {

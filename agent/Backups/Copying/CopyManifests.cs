@@ -6,33 +6,14 @@ namespace MySqlHa.Backups;
 public static class CopyManifests
 {
     /// <summary>Whether the copy has a manifest, even one that cannot be read.</summary>
-    public static async Task<bool> ExistsAsync(BackupVault vault, string copyId, CancellationToken cancellation)
-    {
-        var name = ObjectNames.Manifest(copyId);
-        await foreach (var found in vault.ListAsync(name, "", cancellation))
-        {
-            if (found.Name == name)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public static async Task<bool> ExistsAsync(BackupVault vault, string copyId, CancellationToken cancellation) =>
+        await vault.FindAsync([ObjectNames.Manifest(copyId)], cancellation) is [_];
 
     /// <summary>Deletes a copy. The manifest is deleted first, so that there is never a manifest without its parts.</summary>
     public static async Task DeleteAsync(BackupVault vault, string copyId, CancellationToken cancellation)
     {
-        var names = new List<string>();
-        await foreach (var found in vault.ListAsync($"{ObjectNames.Copies}{copyId}/", "", cancellation))
-        {
-            names.Add(found.Name);
-        }
-
-        foreach (var name in names.OrderBy(n => n != ObjectNames.Manifest(copyId)))
-        {
-            await vault.DeleteAsync(name, cancellation);
-        }
+        await vault.DeleteAsync(ObjectNames.Manifest(copyId), cancellation);
+        _ = await vault.DeleteAsync(vault.ListAsync($"{ObjectNames.Copies}{copyId}/", "", cancellation), cancellation);
     }
 
     /// <summary>Writes the manifest, after all parts of the copy were written.</summary>

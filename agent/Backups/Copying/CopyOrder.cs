@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
@@ -29,6 +30,9 @@ public sealed record CopyOrder
 
     /// <summary>The limit is raised if the copy would take longer than this; null: never.</summary>
     public TimeSpan? Longest { get; init; }
+
+    /// <summary>See <see cref="BaseCopy.Configured"/>.</summary>
+    public ImmutableSortedDictionary<string, string>? Configured { get; init; }
 
     /// <summary>See <see cref="BaseCopy.Format"/>.</summary>
     public int Format { get; init; } = BaseCopy.WithZstandard;

@@ -19,10 +19,19 @@ internal sealed class ScratchSpace(string folder, Func<string, long> free, Func<
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    public static long Needed(long data) => data + (data / 10) + (2 * MinDisk);
+
+    /// <summary>Warns if a copy of a quarter more data would not fit; empty: it would.</summary>
+    /// <param name="isShared">The data grows on the same disk.</param>
+    public static string Warning(string place, long data, long left, bool isShared) =>
+        left - (isShared ? data / 4 : 0) >= Needed(data + (data / 4)) ? ""
+        : $"base copies {(left < Needed(data) ? "no longer fit" : "stop fitting before the data has grown by a quarter")} on the disk of "
+            + $"'{place}'; enlarge it, or name another one in 'backup.scratch'";
+
     /// <summary>Describes the resource that is too scarce for this amount of data; null: the work fits.</summary>
     public string? FindShortage(long data)
     {
-        var (left, needed) = (free(folder), data + (data / 10) + (2048 * MiB));
+        var (left, needed) = (free(folder), Needed(data));
         return left < needed
             ? $"the disk of '{folder}' has {left / MiB} MiB free, and {needed / MiB} MiB are needed (the data, {data / MiB} MiB,"
                 + " a tenth more, and 2 GiB that stay free); enlarge it, or name another one in 'backup.scratch'"

@@ -7,34 +7,49 @@ namespace MySqlHa.Backups;
 /// <summary>This node's part of the cluster's backups, and the answers to operators' requests about them.</summary>
 internal sealed class BackupKeeper : IAsyncDisposable
 {
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
     private readonly OpenBackups? _backups;
     private readonly LogArchiving? _log;
     private readonly LogFilling? _filling;
     private readonly BaseCopying? _copies;
     private readonly BackupProving? _proofs;
+    private readonly BackupSurveying? _surveys;
     private readonly IBackupNode _node;
+    private readonly BackupTurn _turn;
+    private readonly BackupLoop _loop;
+    private readonly SemaphoreSlim _copyDue = new(0);
+    private readonly SemaphoreSlim _surveyDue = new(0);
 
     public BackupKeeper(IBackupNode node, ILogger logger)
     {
-        _node = node;
+        var conditions = new BackupConditions(node);
+        (_node, _turn, _loop) = (node, new BackupTurn(node, node.Heartbeat), new BackupLoop(conditions, logger));
         if (node.Backup is { } settings)
         {
             _backups = new OpenBackups(settings, node);
-            var conditions = new BackupConditions(node);
             _log = new LogArchiving(_backups, node.MysqldDirectory, node, conditions, logger);
             _filling = new LogFilling(_backups, node.MysqldDirectory, node, logger);
-            var turn = new BackupTurn(node, node.Heartbeat);
-            _copies = new BaseCopying(settings, _backups, turn, node, conditions, logger);
-            _proofs = new BackupProving(_backups, turn, node, conditions, logger);
+            _copies = new BaseCopying(settings, _backups, _turn, node, conditions, () => Wake(_copyDue, _surveyDue), logger);
+            _proofs = new BackupProving(_backups, _turn, node, conditions, RequestCopy, logger);
+            _surveys = new BackupSurveying(settings, _backups, node, conditions, found =>
+            {
+                _copies.ReplaceAfter = found;
+                Wake(_copyDue);
+            }, logger);
+            conditions.Update(known => known); // a cluster whose nodes report nothing has no backups
         }
     }
 
     /// <summary>Runs until cancelled. Does nothing if the configuration names no backups.</summary>
-    public Task RunAsync(CancellationToken cancellation) => _log is null ? Task.CompletedTask
-        : Task.WhenAll(
-            _log.RunAsync(cancellation), _filling!.RunAsync(cancellation),
-            Task.Run(() => _copies!.RunAsync(cancellation), CancellationToken.None),
-            Task.Run(() => _proofs!.RunAsync(cancellation), CancellationToken.None));
+    public Task RunAsync(CancellationToken cancellation) => _log is null ? Task.CompletedTask : Task.WhenAll(
+        _log.RunAsync(cancellation),
+        _loop.RunAsync(
+            "supply transactions that the leader has to archive", TimeSpan.FromSeconds(1), _filling!.SupplyAsync, null, cancellation),
+        _loop.RunAsync("check whether a base copy is due", Minute, _copies!.CheckAsync, _copyDue, cancellation),
+        _loop.RunAsync("survey and retire the backups", Minute, _surveys!.CheckAsync, _surveyDue, cancellation),
+        Task.Run(_proofs!.RemoveLeftovers, CancellationToken.None),
+        _loop.RunAsync("check whether the backups were compared", Minute, _proofs.CheckAsync, null, cancellation));
 
     /// <summary>
     /// A replay of the archived log may go wrong as this node's applier did, so a new base copy is due if it is this node's job.
@@ -72,7 +87,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
         {
             return _backups is null || transactions.IsEmpty ? transactions
                 : _backups.Vault is { } vault && await ArchiveEnd.FindAsync(vault, _node.View?.Epoch ?? 0, cancellation) is { } end
-                    ? transactions.Minus(transactions.Minus(end.Transactions))
+                    ? transactions.Common(end.Transactions)
                 : GtidSet.Empty;
         }
         catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException or OperationCanceledException)
@@ -83,6 +98,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _copyDue.Dispose();
+        _surveyDue.Dispose();
         if (_log is not null)
         {
             await _log.DisposeAsync();
@@ -94,18 +111,27 @@ internal sealed class BackupKeeper : IAsyncDisposable
         }
     }
 
+    private static void Wake(params SemaphoreSlim[] loops) => Array.ForEach(loops, loop => _ = loop.CurrentCount > 0 ? 0 : loop.Release());
+
     private static OperatorAnswer Refused(string code, string why) => new(OperatorOutcome.Refused, new Reason(code, why));
 
     private async Task<OperatorAnswer> ListAsync(BackupVault vault, CancellationToken cancellation)
     {
-        var copies = await BaseCopies.ListAsync(vault, cancellation);
-        var end = await ArchiveEnd.FindAsync(vault, _node.View?.Epoch ?? 0, cancellation);
-        var views = copies.Select(c => new BaseCopyView(
-            c.Id, c.Copy.Node, c.Copy.Begun, c.Copy.Ended, c.Copy.Files.Sum(f => f.Length), c.Copy.Transactions))
+        var doing = _turn.Doing;
+        var reader = new ArchiveReader(vault, retries: false) { RequestLimit = ArchiveReader.Quick };
+        var survey = await ArchiveSurvey.TakeAsync(reader, null, cancellation);
+        await survey.RecordAsync(cancellation);
+        var views = survey.Usable.Select(c => new BaseCopyView(
+                c.Id, c.Copy.Node, c.Copy.Begun, c.Copy.Ended, c.Copy.Files.Sum(f => f.Length), c.Copy.Transactions))
             .Reverse().ToImmutableArray();
-        var from = await BaseCopies.ContinuedFromAsync(vault, copies, end, cancellation);
-        var view = new BackupsView(vault.Place, _backups!.Key, from, end?.Until, views)
+        var (periods, ends) = (survey.Periods(), survey.Archive.Log.LastOrDefault()?.Head.Until);
+        var from = periods.LastOrDefault()?.From ?? views.FirstOrDefault()?.Ended;
+        var view = new BackupsView(vault.Place, _backups!.Key, from, periods.LastOrDefault()?.Until ?? (ends > from ? from : ends), views)
         {
+            Periods = periods,
+            Notes = [.. survey.Faults.Take(20), .. survey.IsComplete ? [] : (string[])[ArchiveSurvey.Partly]],
+            Doing = doing,
+            CopyError = _copies!.Error,
             Question = await KeptKey.QuestionAsync(vault, _backups.Key, cancellation) is { } question
                 ? new KeyQuestion(question.Name, Convert.ToBase64String(question.Sealed))
                 : null,

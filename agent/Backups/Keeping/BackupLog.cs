@@ -33,8 +33,8 @@ internal static partial class BackupLog
         "The leader's log lacks {Count} transactions that have to be archived; this node supplied those that it has")]
     public static partial void Filled(ILogger logger, long count);
 
-    [LoggerMessage(4130, LogLevel.Warning, "This node could not supply transactions that the leader has to archive: {Why}")]
-    public static partial void NotFilled(ILogger logger, string why);
+    [LoggerMessage(4130, LogLevel.Warning, "The agent cannot {What}: {Why}")]
+    public static partial void RoundFailed(ILogger logger, string what, string why);
 
     [LoggerMessage(4131, LogLevel.Warning, "The agent could not measure the size of the backups: {Why}")]
     public static partial void NotCounted(ILogger logger, string why);

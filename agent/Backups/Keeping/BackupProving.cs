@@ -9,17 +9,13 @@ namespace MySqlHa.Backups;
 /// <summary>Proves the backups on this node: every day if this node makes the base copies, and on an operator's request.</summary>
 internal sealed class BackupProving(
     OpenBackups backups, BackupTurn turn, IBackupNode node,
-    BackupConditions conditions, ILogger logger)
+    BackupConditions conditions, Action needsCopy, ILogger logger)
 {
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Every = TimeSpan.FromDays(1);
     private static readonly TimeSpan Overdue = TimeSpan.FromDays(2);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromHours(1);
 
-    /// <summary>How many checks of the storage, one a minute, may fail in a row.</summary>
-    private const int Tolerated = 15;
-
-    private int _failedChecks;
+    private DateTimeOffset _copyAsked;
     private DateTimeOffset _notBefore;
     private string _notMade = "";
 
@@ -30,41 +26,21 @@ internal sealed class BackupProving(
 
     public static ProofView View(ProofRecord proof) => new(
         proof.Holds, proof.Node, proof.Moment, proof.Begun, proof.Ended, proof.Compared, proof.Bytes, proof.BytesCompared,
-        [.. proof.NotCompared.Select(t => $"{t.Table}: {t.Why}")], proof.Differences, proof.Problem);
+        [.. proof.NotCompared.Select(t => $"{t.Table}: {t.Why}")], proof.Differences, IsDisproved(proof) ? proof.Problem : Why(proof));
 
-    /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
+    /// <summary>Makes a proof if one is due.</summary>
+    public async Task CheckAsync(CancellationToken cancellation)
     {
-        RemoveLeftovers();
-        while (!cancellation.IsCancellationRequested)
+        if (await IsDueAsync(cancellation) && Take())
         {
-            try
-            {
-                if (await IsDueAsync(cancellation) && Take())
-                {
-                    await ProveAsync(cancellation);
-                }
-            }
-            catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException)
-            {
-                if (++_failedChecks > Tolerated)
-                {
-                    Report($"the agent cannot check whether the backups were compared: {e.Message}");
-                }
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
-
-            await Task.Delay(CheckInterval, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ProveAsync(cancellation);
         }
     }
 
     /// <summary>Begins a proof on an operator's request.</summary>
     public OperatorAnswer Begin()
     {
-        if (node.View is not { Established: true, Standalone: false } view || view.Leader == view.Self)
+        if (node.View is not { Established: true } view || (view.Leader == view.Self && !view.Standalone))
         {
             return new OperatorAnswer(OperatorOutcome.Refused, new Reason(
                 "no-follower",
@@ -86,7 +62,7 @@ internal sealed class BackupProving(
     /// <summary>Whether the newest proof is a day old, or failed an hour ago, and this is the node that makes the next one.</summary>
     private async Task<bool> IsDueAsync(CancellationToken cancellation)
     {
-        if (node.View is not { Established: true, Standalone: false } view || BaseCopying.Copier(view) != view.Self
+        if (node.View is not { Established: true } view || BaseCopying.Copier(view) != view.Self
             || backups.Vault is not { } vault)
         {
             Report(""); // another node is responsible
@@ -101,17 +77,24 @@ internal sealed class BackupProving(
         }
 
         var (now, newest) = (DateTimeOffset.UtcNow, await ProofRecords.NewestAsync(vault, cancellation));
-        _failedChecks = 0;
+        var isOutdated = BaseCopies.NewestOf(copies, now) > newest?.Begun;
+        if (newest is not null && IsDisproved(newest) && !isOutdated && now - _copyAsked > Every / 4)
+        {
+            _copyAsked = now; // a fault that every copy has must not cause one after another
+            needsCopy();
+        }
+
         UpdateStatus(newest);
         var since = newest?.Begun ?? BaseCopies.TimeOf(copies[0]) ?? now;
-        Report(newest is { Holds: false } ? $"the backups do not restore what the cluster held: {Why(newest)}"
+        Report(newest is { Holds: false } ? Failure(newest)
             : now - since > Overdue ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"no backup was restored and compared since {since.UtcDateTime:yyyy-MM-dd HH:mm} UTC"
                 + $"{(_notMade.Length > 0 ? $": {_notMade}" : "")}")
             : "");
         return now >= _notBefore
-            && (_lacksRoom || newest is null || now - newest.Begun > Every || (!newest.Holds && now - newest.Ended > AfterFailure));
+            && (_lacksRoom || newest is null || now - newest.Begun > Every
+                || (newest is { Holds: false } or { Compared: 0 } && (isOutdated || now - newest.Ended > AfterFailure)));
     }
 
     private bool Take() => turn.Take($"comparing the backups with {node.Name}");
@@ -127,13 +110,13 @@ internal sealed class BackupProving(
                 return;
             }
 
-            _ = turn.EndWhenLeadingAsync(ends);
+            _ = node.View is { Standalone: true } ? Task.CompletedTask : turn.EndWhenLeadingAsync(ends);
             var proof = await BackupProof.RunAsync(Order(), vault, new Progress<ProofProgress>(p => turn.Report(Describe(p))), ends.Token);
             _notMade = "";
             ReportShortage("");
             Report(proof);
         }
-        catch (Exception e) when (e is not (OperationCanceledException or OutOfMemoryException))
+        catch (Exception e) when (e is not OperationCanceledException)
         {
             RecordFailure(e.Message);
             ReportShortage(e is ProofException { LacksSpace: true } or UnauthorizedAccessException ? e.Message : "");
@@ -161,7 +144,10 @@ internal sealed class BackupProving(
     private void UpdateStatus(ProofRecord? proof) => conditions.Update(known => known with
     {
         Proof = proof is null ? null
-            : new ProofStatus(proof.Begun, (long)(proof.Ended - proof.Begun).TotalSeconds, proof.Holds, proof.Compared),
+            : new ProofStatus(proof.Begun, (long)(proof.Ended - proof.Begun).TotalSeconds, proof.Holds, proof.Compared)
+            {
+                Percent = proof.Percent,
+            },
     });
 
     private void Report(ProofRecord proof)
@@ -176,19 +162,27 @@ internal sealed class BackupProving(
         else
         {
             BackupLog.Disproved(logger, what);
-            Report($"the backups do not restore what the cluster held: {what}");
+            Report(Failure(proof));
         }
 
         node.ReportEvent(new Reason("backup-proved", proof.Holds
             ? $"the newest backup was restored on {node.Name}, and matches the cluster: {what}"
+            : !IsDisproved(proof) ? Failure(proof)
             : $"the newest backup was restored on {node.Name}, and does not match the cluster: {what}"));
     }
 
-    private static string Why(ProofRecord proof) => proof.Problem.Length > 0 ? proof.Problem : string.Join("; ", proof.Differences.Take(3));
+    private static string Why(ProofRecord proof) =>
+        proof.Problem.Length > 0 ? proof.Problem : !proof.Differences.IsEmpty ? string.Join("; ", proof.Differences.Take(3))
+        : proof.ComparedNothing ? $"no table could be compared ({proof.NotCompared[0].Table}: {proof.NotCompared[0].Why})" : "";
 
-    private static string Compared(ProofRecord proof) => string.Create(
+    private static bool IsDisproved(ProofRecord proof) => proof.Problem.Length > 0 || !proof.Differences.IsEmpty;
+
+    private static string Failure(ProofRecord proof) =>
+        $"the backups {(IsDisproved(proof) ? "do not restore what the cluster held" : "are not proved")}: {Why(proof)}";
+
+    private static string Compared(ProofRecord proof) => proof.Compared == 0 ? "it has no tables yet" : string.Create(
         CultureInfo.InvariantCulture,
-        $"{proof.Compared} tables with {proof.BytesCompared >> 20} MiB are equal"
+        $"{proof.Compared} tables with {proof.BytesCompared >> 20} MiB are equal ({proof.Percent} % of the data)"
         + $"{(proof.NotCompared.IsEmpty ? "" : $", {proof.NotCompared.Length} were not compared")}");
 
     private void RecordFailure(string why)
@@ -197,7 +191,7 @@ internal sealed class BackupProving(
         (_notMade, _notBefore) = (why, DateTimeOffset.UtcNow + AfterFailure);
     }
 
-    private void RemoveLeftovers()
+    public void RemoveLeftovers()
     {
         try
         {
@@ -216,8 +210,9 @@ internal sealed class BackupProving(
         Mysqld = node.Mysqld.Command,
         Agent = node.Agent,
         Scratch = Scratch,
+        Leads = node.View is { Standalone: true },
         Rate = node.Backup?.Rate ?? BaseCopying.UsualRate,
-        Longest = node.Backup?.Rate is null ? Every / 4 : null,
+        Longest = node.Backup?.Rate is null ? Every / 2 : null,
     };
 
     private static string Describe(ProofProgress progress)

@@ -2,16 +2,17 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 
 /// <summary>Makes base copies of this node's data: on an operator's request, and when one is due and this node has to make it.</summary>
 internal sealed class BaseCopying(
     BackupSettings settings, OpenBackups backups, BackupTurn turn,
-    IBackupNode node, BackupConditions conditions, ILogger logger)
+    IBackupNode node, BackupConditions conditions, Action made, ILogger logger)
 {
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan AfterFailures = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(30);
 
     /// <summary>How many copies may fail in a row before that is reported as a problem.</summary>
     private const int Tolerated = 2;
@@ -23,40 +24,29 @@ internal sealed class BaseCopying(
 
     private bool _cleared;
     private int _failures;
-    private int _failedChecks;
+    private DateTimeOffset _notBefore;
     private string _madeFor = "";
     private DateTimeOffset _counted;
 
     /// <summary>A copy from before this time is not enough; null: any is.</summary>
     public DateTimeOffset? NeededAfter { get; set; }
 
+    /// <summary>When a survey found the newest backup damaged; null: none did since the last copy.</summary>
+    public DateTimeOffset? ReplaceAfter { get; set; }
+
     private string Scratch => ScratchIn(settings.Scratch ?? node.Data);
 
-    /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
-    {
-        while (!cancellation.IsCancellationRequested)
-        {
-            var pause = CheckInterval;
-            try
-            {
-                await RemoveLeftoversAsync(cancellation);
-                if (await IsDueAsync(cancellation) && Take())
-                {
-                    await CopyAsync(onLeader: false, cancellation);
-                    pause = _failures > Tolerated ? AfterFailures : CheckInterval;
-                }
-            }
-            catch (Exception e) when (e is BackupStorageException or BackupDamagedException or BackupKeyException)
-            {
-                Failed(++_failedChecks > Tolerated, "copy-due", $"the agent cannot check whether a base copy is due: {e.Message}");
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
+    /// <summary>Why the last copy failed; null: it did not.</summary>
+    public string? Error { get; private set; }
 
-            await Task.Delay(pause, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    /// <summary>Makes a copy if one is due.</summary>
+    public async Task CheckAsync(CancellationToken cancellation)
+    {
+        await RemoveLeftoversAsync(cancellation);
+        if (await IsDueAsync(cancellation) && DateTimeOffset.UtcNow >= _notBefore && Take())
+        {
+            await CopyAsync(onLeader: false, cancellation);
+            _notBefore = DateTimeOffset.UtcNow + (_failures > Tolerated ? AfterFailures : ShortestPause);
         }
     }
 
@@ -116,6 +106,7 @@ internal sealed class BaseCopying(
             if (node.View is { Established: true } other && Copier(other) is { } copier && copier != other.Self)
             {
                 ClearProblems(); // another node is responsible
+                conditions.SetProblem("copy-room", "");
             }
 
             return false;
@@ -124,7 +115,7 @@ internal sealed class BaseCopying(
         var ids = await BaseCopies.IdsAsync(vault, cancellation);
         var newest = BaseCopies.NewestOf(ids, DateTimeOffset.UtcNow);
         conditions.Update(known => known with { Copied = newest });
-        _failedChecks = 0;
+        WarnOfSpace();
         conditions.SetProblem("copy-due", newest is { } last && DateTimeOffset.UtcNow - last > settings.Every * 2
             ? string.Create(
                 CultureInfo.InvariantCulture,
@@ -135,7 +126,8 @@ internal sealed class BaseCopying(
             await CountAsync(vault, cancellation);
         }
 
-        var isDue = IsDue(DateTimeOffset.UtcNow - newest, settings.Every, GapOf(view), _madeFor) || newest < NeededAfter;
+        var isDue =
+            IsDue(DateTimeOffset.UtcNow - newest, settings.Every, GapOf(view), _madeFor) || newest < NeededAfter || newest < ReplaceAfter;
         if (!isDue)
         {
             ClearProblems();
@@ -173,9 +165,21 @@ internal sealed class BaseCopying(
         }
     }
 
+    /// <summary>While a copy or a proof fills the disk, the last result stays.</summary>
+    private void WarnOfSpace()
+    {
+        if (turn.Doing is null && Directory.Exists(settings.Scratch ?? node.Data))
+        {
+            var (disk, own) = (new DriveInfo(settings.Scratch ?? node.Data), new DriveInfo(node.Data));
+            var data = ScratchSpace.SizeOf(node.MysqldDirectory, PageCheck.HasPages);
+            var isShared = settings.Scratch is null || (disk.TotalSize, disk.AvailableFreeSpace) == (own.TotalSize, own.AvailableFreeSpace);
+            conditions.SetProblem("copy-room", ScratchSpace.Warning(disk.Name, data, disk.AvailableFreeSpace, isShared));
+        }
+    }
+
     private void ClearProblems()
     {
-        (_failures, _failedChecks) = (0, 0);
+        _failures = 0;
         conditions.SetProblem("copy", "");
         conditions.SetProblem("copy-due", "");
     }
@@ -204,7 +208,7 @@ internal sealed class BaseCopying(
                 return;
             }
 
-            var gap = GapOf(node.View);
+            (Error, var gap) = (null, GapOf(node.View));
             _ = onLeader || node.View is { Standalone: true } ? Task.CompletedTask : turn.EndWhenLeadingAsync(ends);
             var order = Order() with { ArchivedFrom = await ArchiveEnd.RequiredAsync(vault, node.View?.Epoch ?? 0, ends.Token) };
             var copy = await BaseCopier.RunAsync(order, vault, new Progress<CopyProgress>(p => turn.Report(Describe(p))), ends.Token);
@@ -216,24 +220,18 @@ internal sealed class BaseCopying(
             _madeFor = gap;
             ClearProblems();
             conditions.Update(known => known with { Copied = copy.Begun });
-            var (copies, logs) = await Retirement.RunAsync(vault, settings.Keep, settings.Rule, DateTimeOffset.UtcNow, ends.Token);
-            if (copies + logs > 0)
-            {
-                BackupLog.Retired(logger, copies, logs);
-            }
-
-            await CountAsync(vault, ends.Token);
+            (_counted, ReplaceAfter) = (default, null); // the next survey shows whether this copy is enough
+            made();
         }
-        catch (Exception e) when (e is CopyException or BackupStorageException or BackupConflictException or BackupDamagedException
-            or BackupKeyException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is not OperationCanceledException)
         {
-            BackupLog.NotCopied(logger, e.Message);
+            BackupLog.NotCopied(logger, Error = e.Message);
             var lacksRoom = e is CopyException { Problem: CopyProblem.NoRoom } or UnauthorizedAccessException;
             Failed(++_failures > Tolerated || lacksRoom, "copy", $"no base copy was made: {e.Message}");
         }
         catch (OperationCanceledException)
         {
-            BackupLog.NotCopied(logger, "this node leads now, or its server or agent ends; another node makes the copy");
+            BackupLog.NotCopied(logger, Error = "this node leads now, or its server or agent ends; another node makes the copy");
         }
         finally
         {
@@ -260,8 +258,9 @@ internal sealed class BaseCopying(
         Agent = node.Agent,
         Cloning = node.Cloning,
         Scratch = Scratch,
+        Configured = node.View?.Configuration?.Settings,
         Rate = settings.Rate ?? UsualRate,
-        Longest = settings.Rate is null ? settings.Every / 4 : null,
+        Longest = settings.Rate is null ? settings.Every / 2 : null,
         Format = FormatFor(node.View?.Members.Select(m => m.AgentVersion) ?? []),
         Acknowledged = _ => Task.FromResult(
             node.View is { Established: true, Leader: { } leader } view && view.Member(leader) is { Executed.IsEmpty: false } known

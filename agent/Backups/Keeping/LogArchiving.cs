@@ -166,7 +166,8 @@ internal sealed class LogArchiving(
             _gapCheckedAt = DateTimeOffset.UtcNow;
             var ids = await BaseCopies.IdsAsync(vault, cancellation);
             if (BaseCopies.NewestOf(ids, DateTimeOffset.UtcNow) is { } newest
-                && await BaseCopies.ReadAsync(vault, ids.Last(id => BaseCopies.TimeOf(id) == newest), cancellation) is { } copy)
+                && await BackupDamagedException.OrNullAsync(
+                    BaseCopies.ReadAsync(vault, ids.Last(id => BaseCopies.TimeOf(id) == newest), cancellation)) is { } copy)
             {
                 archiver.MarkCopied(copy.Transactions);
             }

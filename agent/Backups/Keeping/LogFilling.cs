@@ -6,8 +6,6 @@ namespace MySqlHa.Backups;
 /// <summary>While this node follows: archives transactions for the leader that the leader's own log lacks.</summary>
 internal sealed class LogFilling(OpenBackups backups, string dataDirectory, IBackupNode node, ILogger logger)
 {
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
     /// <summary>How long a lagging member may catch up before it supplies the transactions that it has. The leader waits longer.</summary>
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(30);
 
@@ -15,30 +13,7 @@ internal sealed class LogFilling(OpenBackups backups, string dataDirectory, IBac
     private WantedLog? _asked;
     private DateTimeOffset _since;
 
-    /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
-    {
-        while (!cancellation.IsCancellationRequested)
-        {
-            try
-            {
-                await SupplyAsync(cancellation);
-            }
-            catch (Exception e) when (e is BackupStorageException or BackupConflictException or BackupKeyException
-                or Supervision.SupervisionException or IOException or UnauthorizedAccessException)
-            {
-                BackupLog.NotFilled(logger, e.Message);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
-
-            await Task.Delay(CheckInterval, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    private async Task SupplyAsync(CancellationToken cancellation)
+    public async Task SupplyAsync(CancellationToken cancellation)
     {
         if (node.View is not { Backups.Wanted: { } wanted } view || wanted.Epoch != view.Epoch || view.Leader == view.Self
             || wanted.Equals(_given)

@@ -7,45 +7,12 @@ public static class BaseCopies
 {
     internal static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
-    /// <summary>Returns the complete base copies, oldest first. Throws <see cref="BackupDamagedException"/>.</summary>
-    public static async Task<IReadOnlyList<(string Id, BaseCopy Copy)>> ListAsync(BackupVault vault, CancellationToken cancellation)
-    {
-        var copies = new List<(string, BaseCopy)>();
-        foreach (var id in await IdsAsync(vault, cancellation))
-        {
-            if (await ReadAsync(vault, id, cancellation) is { } copy)
-            {
-                copies.Add((id, copy));
-            }
-        }
-
-        return copies;
-    }
-
-    /// <summary>
-    /// Returns from when every moment can be restored: the end of the oldest copy that the log continues. Older copies are kept by a rule.
-    /// </summary>
-    public static async Task<DateTimeOffset?> ContinuedFromAsync(
-        BackupVault vault, IReadOnlyList<(string Id, BaseCopy Copy)> copies, ArchiveEnd? end, CancellationToken cancellation)
-    {
-        var began = end is null ? null : (await ArchiveEnd.BeganWithAsync(vault, cancellation))?.Common(end.Transactions);
-        var all = copies.Select(c => c.Copy).ToList();
-        return (all.Find(copy => began is null || copy.Transactions.Contains(began)) ?? all.LastOrDefault())?.Ended;
-    }
-
     /// <summary>Returns the ids of all base copies that have a manifest, oldest first, because an id begins with the time.</summary>
     public static async Task<IReadOnlyList<string>> IdsAsync(BackupVault vault, CancellationToken cancellation)
     {
-        var ids = new List<string>();
-        await foreach (var found in vault.ListAsync(ObjectNames.Copies, "", cancellation))
-        {
-            if (ObjectNames.ReadManifest(found.Name) is { } id)
-            {
-                ids.Add(id);
-            }
-        }
-
-        return ids;
+        var ids = await vault.FoldersAsync(ObjectNames.Copies, cancellation);
+        var complete = await Task.WhenAll(ids.Select(id => CopyManifests.ExistsAsync(vault, id, cancellation)));
+        return [.. ids.Where((_, index) => complete[index])];
     }
 
     /// <summary>Returns when the copy with this id was begun; null: this is not the id of a base copy.</summary>

@@ -35,6 +35,12 @@ public sealed record BaseCopy
     /// </summary>
     public required ImmutableSortedDictionary<string, string> Settings { get; init; }
 
+    /// <summary>See <see cref="Replication.DataSettings"/>; null: not recorded.</summary>
+    public ImmutableSortedDictionary<string, string>? DataSettings { get; init; }
+
+    /// <summary>The mysqld settings of the cluster's configuration; null: not recorded.</summary>
+    public ImmutableSortedDictionary<string, string>? Configured { get; init; }
+
     public required ImmutableArray<CopiedFile> Files { get; init; }
 
     /// <summary>Folders that have no files: schemas without tables.</summary>

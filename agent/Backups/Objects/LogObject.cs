@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Model;
 
 namespace MySqlHa.Backups;
@@ -14,6 +15,8 @@ public sealed record LogObject(LogHead Head, byte[] Events);
 
 public sealed record LogHead
 {
+    private readonly GtidSet? _lost = GtidSet.Empty;
+
     public int Format { get; init; } = 1;
 
     public required long Epoch { get; init; }
@@ -45,7 +48,13 @@ public sealed record LogHead
     /// Transactions that were committed after archiving began but are in no object, because no binary log contains them any more. Every new
     /// object names them, until a base copy contains them.
     /// </summary>
-    public GtidSet Lost { get => field ?? GtidSet.Empty; init; } // version 0.2.0 does not write it
+    public GtidSet Lost { get => _lost ?? GtidSet.Empty; init => _lost = value; }
+
+    /// <summary>Version 0.2.0 wrote the object, without <see cref="Lost"/>; see <see cref="LogOrder"/>.</summary>
+    internal bool MayBeOutOfOrder => _lost is null;
+
+    /// <summary>The cluster's transactions after this object.</summary>
+    internal GtidSet After => Before.Union(Holds).Minus(Undone);
 
     /// <summary>
     /// When the first and the last transaction were committed, by the clock of the leader that committed them; null: there is none.
@@ -70,4 +79,10 @@ public sealed record LogHead
     /// The offset of this part within the transaction, in bytes. 0 begins the transaction, perhaps again after an interruption.
     /// </summary>
     public long PartAt { get; init; }
+
+    /// <summary>The leader's <see cref="Replication.DataSettings"/>; null: not recorded.</summary>
+    public ImmutableSortedDictionary<string, string>? Settings { get; init; }
+
+    /// <summary>The objects of this epoch from this number up to the previous one have no DDL; null: not recorded.</summary>
+    public long? NoDdlFrom { get; init; }
 }

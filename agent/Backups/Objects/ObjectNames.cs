@@ -12,6 +12,9 @@ public static class ObjectNames
     /// <summary>Transactions that members supply to a leader whose own log lacks them; see <see cref="LogFill"/>.</summary>
     public const string Fills = "fill/";
 
+    /// <summary>'suspect/NAME' is an empty object that makes every reader examine the object NAME.</summary>
+    public const string Suspects = "suspect/";
+
     public static string Log(long epoch, long number) => string.Create(CultureInfo.InvariantCulture, $"{Logs}{epoch:D10}/{number:D10}");
 
     /// <summary>Returns null if this is not the name of a log object.</summary>
@@ -34,10 +37,4 @@ public static class ObjectNames
     public static string Manifest(string copy) => $"{Copies}{copy}/manifest";
 
     public static string Part(string copy, int number) => string.Create(CultureInfo.InvariantCulture, $"{Copies}{copy}/{number:D8}");
-
-    /// <summary>Returns the copy's id; null: this is not the name of a manifest.</summary>
-    public static string? ReadManifest(string name) =>
-        name.StartsWith(Copies, StringComparison.Ordinal) && name[Copies.Length..].Split('/') is [{ Length: > 0 } copy, "manifest"]
-            ? copy
-            : null;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
@@ -52,14 +53,16 @@ public sealed class BackupProof
     {
         var begun = DateTimeOffset.UtcNow;
         await RequireSpaceAsync(cancellation);
-        var before = await LastAsync(cancellation);
+        var before = await ProofRecords.NewestAsync(_vault, cancellation);
         await using var follower = new TableReader(_order.Agent, cancellation);
-        var (transactions, (shapes, definitions)) = SummedTables.Value(await ApplierPause.TakeAsync(_order.Agent, async control =>
-        {
-            await follower.BeginSnapshotAsync();
-            await control.ExecuteAsync(TableReader.Settings);
-            return (await Catalog.ShapesAsync(control, null), await Catalog.DefinitionsAsync(control, null, texts: true));
-        }, cancellation), cancellation);
+        var taking = _order.Leads
+            ? CommitPause.TakeAsync(_order.Agent, follower.BeginSnapshotAsync, CatalogAsync, cancellation)
+            : ApplierPause.TakeAsync(_order.Agent, async control =>
+            {
+                await follower.BeginSnapshotAsync();
+                return await CatalogAsync(control);
+            }, cancellation);
+        var (transactions, (shapes, definitions)) = SummedTables.Value(await taking, cancellation);
         var at = DateTimeOffset.UtcNow;
         var tables = await SummedTables.RequireAsync(() => SummedTables.ComputeAsync(
             follower, shapes, _order, before?.NotCompared ?? [], done =>
@@ -74,32 +77,26 @@ public sealed class BackupProof
         };
         try
         {
-            var plan = await PlanAsync(transactions, cancellation);
+            var (archive, plan) = await PlanAsync(transactions, cancellation);
             record = record with { Copy = plan.Copy.Id };
             record = await Space.WithinAsync(
-                ending => RestoreAsync(plan, record, definitions, tables, ending), null,
+                ending => RestoreAsync(archive, plan, record, definitions, tables, ending), null,
                 (lack, e) => new ProofException(lack, e) { LacksSpace = true }, cancellation);
         }
         catch (Exception e) when (e is RestoreRefusedException or RestoreFailedException or BackupDamagedException or SupervisionException)
         {
             cancellation.ThrowIfCancellationRequested();
             record = record with { Problem = e.Message };
+            await (e is BackupDamagedException bad ? ArchiveSurvey.SuspectAsync(_vault, bad.Name, cancellation) : Task.CompletedTask);
         }
 
         return record with { Ended = DateTimeOffset.UtcNow };
     }
 
-    /// <summary>Returns the last result; null: there is none, or it cannot be read. The next result replaces it.</summary>
-    private async Task<ProofRecord?> LastAsync(CancellationToken cancellation)
+    private static async Task<(ImmutableArray<TableShape>, ImmutableDictionary<SchemaObject, string>)> CatalogAsync(DbConnection control)
     {
-        try
-        {
-            return await ProofRecords.NewestAsync(_vault, cancellation);
-        }
-        catch (BackupDamagedException)
-        {
-            return null;
-        }
+        await control.ExecuteAsync(TableReader.Settings);
+        return (await Catalog.ShapesAsync(control, null), await Catalog.DefinitionsAsync(control, null, texts: true));
     }
 
     /// <summary>Checks disk and memory before the proof causes any load.</summary>
@@ -130,13 +127,14 @@ public sealed class BackupProof
     }
 
     /// <summary>Plans the restore, and retries for a while, because the follower's newest transactions may not be archived yet.</summary>
-    private async Task<RestorePlan> PlanAsync(GtidSet transactions, CancellationToken cancellation)
+    private async Task<(ArchiveReader Archive, RestorePlan Plan)> PlanAsync(GtidSet transactions, CancellationToken cancellation)
     {
         for (var (begun, pause) = (Stopwatch.GetTimestamp(), TimeSpan.FromSeconds(1)); ; pause *= 2)
         {
             try
             {
-                return await new ArchiveReader(_vault).PlanAsync(new RestorePoint.AtSet(transactions), null, cancellation);
+                var archive = new ArchiveReader(_vault);
+                return (archive, await archive.PlanAsync(new RestorePoint.AtSet(transactions), cancellation));
             }
             catch (RestoreRefusedException e) when (!e.Missing.IsEmpty && Stopwatch.GetElapsedTime(begun) < _order.Timeout)
             {
@@ -146,12 +144,12 @@ public sealed class BackupProof
     }
 
     private async Task<ProofRecord> RestoreAsync(
-        RestorePlan plan, ProofRecord record, ImmutableDictionary<SchemaObject, string> definitions, ImmutableArray<SummedTable> tables,
-        CancellationToken cancellation)
+        ArchiveReader archive, RestorePlan plan, ProofRecord record, ImmutableDictionary<SchemaObject, string> definitions,
+        ImmutableArray<SummedTable> tables, CancellationToken cancellation)
     {
-        RequireSpace(plan.NeededBytes);
+        RequireSpace(plan.CopyBytes);
         var rate = Pace.RateFor(_order.Rate, _order.Longest, plan.Copy.Copy.Files.Sum(f => f.Length));
-        _ = await new RestoreRun(_vault, _order.Mysqld, _scratch.Data) { InBackground = true, Rate = rate }.RunAsync(
+        _ = await new RestoreRun(archive, _order.Mysqld, _scratch.Data) { InBackground = true, Rate = rate }.RunAsync(
             plan, new InlineProgress(p => _progress.Report(new ProofProgress(ProofStep.Restore, p.Done, p.Total))), cancellation);
         var options = new ScratchOptions
         {

@@ -12,8 +12,11 @@ public sealed record ProofOrder
     /// <summary>The server program.</summary>
     public required string Mysqld { get; init; }
 
-    /// <summary>Access to this node's own server, a follower.</summary>
+    /// <summary>Access to this node's own server.</summary>
     public required ServerAccess Agent { get; init; }
+
+    /// <summary>The server takes writes, because it is the only one.</summary>
+    public bool Leads { get; init; }
 
     /// <summary>A folder that nothing else uses, on a disk with room for all of the data. It exists only while a proof runs.</summary>
     public required string Scratch { get; init; }

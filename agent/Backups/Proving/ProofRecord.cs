@@ -46,7 +46,15 @@ public sealed record ProofRecord
 
     /// <summary>True: the backups restore exactly what the follower had.</summary>
     [JsonIgnore]
-    public bool Holds => Problem.Length == 0 && Differences.IsEmpty;
+    public bool Holds => Problem.Length == 0 && Differences.IsEmpty && !ComparedNothing;
+
+    /// <summary>There were tables, and none of them could be compared.</summary>
+    [JsonIgnore]
+    public bool ComparedNothing => Compared == 0 && !NotCompared.IsEmpty;
+
+    /// <summary>The share of the data that was compared.</summary>
+    [JsonIgnore]
+    public int Percent => (int)Math.Min(NotCompared.IsEmpty ? 100 : 99, BytesCompared * 100 / Math.Max(1, Bytes));
 }
 
 /// <param name="Table">The table's name with its schema.</param>

@@ -10,14 +10,15 @@ public static class ProofRecords
     private const int Kept = 30;
 
     /// <summary>
-    /// Returns the newest result; null: there was no proof yet. Results from the future do not count, because the clock of the node that
-    /// wrote them was ahead. Throws <see cref="BackupDamagedException"/>.
+    /// Returns the newest result; null: there was no proof yet, or it is damaged. Results from the future do not count, because the clock
+    /// of the node that wrote them was ahead. Throws <see cref="BackupDamagedException"/>.
     /// </summary>
     public static async Task<ProofRecord?> NewestAsync(BackupVault vault, CancellationToken cancellation)
     {
         var end = NameOf(DateTimeOffset.UtcNow + BaseCopies.MaxClockSkew);
         return (await NamesAsync(vault, cancellation)).LastOrDefault(name => string.CompareOrdinal(name, end) <= 0) is { } newest
-            && await vault.ReadAsync(newest, cancellation) is { } content ? Parse(content, newest) : null;
+            && await BackupDamagedException.OrNullAsync(vault.ReadAsync(newest, cancellation)) is { } content
+            ? Parse(content, newest) : null;
     }
 
     internal static async Task WriteAsync(BackupVault vault, ProofRecord proof, CancellationToken cancellation)

@@ -10,26 +10,32 @@ namespace MySqlHa.Backups;
 /// the next one is fetched. Only the server's set of executed transactions counts as proof of progress.
 /// </summary>
 /// <param name="archive">Reads the archived log.</param>
-/// <param name="server">A server with the data of the base copy, and without relay logs.</param>
+/// <param name="host">A server with the data of the base copy.</param>
 /// <param name="folder">The folder for the relay logs.</param>
 /// <param name="progress">Receives the number of applied transactions.</param>
 /// <param name="batchLength">A batch ends after this number of bytes. A transaction is never divided between two batches.</param>
 internal sealed class LogReplay(
-    ArchiveReader archive, ReplayServer server, RestoreFolder folder, IProgress<RestoreProgress> progress, long batchLength)
+    ArchiveReader archive, ReplayHost host, RestoreFolder folder, IProgress<RestoreProgress> progress, long batchLength)
 {
-    /// <summary>The number of objects that are fetched ahead.</summary>
-    public const int Ahead = 4;
+    /// <summary>The usual size of a batch. Two batches are on the disk at a time.</summary>
+    public const long BatchBytes = 128 << 20;
+
+    /// <summary>With less free space the replay ends, because mysqld would wait for ever on a full disk.</summary>
+    private const long MinFree = 64 << 20;
 
     private const string IndexName = "relay.index";
 
     /// <summary>If the server shows no progress for this time, the replay fails. Large statements show progress while they run.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
+    /// <summary>The current object belongs to the next batch.</summary>
+    private bool _isPending;
+
     /// <summary>Returns when the server has applied all transactions of the plan. Throws <see cref="RestoreFailedException"/>.</summary>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        await using var objects = ObjectsAsync(plan.Log, ends.Token).GetAsyncEnumerator(CancellationToken.None);
+        await using var objects = archive.LogOfAsync(plan, ends.Token).GetAsyncEnumerator(CancellationToken.None);
         var (number, had) = (0, plan.Copy.Copy.Transactions);
         var next = WriteAsync(objects, number, plan.Replayed, ends.Token);
         try
@@ -55,34 +61,24 @@ internal sealed class LogReplay(
         var directory = $"{folder.Relay}-{number}";
         SecretFile.CreateDirectory(directory);
         using var batch = new RelayLogWriter(directory, wanted);
-        while ((batch.Length < batchLength || batch.IsMidTransaction) && await objects.MoveNextAsync())
+        while ((batch.Length < batchLength || batch.IsMidTransaction) && (_isPending || await objects.MoveNextAsync()))
         {
             cancellation.ThrowIfCancellationRequested();
+            _isPending = !batch.Takes(objects.Current.Log.Head);
+            if (_isPending)
+            {
+                break;
+            }
+
             batch.Add(objects.Current.Name, objects.Current.Log);
         }
 
         return batch;
     }
 
-    private async IAsyncEnumerable<(string Name, LogObject Log)> ObjectsAsync(
-        IReadOnlyList<ArchivedObject> log, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
-    {
-        var reading = new Queue<Task<LogObject?>>();
-        for (var i = 0; i < log.Count; i++)
-        {
-            for (var ahead = i + reading.Count; ahead < Math.Min(log.Count, i + Ahead); ahead++)
-            {
-                reading.Enqueue(archive.ObjectAsync(log[ahead].Name, cancellation));
-            }
-
-            yield return (log[i].Name, await reading.Dequeue()
-                ?? throw new BackupDamagedException(log[i].Name, "disappeared after the restore was planned"));
-        }
-    }
-
     private async Task ApplyAsync(RelayLogWriter batch, GtidSet awaited, RestorePlan plan, CancellationToken cancellation)
     {
-        _ = RestoreFailedException.Of(await server.ForgetSourceAsync(cancellation));
+        var server = await host.WithAsync(batch.Settings, cancellation);
         if (Directory.Exists(folder.Relay))
         {
             Directory.Delete(folder.Relay, recursive: true);
@@ -104,6 +100,11 @@ internal sealed class LogReplay(
             }
 
             var missing = awaited.Minus(state.Executed);
+            if (folder.Free < MinFree)
+            {
+                throw new RestoreFailedException("the data has grown by the log until the disk was full: use a larger disk");
+            }
+
             if (!state.Runs || state.Error.Length > 0)
             {
                 var why = $"MySQL stopped applying the archived log, and {Count(missing)} are missing";

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
@@ -32,9 +33,17 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
     /// <summary>True: only a part of a large transaction was written, and the next object continues it.</summary>
     public bool IsMidTransaction => _large is not null;
 
+    /// <summary>See <see cref="LogHead.Settings"/>.</summary>
+    public ImmutableSortedDictionary<string, string>? Settings { get; private set; }
+
+    /// <summary>False: the object needs a server with other settings than the transactions so far.</summary>
+    public bool Takes(LogHead head) =>
+        Length == 0 || head.PartAt > 0 || head.Settings is null || Settings?.SequenceEqual(head.Settings) == true;
+
     /// <summary>Adds the wanted transactions of the next object. Throws <see cref="BackupDamagedException"/>.</summary>
     public void Add(string name, LogObject log)
     {
+        Settings = Length == 0 ? log.Head.Settings : Settings;
         if (log.Head.Part is { } part)
         {
             AddPart(name, log, part);
@@ -63,7 +72,8 @@ internal sealed class RelayLogWriter(string directory, GtidSet wanted) : IDispos
 
     private void AddPart(string name, LogObject log, string part)
     {
-        if (!Left.Contains(GtidSet.Parse(part)))
+        // An interrupted attempt may have begun before the first object of the plan.
+        if (!Left.Contains(GtidSet.Parse(part)) || (_large is null && log.Head is { PartAt: > 0, Holds.IsEmpty: true }))
         {
             return;
         }

@@ -14,6 +14,9 @@ public static class RestoreEstimate
     private const double TransactionRate = 2000;
     private const double LogRate = 10 << 20;
 
+    /// <summary>Small objects that two cores fetch in a second.</summary>
+    private const double ObjectRate = 2000;
+
     private static readonly TimeSpan StartAndEnd = TimeSpan.FromSeconds(10);
 
     /// <summary>Writes nothing. Throws <see cref="BackupStorageException"/> and <see cref="BackupDamagedException"/>.</summary>
@@ -28,14 +31,10 @@ public static class RestoreEstimate
             async (number, ending) => await parts.ReadAsync(number, new byte[layout.LengthOf(number)], ending));
         var fetching = clock.Elapsed * layout.Parts / Math.Max(1, count);
 
-        var objects = Math.Min(Sample, plan.Log.Length);
         clock.Restart();
-        for (var n = 0; n < objects; n++)
-        {
-            _ = await new ArchiveReader(vault).ObjectAsync(plan.Log[n * (plan.Log.Length / objects)].Name, cancellation);
-        }
-
-        return Of(plan, fetching, clock.Elapsed * plan.Log.Length / Math.Max(1, objects) / LogReplay.Ahead);
+        _ = await vault.FindAsync([ObjectNames.Manifest(id)], cancellation);
+        var waiting = Math.Max(clock.Elapsed.TotalSeconds / ArchiveReader.Ahead, 1 / ObjectRate) * plan.LogObjects;
+        return Of(plan, fetching, TimeSpan.FromSeconds(waiting) + (fetching * plan.LogBytes / Math.Max(1, plan.CopyBytes)));
     }
 
     /// <summary>Computes the estimate from the download times of the base copy and the log.</summary>

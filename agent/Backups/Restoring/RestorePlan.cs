@@ -12,7 +12,7 @@ namespace MySqlHa.Backups;
 /// <param name="Transactions">Exactly the transactions that the restored data will contain.</param>
 public sealed record RestorePlan(StoredCopy Copy, ImmutableArray<ArchivedObject> Log, GtidSet Transactions)
 {
-    /// <summary>Room for relay logs, temporary files and InnoDB's own logs.</summary>
+    /// <summary>Room for temporary files and InnoDB's own logs.</summary>
     private const long Reserve = 1L << 30;
 
     /// <summary>The last transaction that is restored; null: unknown, because it is older than the archived log.</summary>
@@ -33,8 +33,14 @@ public sealed record RestorePlan(StoredCopy Copy, ImmutableArray<ArchivedObject>
 
     public long LogBytes => Log.Sum(p => p.Length);
 
-    /// <summary>The free space that the restore needs. Rows take more space in a table than in the log, but some replace others.</summary>
-    public long NeededBytes => CopyBytes + (2 * LogBytes) + Reserve;
+    public long LogObjects => Log.Sum(p => p.Count);
+
+    /// <summary>The <see cref="Replication.DataSettings"/> at the restored moment.</summary>
+    public ImmutableSortedDictionary<string, string> DataSettings =>
+        Log.LastOrDefault()?.Head.Settings ?? Copy.Copy.DataSettings ?? ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>The free space with which a restore begins. How much the log lets the data grow is known only afterwards.</summary>
+    public long NeededBytes => CopyBytes + Math.Min(LogBytes, 2 * LogReplay.BatchBytes) + Reserve;
 }
 
 /// <summary>

@@ -38,7 +38,7 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
         {
             RestorePoint.AtTime at => await PlaceOfAsync(at),
             RestorePoint.AtTransaction one => await PlaceOfAsync(one) ?? throw await NotFoundAsync(one),
-            RestorePoint.AtSet all => new Place(Log.Length, all.Transactions, null, null),
+            RestorePoint.AtSet all => await PlaceOfAsync(all),
             _ => await LatestAsync(),
         };
         if (point is RestorePoint.AtTime { Time: var time } && IsBeforeLog(time, place))
@@ -73,7 +73,9 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
     /// </summary>
     private bool IsBeforeLog(DateTimeOffset time, Place place) => place.Last is null
         && (time < Log[0].Head.Until || !Log[0].Head.Lost.IsEmpty)
-        && !Usable().Any(c => c.Copy.Ended <= time && c.Copy.Transactions.Contains(_sets.Start(0)));
+        && !WasCopied(_sets.Start(0), time);
+
+    private bool WasCopied(GtidSet set, DateTimeOffset by) => Usable().Any(c => c.Copy.Ended <= by && c.Copy.Transactions.Contains(set));
 
     private string CopyBefore(DateTimeOffset? time) => Usable().Where(c => c.Copy.Ended <= time).MaxBy(c => c.Copy.Ended) is { } copy
         ? $". The last base copy before it can be restored (--to {copy.Id})"
@@ -98,22 +100,46 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
     private async Task<Place> PlaceOfAsync(RestorePoint.AtTime at)
     {
         var index = FirstFrom(0, p => p.Latest > at.Time);
-        if (index == Log.Length)
+        if (index == Log.Length && Log.LastOrDefault()?.Head.Until is var ends && !(ends >= at.Time))
         {
-            DateTimeOffset? ends = Log.IsEmpty ? null : Log[^1].Head.Until;
-            return ends >= at.Time ? new Place(index, _sets.After(index - 1), await LastBeforeAsync(index), null)
-                : throw await RefusedAsync(
-                    $"{at} cannot be restored: the archive {(ends is { } end ? $"ends at {RestorePoint.TextOf(end)}" : "has no log")};"
-                    + $" restore all of it with --to latest{_faults.Unusable(ObjectNames.Logs)}", index);
+            throw await RefusedAsync(
+                $"{at} cannot be restored: the archive {(ends is { } end ? $"ends at {RestorePoint.TextOf(end)}" : "has no log")};"
+                + $" restore all of it with --to latest{_faults.Unusable(ObjectNames.Logs)}", index);
         }
 
-        var inside = await read(Log[index]);
-        var count = inside.TakeWhile(t => t.Committed <= at.Time).Count();
-        // The previous object may be complete up to this time. Otherwise transactions that are lost between the two objects may belong to
-        // the moment.
-        var reaches = index > 0 && Log[index - 1].Head is var before && before.Epoch == Log[index].Head.Epoch && before.Until >= at.Time;
-        var set = count > 0 ? _sets.Within(index, inside[..count]) : reaches ? _sets.After(index - 1) : _sets.Start(index);
-        return new Place(index, set, count > 0 ? inside[count - 1] : await LastBeforeAsync(index), inside[count]);
+        var inside = index < Log.Length ? await read(Log[index]) : [];
+        if (inside.TakeWhile(t => t.Committed <= at.Time).Count() is > 0 and var count)
+        {
+            return new Place(index, _sets.Within(index, inside[..count]), inside[count - 1], inside[count]);
+        }
+
+        // Transactions may be missing after the last one before the moment, and only a base copy can show that they belong to it.
+        var (last, next) = (await LastBeforeAsync(index), inside.FirstOrDefault());
+        for (var i = Math.Max(1, Log[..index].ToList().FindLastIndex(p => !p.Head.Holds.IsEmpty) + 1); i <= index; i++)
+        {
+            if (Log[i - 1].Head.Until >= at.Time)
+            {
+                return new Place(i, _sets.After(i - 1), last, next);
+            }
+
+            if (_sets.LostBefore(i) is { IsEmpty: false } lost && !WasCopied(lost, at.Time))
+            {
+                throw await RefusedAsync($"'{at}' cannot be restored: {Lacking(lost)}", i, lost);
+            }
+        }
+
+        return new Place(index, _sets.Start(index), last, next);
+    }
+
+    private async Task<Place> PlaceOfAsync(RestorePoint.AtSet all)
+    {
+        var (set, index) = (all.Transactions, Log.ToList().FindLastIndex(p => !p.Head.Holds.Common(all.Transactions).IsEmpty));
+        var inside = index < 0 ? [] : await read(Log[index]);
+        var count = inside.ToList().FindLastIndex(t => set.Contains(t.Source, t.Number)) + 1;
+        return all.IsTyped && index >= 0 && _sets.Within(index, inside[..count]).Minus(set) is { IsEmpty: false } skipped
+            ? throw await RefusedAsync($"the cluster never had exactly '{all}': the set lacks the earlier {Shortened(skipped)}", index + 1)
+            : new Place(
+                index + 1, set, inside.ElementAtOrDefault(count - 1), inside.ElementAtOrDefault(count) ?? await NextFromAsync(index + 1));
     }
 
     /// <summary>Returns null if no object contains the transaction.</summary>
@@ -167,7 +193,7 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
         var missing = Usable().Where(c => place.Set.Contains(c.Copy.Transactions))
             .Select(c => place.Set.Minus(c.Copy.Transactions).Minus(_sets.Stored)).MinBy(m => m.Count);
         var why = missing is null ? $"no base copy is that old{_faults.Broken()}{_faults.Unusable(ObjectNames.Copies)}"
-            : $"{missing.Count} transactions are in no object of the archive: {Shortened(missing)}{Gaps()}{_faults.Broken()}";
+            : Lacking(missing);
         return RefusedAsync(
             $"{(point is RestorePoint.Latest ? "the end of the archive" : $"'{point}'")} cannot be restored: {why}", place.Index, missing);
     }
@@ -253,11 +279,14 @@ public sealed class RestorePlanner(Archive archive, Func<ArchivedObject, Task<Im
             yield return $"the cluster discarded {one.Source}:{one.Number} later, when a leader was appointed with --accept-data-loss";
         }
 
-        foreach (var fault in _faults.All())
+        foreach (var fault in _faults.All().Take(20))
         {
             yield return fault;
         }
     }
+
+    private string Lacking(GtidSet missing) =>
+        $"{missing.Count} transactions are in no object of the archive: {Shortened(missing)}{Gaps()}{_faults.Broken()}";
 
     private string Gaps() => _faults.Gaps(_sets.MissingNames());
 

@@ -7,14 +7,8 @@ namespace MySqlHa.Backups;
 public abstract record RestorePoint
 {
     public const string Allowed = "allowed: latest; a time with its offset, like 2026-03-01T14:00:05Z or 2026-03-01T14:00:05.25+01:00; "
-        + "one transaction, like 3e11fa47-71ca-11e1-9e33-c80aa9429562:23; or a base copy, like 20260301T020003Z-5b1d9a0e";
-
-    private static readonly string[] Formats =
-    [
-        .. from blank in new[] { "'T'", "' '" }
-           from time in new[] { "HH:mm", "HH:mm:ss", "HH:mm:ss.FFFFFFF" }
-           select $"yyyy-MM-dd{blank}{time}zzz",
-    ];
+        + "one transaction, like 3e11fa47-71ca-11e1-9e33-c80aa9429562:23; a GTID set; "
+        + "or a base copy, like 20260301T020003Z-5b1d9a0e";
 
     /// <summary>The end of the archive.</summary>
     public sealed record Latest : RestorePoint
@@ -40,6 +34,9 @@ public abstract record RestorePoint
     /// <summary>Exactly these transactions, which a server of the cluster had at some moment.</summary>
     public sealed record AtSet(GtidSet Transactions) : RestorePoint
     {
+        /// <summary>A person gave the set, so it is refused if it leaves out transactions that later ones may depend on.</summary>
+        public bool IsTyped { get; init; }
+
         public override string ToString() => RestorePlanner.Shortened(Transactions);
     }
 
@@ -56,7 +53,7 @@ public abstract record RestorePoint
     /// <summary>Parses a restore point. Returns null, and the reason, if the text is invalid.</summary>
     public static RestorePoint? Parse(string text, bool before, out string why)
     {
-        var given = text.Trim();
+        var given = text.Trim().Trim('\'', '"');
         why = "";
         if (given.Equals("latest", StringComparison.OrdinalIgnoreCase))
         {
@@ -64,9 +61,11 @@ public abstract record RestorePoint
             return before ? null : new Latest();
         }
 
-        if (Transaction(given) is { } one)
+        if (SetOf(given) is { IsEmpty: false } set)
         {
-            return new AtTransaction(one.Source, one.Number, before);
+            var (source, number) = set.Each().First();
+            why = before && set.Count > 1 ? "a GTID set is not a transaction; name the transaction to stop before" : "";
+            return set.Count == 1 ? new AtTransaction(source, number, before) : before ? null : new AtSet(set) { IsTyped = true };
         }
 
         if (given.Split('-') is [_, { Length: 8 } random] && random.All(char.IsAsciiHexDigitLower) && BaseCopies.TimeOf(given) is not null)
@@ -75,25 +74,23 @@ public abstract record RestorePoint
             return before ? null : new AtCopy(given);
         }
 
-        var written = given.EndsWith('Z') || given.EndsWith('z') ? $"{given[..^1]}+00:00" : given;
-        if (DateTimeOffset.TryParseExact(written, Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
+        if (TypedTime.Parse(given, DateTimeOffset.UtcNow) is { } time)
         {
             why = before ? "a time is not a transaction, and already excludes later ones; name the transaction to stop before" : "";
             return before ? null : new AtTime(time);
         }
 
-        var lacksOffset = DateTimeOffset.TryParseExact(
-            $"{given}+00:00", Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
-        why = lacksOffset ? $"'{PlainText.OneLine(text)}' lacks its offset from UTC, or Z; {Allowed}"
+        why = TypedTime.LacksOffset(given) ? $"'{PlainText.OneLine(text)}' lacks its offset from UTC, or Z; {Allowed}"
             : $"'{PlainText.OneLine(text)}' is not a restore point; {Allowed}";
         return null;
     }
 
-    private static (string Source, long Number)? Transaction(string text)
+    /// <summary>The client mysql prints the line breaks of a set as backslash and n.</summary>
+    private static GtidSet? SetOf(string text)
     {
         try
         {
-            return GtidSet.Parse(text) is { Count: 1 } set ? set.Each().First() : null;
+            return GtidSet.Parse(text.Replace("\\n", "", StringComparison.Ordinal));
         }
         catch (FormatException)
         {

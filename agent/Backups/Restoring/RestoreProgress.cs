@@ -27,6 +27,9 @@ public sealed class RestoreFailedException(string sentence, Exception? inner = n
     /// <summary>Transactions that should have been restored, and were not.</summary>
     public GtidSet Missing { get; init; } = GtidSet.Empty;
 
+    /// <summary>Not everything was removed; the message says what is there.</summary>
+    public bool LeftSomething { get; init; }
+
     internal static T Of<T>(Outcome<T> outcome) => outcome switch
     {
         Outcome<T>.Done done => done.Value,

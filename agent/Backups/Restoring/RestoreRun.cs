@@ -11,25 +11,24 @@ namespace MySqlHa.Backups;
 /// Makes a data directory from a base copy and the archived log. To the agent it is existing data, with which a new cluster can be founded
 /// (<c>adopt</c>).
 /// </summary>
-/// <param name="vault">The backups of the former cluster.</param>
+/// <param name="archive">The backups of the former cluster.</param>
 /// <param name="mysqld">The server program. It must not be older than the server that wrote the log.</param>
 /// <param name="directory">An empty directory, or one that does not exist yet.</param>
-public sealed class RestoreRun(BackupVault vault, string mysqld, string directory)
+public sealed class RestoreRun(ArchiveReader archive, string mysqld, string directory)
 {
     private const long MiB = 1 << 20;
-    private const long MaxBufferPool = 256 * MiB;
 
     /// <summary>
     /// The settings that a base copy may ask for: those that its files depend on, and with which a forged copy could do no harm.
     /// </summary>
-    private static readonly string[] DataSettings =
+    private static readonly string[] FileSettings =
     [
         "lower_case_table_names", "innodb_page_size", "innodb_data_file_path", "innodb_undo_tablespaces", "innodb_checksum_algorithm",
         "character_set_server", "collation_server",
     ];
 
-    /// <summary>The size of a batch of relay logs, in bytes. Two batches are on the disk at a time.</summary>
-    internal long BatchLength { get; init; } = 256 * MiB;
+    /// <summary>The size of a batch of relay logs, in bytes.</summary>
+    internal long BatchLength { get; init; } = LogReplay.BatchBytes;
 
     /// <summary>True: the restore uses little memory and has a low priority, because production runs on this machine.</summary>
     public bool InBackground { get; init; }
@@ -80,7 +79,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
         RestorePlan plan, Func<ServerAccess, Task>? visit, IProgress<RestoreProgress> progress, CancellationToken cancellation)
     {
         var settings = SettingsOf(plan.Copy.Copy);
-        RequireVersion(plan, (await MysqldBinary.InspectAsync(mysqld, cancellation)).Version);
+        var advice = RequireVersion(plan, (await MysqldBinary.InspectAsync(mysqld, cancellation)).Version);
         using var folder = RestoreFolder.Take(directory);
         var options = new MysqldOptions
         {
@@ -102,10 +101,11 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
         }
 
         await FetchAsync(plan, folder, progress, cancellation);
-        var notes = await ServeAsync(plan, folder, options, visit, progress, cancellation);
+        var notes = await ServeAsync(plan, folder, options, advice, visit, progress, cancellation);
         if (visit is null)
         {
             DataDirectory.ForgetServerUuid(folder.Data);
+            notes = notes.AddRange(RestoredSettings.Write(folder.Data, plan));
             folder.Finish();
         }
 
@@ -118,7 +118,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
         try
         {
             var steps = new InlineProgress(p => progress.Report(new RestoreProgress(RestoreStep.Fetch, p.Done, p.Total)));
-            await CopyWriter.RestoreAsync(vault, plan.Copy.Id, plan.Copy.Copy, folder.Data, Rate, steps, cancellation);
+            await CopyWriter.RestoreAsync(archive.Vault, plan.Copy.Id, plan.Copy.Copy, folder.Data, Rate, steps, cancellation);
         }
         catch (CopyException e)
         {
@@ -128,53 +128,50 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
 
     /// <summary>Starts a private server on the copy, lets it apply the log, and shuts it down.</summary>
     private async Task<ImmutableArray<string>> ServeAsync(
-        RestorePlan plan, RestoreFolder folder, MysqldOptions options, Func<ServerAccess, Task>? visit,
+        RestorePlan plan, RestoreFolder folder, MysqldOptions options, string advice, Func<ServerAccess, Task>? visit,
         IProgress<RestoreProgress> progress, CancellationToken cancellation)
     {
-        var account = MakeAccount();
-        var pool = InBackground ? 64 * MiB : Math.Clamp(MachineMemory.Read() / 8, 32 * MiB, MaxBufferPool);
-        var workers = Math.Clamp(Environment.ProcessorCount, 1, InBackground ? 4 : 8);
+        var pool =
+            PoolFor(MachineMemory.Available() ?? 0, plan.CopyBytes + plan.LogBytes, besideProduction: InBackground || visit is not null);
+        var workers = Math.Clamp(Environment.ProcessorCount, 1, InBackground ? 4 : 16);
         var replay = new ReplaySettings(Path.Combine(folder.Relay, "relay"), pool, workers)
         {
             LowPriority = InBackground,
         };
         SecretFile.CreateDirectory(folder.Relay);
         var (log, isVisited) = (MysqldErrorLog.FromNow(options.ErrorLog), false);
-        var running = await PrivateMysqld.StartAsync(
-            options with { StartStatements = [.. BootstrapSql.RestoringAccount(account)] }, replay, cancellation);
+        await using var host = new ReplayHost(options, replay, MakeAccount());
         try
         {
-            var access = new ServerAccess(PrivateMysqld.SocketOf(options), account.User, account.Password);
-            await using var server = new ReplayServer(access);
-            _ = RestoreFailedException.Of(await server.ForgetSourceAsync(cancellation));
+            var server = await host.WithAsync(plan.Copy.Copy.DataSettings, cancellation);
             await RequireAsync(server, plan.Copy.Copy.Transactions, $"the base copy {plan.Copy.Id}", cancellation);
-            await new LogReplay(new ArchiveReader(vault), server, folder, progress, BatchLength).RunAsync(plan, cancellation);
+            await new LogReplay(archive, host, folder, progress, BatchLength).RunAsync(plan, cancellation);
+            server = await host.WithAsync(null, cancellation);
             await RequireAsync(server, plan.Transactions, "the restored data", cancellation);
             if (visit is not null)
             {
                 isVisited = true; // a later failure is not this server's fault
-                await visit(access);
+                await visit(host.Access);
                 return [];
             }
 
             progress.Report(new RestoreProgress(RestoreStep.Finish, 0, 0));
-            _ = RestoreFailedException.Of(await server.ForgetSourceAsync(cancellation));
             var notes = RestoreFailedException.Of(await server.SettleAsync(cancellation));
-            running.ShutDown();
-            var exit = await running.Exited.WaitAsync(cancellation);
-            return exit.ExitCode == 0 ? notes
-                : throw new RestoreFailedException($"the restore's own mysqld did not shut down cleanly: {exit.Sentence}");
+            await host.ShutDownAsync(cancellation);
+            return notes;
         }
         catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is { Count: > 0 } errors)
         {
-            throw new RestoreFailedException($"{e.Message}. MySQL's log says: {string.Join(" | ", errors)}", e) { Missing = e.Missing };
-        }
-        finally
-        {
-            running.Kill();
-            _ = await running.Exited;
+            throw new RestoreFailedException(
+                $"{e.Message}. MySQL's log says: {string.Join(" | ", errors)}{advice}", e) { Missing = e.Missing };
         }
     }
+
+    /// <summary>The size of the buffer pool: a share of the available memory, and no more than the data can fill.</summary>
+    internal static long PoolFor(long available, long data, bool besideProduction) =>
+        Math.Max(64 * MiB, Math.Min(available / (besideProduction ? 8 : 2), 2 * data) is var size && size > 1024 * MiB
+            ? size / (1024 * MiB) * 1024 * MiB // mysqld would round it up
+            : size / (128 * MiB) * 128 * MiB);
 
     /// <summary>The restored data may have validate_password, so the password has characters of every kind.</summary>
     internal static MysqlAccount MakeAccount() => new(
@@ -197,7 +194,7 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
     {
         foreach (var (key, value) in copy.Settings)
         {
-            if (!DataSettings.Contains(key) || value.AsSpan().ContainsAny("/\\\r\n\0"))
+            if (!FileSettings.Contains(key) || value.AsSpan().ContainsAny("/\\\r\n\0"))
             {
                 throw new RestoreRefusedException(
                     $"the base copy asks for the setting {Model.Quoted.Of($"{key} = {value}")}, which this version does not know;"
@@ -208,7 +205,8 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
         return copy.Settings;
     }
 
-    private void RequireVersion(RestorePlan plan, Version server)
+    /// <summary>Returns what to advise if the replay fails; empty: the server is of the same series.</summary>
+    private string RequireVersion(RestorePlan plan, Version server)
     {
         var newest = plan.Log.Select(o => o.Head.Server).Append(plan.Copy.Copy.Server).Select(VersionOf).Max();
         if (newest > server)
@@ -217,6 +215,9 @@ public sealed class RestoreRun(BackupVault vault, string mysqld, string director
                 $"the backup is of MySQL {newest}, and '{mysqld}' is {server}: a server cannot use the data of a newer one; "
                 + "use a newer mysqld");
         }
+
+        return newest!.ToString(2) is var series && series == server.ToString(2) ? ""
+            : $". MySQL {server} may refuse statements of {series}: restore with MySQL {series} (--mysqld), and upgrade afterwards";
     }
 
     /// <summary>Parses a version such as '8.4.7' or '9.7.4-debug'.</summary>

@@ -6,14 +6,15 @@ namespace MySqlHa.Backups;
 public readonly record struct KeepRule(int Weeks, int Months)
 {
     /// <summary>Returns the ids of the copies to keep.</summary>
-    /// <param name="copies">All complete copies, oldest first.</param>
+    /// <param name="copies">The ids of all copies, oldest first.</param>
     /// <param name="now">The present time.</param>
-    public IEnumerable<string> Of(IReadOnlyList<(string Id, BaseCopy Copy)> copies, DateTimeOffset now)
+    public IEnumerable<string> Of(IEnumerable<string> copies, DateTimeOffset now)
     {
         // The first day of the calendar was a Monday.
         return Firsts(Weeks, at => DateOnly.FromDateTime(at).DayNumber / 7).Union(Firsts(Months, at => (at.Year * 12) + at.Month));
 
-        IEnumerable<string> Firsts(int count, Func<DateTime, int> period) => copies.GroupBy(c => period(c.Copy.Begun.UtcDateTime))
-            .Where(all => count > 0 && all.Key >= period(now.UtcDateTime) - count).Select(all => all.First().Id);
+        IEnumerable<string> Firsts(int count, Func<DateTime, int> period) => copies
+            .GroupBy(id => period(BaseCopies.TimeOf(id)?.UtcDateTime ?? default))
+            .Where(all => count > 0 && all.Key >= period(now.UtcDateTime) - count).Select(all => all.First());
     }
 }

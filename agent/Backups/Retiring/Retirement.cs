@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Model;
 
 namespace MySqlHa.Backups;
@@ -11,88 +12,52 @@ public static class Retirement
     private static readonly TimeSpan RestoreGrace = TimeSpan.FromDays(1);
 
     /// <summary>Returns how many base copies and log objects were deleted.</summary>
-    /// <param name="vault">The cluster's backups.</param>
+    /// <param name="reader">Reads the cluster's backups.</param>
     /// <param name="keep">The retention time: every moment within it can be restored.</param>
     /// <param name="rule">The older base copies that stay too.</param>
     /// <param name="now">The time by this node's clock. It may be ahead, so if the newest log object is older, its time counts.</param>
     /// <param name="cancellation">After a cancellation the next call continues.</param>
     public static async Task<(int Copies, int Logs)> RunAsync(
-        BackupVault vault, TimeSpan keep, KeepRule rule, DateTimeOffset now, CancellationToken cancellation)
+        ArchiveReader reader, TimeSpan keep, KeepRule rule, DateTimeOffset now, CancellationToken cancellation)
     {
-        var copies = await BaseCopies.ListAsync(vault, cancellation);
-        if (FirstNeeded(now) < 0)
+        var (vault, survey) = (reader.Vault, await ArchiveSurvey.TakeAsync(reader, null, cancellation));
+        if (survey.Archive is { Log: [.., var last], Copies: [.., var newest] })
         {
-            return (0, 0);
-        }
-
-        var logs = await LogsAsync(vault, cancellation);
-        if (logs.Count > 0)
-        {
-            if (await vault.ReadAsync(logs[^1].Name, cancellation) is not { } last)
+            if (await vault.FindAsync([last.Name], cancellation) is not [var logged]
+                || await vault.FindAsync([ObjectNames.Manifest(newest.Id)], cancellation) is not [var copied])
             {
                 return (0, 0);
             }
 
             // If nothing was archived since, the storage's clock shows for how long.
-            var copied = logs[^1].Written;
-            await foreach (var part in vault.ListAsync(ObjectNames.Copies, "", cancellation))
-            {
-                copied = part.Written > copied ? part.Written : copied;
-            }
-
-            var ends = LogObjectFormat.ReadHead(logs[^1].Name, last).Until + (copied - logs[^1].Written);
+            var ends = last.Head.Until + (copied.Written > logged.Written ? copied.Written - logged.Written : TimeSpan.Zero);
             now = ends < now ? ends : now;
         }
 
-        var firstNeeded = FirstNeeded(now);
-        if (firstNeeded < 0)
+        if (survey.Usable.FindLast(c => c.Copy.Ended <= now - keep - RestoreGrace) is not { } first)
         {
             return (0, 0);
         }
 
-        var retired = copies.Take(firstNeeded).Select(c => c.Id).Except(rule.Of(copies, now - RestoreGrace)).ToList();
+        // A copy that cannot be read here may only need an earlier key, so the rule keeps it, and a usable one beside it.
+        var retired = reader.Copies.Ids.TakeWhile(id => id != first.Id).Where(id => BaseCopies.TimeOf(id) is not null)
+            .Except(rule.Of(reader.Copies.Ids, now - RestoreGrace)).Except(
+                rule.Of(survey.Usable.Select(c => c.Id), now - RestoreGrace)).ToList();
         foreach (var id in retired)
         {
             await CopyManifests.DeleteAsync(vault, id, cancellation);
         }
 
-        var held = copies[firstNeeded].Copy.Transactions;
-        return (retired.Count, await DeleteLogsAsync(vault, logs.ConvertAll(l => l.Name), held, cancellation));
+        var needed = FirstNeeded((await reader.SplitAsync(FirstNeeded, cancellation)).Log)?.Name;
+        var older = vault.ListAsync(ObjectNames.Logs, "", cancellation).TakeWhile(o => string.CompareOrdinal(o.Name, needed) < 0);
+        return (retired.Count, await vault.DeleteAsync(older, cancellation));
 
-        int FirstNeeded(DateTimeOffset at) => copies.ToList().FindLastIndex(c => c.Copy.Ended <= at - keep - RestoreGrace);
-    }
+        // The last object is always kept, because it says where the archive ends.
+        ArchivedObject? FirstNeeded(ImmutableArray<ArchivedObject> log) =>
+            log.ElementAtOrDefault(log.SkipLast(1).ToList().FindLastIndex(IsCopied) + 1);
 
-    private static async Task<List<StoredObject>> LogsAsync(BackupVault vault, CancellationToken cancellation)
-    {
-        var logs = new List<StoredObject>();
-        await foreach (var found in vault.ListAsync(ObjectNames.Logs, "", cancellation))
-        {
-            logs.Add(found);
-        }
-
-        return logs;
-    }
-
-    /// <summary>Deletes all log objects whose transactions, and those before them, are in this set.</summary>
-    private static async Task<int> DeleteLogsAsync(BackupVault vault, List<string> names, GtidSet held, CancellationToken cancellation)
-    {
-        // The set before an object only grows, so a binary search finds the first object that is needed. The last object is always kept,
-        // because it says where the archive ends.
-        var (from, to) = (0, names.Count - 1);
-        while (from < to)
-        {
-            var middle = (from + to) / 2;
-            (from, to) = await IsNeededAsync(names[middle]) ? (from, middle) : (middle + 1, to);
-        }
-
-        foreach (var name in names.Take(from))
-        {
-            await vault.DeleteAsync(name, cancellation);
-        }
-
-        return Math.Max(0, from);
-
-        async Task<bool> IsNeededAsync(string name) => await vault.ReadAsync(name, cancellation) is not { } content
-            || LogObjectFormat.ReadHead(name, content) is var head && !held.Contains(head.Before.Union(head.Holds));
+        // An object with a part of a transaction belongs to that transaction. A run may end with such parts.
+        bool IsCopied(ArchivedObject one) =>
+            one.Unread is null && first.Copy.Transactions.Contains(one.Head.After.Union(GtidSet.Parse(one.Head.Part ?? "")));
     }
 }

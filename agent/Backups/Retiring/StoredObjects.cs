@@ -22,7 +22,9 @@ public static class StoredObjects
             daily += now - found.Written <= TimeSpan.FromDays(1) ? 1 : 0;
         }
 
-        return new StoredStatus(now, bytes, objects) { MonthlyCents = onAws ? MonthlyCents(bytes, daily) : null };
+        var old = await vault.OldVersionBytesAsync(cancellation);
+        var cents = MonthlyCents(bytes + (old ?? 0), daily);
+        return new StoredStatus(now, bytes, objects) { OldVersionBytes = old, MonthlyCents = onAws ? cents : null };
     }
 
     internal static long MonthlyCents(long bytes, long dailyWrites) =>

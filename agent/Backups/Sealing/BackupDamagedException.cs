@@ -7,4 +7,17 @@ namespace MySqlHa.Backups;
 public sealed class BackupDamagedException(string name, string why) : Exception($"'{name}' {why}")
 {
     public string Name { get; } = name;
+
+    /// <summary>Takes a damaged object for a missing one.</summary>
+    internal static async Task<T?> OrNullAsync<T>(Task<T?> reading) where T : class
+    {
+        try
+        {
+            return await reading;
+        }
+        catch (BackupDamagedException)
+        {
+            return null;
+        }
+    }
 }

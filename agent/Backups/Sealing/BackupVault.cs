@@ -27,7 +27,7 @@ public sealed class BackupVault(IBackupStorage storage, BackupKeys keys, string 
         var (full, all) = (Full(name), buffer[..SealedObject.LengthOf(content.Length)]);
         SealedObject.Seal(keys, full, content.Span, all.Span);
         if (!await storage.PutAsync(full, all, cancellation)
-            && !(await ReadAsync(name, cancellation)).AsSpan().SequenceEqual(content.Span))
+            && !(await BackupDamagedException.OrNullAsync(ReadAsync(name, cancellation))).AsSpan().SequenceEqual(content.Span))
         {
             throw new BackupConflictException(full, Place);
         }
@@ -56,8 +56,33 @@ public sealed class BackupVault(IBackupStorage storage, BackupKeys keys, string 
     {
         await foreach (var found in storage.ListAsync(Full(prefix), after.Length > 0 ? Full(after) : "", cancellation))
         {
-            yield return found with { Name = found.Name[(cluster.Length + 1)..] };
+            yield return found with { Name = Relative(found.Name) };
         }
+    }
+
+    public Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation) =>
+        storage.FoldersAsync(Full(prefix), cancellation);
+
+    /// <summary>See <see cref="IBackupStorage.FindAsync"/>.</summary>
+    public async Task<IReadOnlyList<StoredObject>> FindAsync(IEnumerable<string> names, CancellationToken cancellation) =>
+        [.. (await storage.FindAsync([.. names.Select(Full)], cancellation)).Select(found => found with { Name = Relative(found.Name) })];
+
+    public Task<long?> OldVersionBytesAsync(CancellationToken cancellation) => storage.OldVersionBytesAsync(Full(""), cancellation);
+
+    /// <summary>Returns a name without the cluster's prefix, if it has one.</summary>
+    public string Relative(string name) => name.StartsWith(Full(""), StringComparison.Ordinal) ? name[(cluster.Length + 1)..] : name;
+
+    /// <summary>Deletes many objects at a time, and returns their number.</summary>
+    public async Task<int> DeleteAsync(IAsyncEnumerable<StoredObject> objects, CancellationToken cancellation)
+    {
+        var count = 0;
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = cancellation };
+        await Parallel.ForEachAsync(objects, options, async (one, ending) =>
+        {
+            await DeleteAsync(one.Name, ending);
+            _ = Interlocked.Increment(ref count);
+        });
+        return count;
     }
 
     public Task DeleteAsync(string name, CancellationToken cancellation) => storage.DeleteAsync(Full(name), cancellation);

@@ -13,12 +13,12 @@ public static class KeptKey
     /// <summary>Returns the encrypted challenge and its full name; null: it has been answered.</summary>
     public static async Task<(string Name, byte[] Sealed)?> QuestionAsync(BackupVault vault, string key, CancellationToken cancellation)
     {
-        if (await vault.ReadAsync(Kept(key), cancellation) is not null)
+        if (await ReadAsync(vault, Kept(key), cancellation) is not null)
         {
             return null;
         }
 
-        if (await vault.ReadAsync(Question(key), cancellation) is null)
+        if (await ReadAsync(vault, Question(key), cancellation) is null)
         {
             try
             {
@@ -41,17 +41,31 @@ public static class KeptKey
     public static async Task<bool> ConfirmAsync(
         BackupVault vault, string key, string answer, DateTimeOffset now, CancellationToken cancellation)
     {
-        if (await vault.ReadAsync(Question(key), cancellation) is not { } question || AnswerTo(question) != answer)
+        if (await ReadAsync(vault, Question(key), cancellation) is not { } question || AnswerTo(question) != answer)
         {
             return false;
         }
 
-        if (await vault.ReadAsync(Kept(key), cancellation) is null)
+        if (await ReadAsync(vault, Kept(key), cancellation) is null)
         {
             await vault.WriteAsync(Kept(key), BitConverter.GetBytes(now.ToUnixTimeSeconds()), cancellation);
         }
 
         return true;
+    }
+
+    /// <summary>Deletes a damaged object, so that the question is asked again.</summary>
+    private static async Task<byte[]?> ReadAsync(BackupVault vault, string name, CancellationToken cancellation)
+    {
+        try
+        {
+            return await vault.ReadAsync(name, cancellation);
+        }
+        catch (BackupDamagedException)
+        {
+            await vault.DeleteAsync(name, cancellation);
+            return null;
+        }
     }
 
     private static string AnswerTo(ReadOnlySpan<byte> question) => Convert.ToHexStringLower(SHA256.HashData(question));

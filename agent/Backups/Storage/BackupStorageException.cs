@@ -22,4 +22,7 @@ public enum StorageProblem
 public sealed class BackupStorageException(StorageProblem problem, string sentence, Exception? inner = null) : Exception(sentence, inner)
 {
     public StorageProblem Problem { get; } = problem;
+
+    /// <summary>The service itself says that it is overloaded or has a passing error.</summary>
+    public bool IsThrottled { get; init; }
 }

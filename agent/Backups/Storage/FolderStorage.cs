@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Runtime.CompilerServices;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
@@ -13,6 +14,7 @@ public sealed class FolderStorage(string folder) : IBackupStorage
     /// <summary>The folder for files that are being written. Names of objects cannot contain '~'.</summary>
     internal const string Unfinished = "~unfinished";
 
+    private const string Listing = "list its objects";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>How many times a folder may be deleted while something is written to it.</summary>
@@ -36,15 +38,24 @@ public sealed class FolderStorage(string folder) : IBackupStorage
     public async Task<byte[]?> GetAsync(string name, CancellationToken cancellation)
     {
         var (path, what) = (PathOf(name), $"read '{name}'");
-        var length = await _calls.RunAsync(what, 0, () => LengthOf(path), cancellation);
+        var length = await _calls.RunAsync(what, 0, () => Find(name)?.Length, cancellation);
         return length is null ? null
             : length > StoredObject.Longest
                 ? throw new BackupDamagedException(name, $"has {length} bytes: too large for a backup object")
-            : await _calls.RunAsync(what, length.Value, () => LengthOf(path) is null ? null : File.ReadAllBytes(path), cancellation);
+            : await _calls.RunAsync(what, length.Value, () => Find(name) is null ? null : File.ReadAllBytes(path), cancellation);
     }
 
     public IAsyncEnumerable<StoredObject> ListAsync(string prefix, string after, CancellationToken cancellation) =>
         WalkAsync("", prefix, after, cancellation);
+
+    public Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation) =>
+        _calls.RunAsync<IReadOnlyList<string>>(
+        Listing, 0,
+        () => [.. Entries(prefix, prefix, "").Where(IsFolder).Order(StringComparer.Ordinal).Select(name => name[prefix.Length..^1])],
+        cancellation);
+
+    public Task<IReadOnlyList<StoredObject>> FindAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        _calls.RunAsync<IReadOnlyList<StoredObject>>(Listing, 0, () => [.. names.Select(Find).OfType<StoredObject>()], cancellation);
 
     public Task DeleteAsync(string name, CancellationToken cancellation)
     {
@@ -63,8 +74,10 @@ public sealed class FolderStorage(string folder) : IBackupStorage
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private long? LengthOf(string path) =>
-        new FileInfo(path) is { Exists: true } file ? file.Length
+    private static bool IsFolder(string name) => name.EndsWith('/');
+
+    private StoredObject? Find(string name) =>
+        new FileInfo(PathOf(name)) is { Exists: true } file ? new StoredObject(name, file.Length, file.LastWriteTimeUtc)
         : Directory.Exists(_folder) ? null
         : throw new DirectoryNotFoundException();
 
@@ -192,56 +205,46 @@ public sealed class FolderStorage(string folder) : IBackupStorage
     private async IAsyncEnumerable<StoredObject> WalkAsync(
         string within, string prefix, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        foreach (var (name, file) in await _calls.RunAsync("list its objects", 0, () => Entries(within, prefix, after), cancellation))
+        // Most callers need only the first few of many names, so names are sorted and files are examined only as far as needed.
+        var entries = await _calls.RunAsync(Listing, 0, () => Entries(within, prefix, after), cancellation);
+        var names = new PriorityQueue<string, string>(entries.Select(name => (name, name)), StringComparer.Ordinal);
+        while (names.Count > 0)
         {
-            if (file is not null)
+            var files = new List<string>();
+            while (files.Count < 1000 && names.Count > 0 && !IsFolder(names.Peek()))
             {
-                yield return file;
-                continue;
+                files.Add(names.Dequeue());
             }
 
-            await foreach (var found in WalkAsync(name, prefix, after, cancellation))
+            var next = files.Count > 0 ? (await FindAsync(files, cancellation)).ToAsyncEnumerable()
+                : WalkAsync(names.Dequeue(), prefix, after, cancellation);
+            await foreach (var found in next)
             {
                 yield return found;
             }
         }
     }
 
-    /// <summary>Returns objects, and folders that may contain some. The names of folders end with a slash.</summary>
-    private List<(string Name, StoredObject? File)> Entries(string within, string prefix, string after)
+    /// <summary>Returns objects, and folders that may contain some, in any order. The names of folders end with a slash.</summary>
+    private List<string> Entries(string within, string prefix, string after)
     {
-        var found = new List<(string Name, StoredObject? File)>();
         try
         {
-            foreach (var entry in new DirectoryInfo(Path.Combine(_folder, within)).EnumerateFileSystemInfos())
-            {
-                var name = within + entry.Name + (entry is DirectoryInfo ? "/" : "");
-                if (!ObjectPath.IsPart(entry.Name))
-                {
-                    // Not an object: unfinished files, 'lost+found', '.nfs…' and the like.
-                }
-                else if (entry is DirectoryInfo)
-                {
-                    if ((prefix.StartsWith(name, StringComparison.Ordinal) || name.StartsWith(prefix, StringComparison.Ordinal))
-                        && (after.StartsWith(name, StringComparison.Ordinal) || string.CompareOrdinal(name, after) > 0))
-                    {
-                        found.Add((name, null));
-                    }
-                }
-                else if (name.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0
-                    && entry is FileInfo { Exists: true } file)
-                {
-                    found.Add((name, new StoredObject(name, file.Length, file.LastWriteTimeUtc)));
-                }
-            }
+            var all = new FileSystemEnumerable<string>(
+                Path.Combine(_folder, within), (ref entry) => string.Concat(within, entry.FileName, entry.IsDirectory ? "/" : ""),
+                new EnumerationOptions { AttributesToSkip = 0, IgnoreInaccessible = false });
+            return [.. all.Where(IsWanted)];
         }
         catch (DirectoryNotFoundException) when (within.Length > 0 && Directory.Exists(_folder))
         {
-            // The folder was deleted meanwhile.
+            return [];
         }
 
-        found.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
-        return found;
+        // Unfinished files, 'lost+found', '.nfs…' and the like are no objects.
+        bool IsWanted(string name) => (name.StartsWith(prefix, StringComparison.Ordinal) || Holds(name, prefix))
+            && (string.CompareOrdinal(name, after) > 0 || Holds(name, after)) && ObjectPath.IsPart(name[within.Length..].TrimEnd('/'));
+
+        static bool Holds(string name, string other) => IsFolder(name) && other.StartsWith(name, StringComparison.Ordinal);
     }
 
     private string PathOf(string name) =>

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Amazon;
@@ -15,9 +14,9 @@ namespace MySqlHa.Backups;
 
 /// <summary>
 /// Stores backups in a bucket of AWS, or of another service with the S3 protocol. The SDK retries calls that fail at once. This class adds
-/// timeouts, retries after a timeout, and messages for the operator. Only this file uses the SDK.
+/// timeouts, retries after a timeout, and messages for the operator. Only this class uses the SDK.
 /// </summary>
-public sealed class S3Storage(string bucket, string prefix, S3Options options) : IBackupStorage
+public sealed partial class S3Storage(string bucket, string prefix, S3Options options) : IBackupStorage
 {
     /// <summary>The number of attempts if a call hangs or its connection breaks. Another connection may work.</summary>
     private const int Attempts = 3;
@@ -34,6 +33,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
     /// </summary>
     private bool? _knowsConditions = options.Endpoint is null ? true : null;
 
+    private bool _takesChecksums = true;
     private AmazonS3Client? _client;
 
     private enum Put
@@ -41,18 +41,25 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         Written,
         Exists,
         ConditionRefused,
+        ChecksumRefused,
     }
 
     public string Place => $"s3://{bucket}{(prefix.Length == 0 ? "" : "/")}{prefix}";
 
     public async Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
     {
-        if (_knowsConditions is not true && await ExistsAsync(name, cancellation))
+        if (_knowsConditions is not true && await FindAsync(name, cancellation) is not null)
         {
             return false;
         }
 
         var put = await SendAsync(name, content, conditional: _knowsConditions is not false, cancellation);
+        if (put == Put.ChecksumRefused)
+        {
+            _takesChecksums = false; // the signature still covers the content
+            put = await SendAsync(name, content, conditional: _knowsConditions is not false, cancellation);
+        }
+
         if (put == Put.ConditionRefused)
         {
             _knowsConditions = false;
@@ -88,37 +95,6 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         }
     }, cancellation);
 
-    public async IAsyncEnumerable<StoredObject> ListAsync(
-        string prefix, string after, [EnumeratorCancellation] CancellationToken cancellation)
-    {
-        string? next = null;
-        do
-        {
-            var request = new ListObjectsV2Request { BucketName = bucket, Prefix = _prefix + prefix, ContinuationToken = next };
-            if (after.Length > 0)
-            {
-                request.StartAfter = _prefix + after;
-                // A new leader finds the end of the archive with dozens of lists, and needs only the first name of each.
-                request.MaxKeys = next is null ? 1 : null;
-            }
-
-            var page = await CallAsync(
-                "list its objects", 0, (client, limit) => client.ListObjectsV2Async(request, limit.Token), cancellation);
-            foreach (var found in page.S3Objects ?? [])
-            {
-                var name = found.Key[_prefix.Length..];
-                // Not every service supports StartAfter.
-                if (string.CompareOrdinal(name, after) > 0)
-                {
-                    yield return new StoredObject(name, found.Size ?? 0, found.LastModified?.ToUniversalTime() ?? DateTimeOffset.UnixEpoch);
-                }
-            }
-
-            next = page.IsTruncated == true ? page.NextContinuationToken : null;
-        }
-        while (next is not null);
-    }
-
     public Task DeleteAsync(string name, CancellationToken cancellation) => CallAsync($"delete '{name}'", 0, async (client, limit) =>
         await client.DeleteObjectAsync(new DeleteObjectRequest { BucketName = bucket, Key = _prefix + name }, limit.Token), cancellation);
 
@@ -128,20 +104,6 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         return ValueTask.CompletedTask;
     }
 
-    private Task<bool> ExistsAsync(string name, CancellationToken cancellation) => CallAsync($"read '{name}'", 0, async (client, limit) =>
-    {
-        try
-        {
-            _ = await client.GetObjectMetadataAsync(
-                new GetObjectMetadataRequest { BucketName = bucket, Key = _prefix + name }, limit.Token);
-            return true;
-        }
-        catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.NotFound)
-        {
-            return false;
-        }
-    }, cancellation);
-
     /// <summary>
     /// Sends the content as one signed body, because R2 and Ceph refuse the chunks that the SDK makes by default. If the response to an
     /// attempt was lost, the next attempt finds the object that the first one wrote.
@@ -149,7 +111,7 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
     private Task<Put> SendAsync(string name, ReadOnlyMemory<byte> content, bool conditional, CancellationToken cancellation)
     {
         var bytes = MemoryMarshal.TryGetArray(content, out var part) ? part : content.ToArray();
-        var checksum = Convert.ToBase64String(SHA256.HashData(content.Span));
+        var checksum = _takesChecksums ? Convert.ToBase64String(SHA256.HashData(content.Span)) : null;
         return CallAsync($"write '{name}'", content.Length, async (client, limit) =>
         {
             using var body = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false);
@@ -172,7 +134,12 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
             {
                 return Put.Exists;
             }
-            catch (AmazonS3Exception e) when (conditional && e.StatusCode == HttpStatusCode.NotImplemented)
+            catch (AmazonS3Exception e) when (checksum is not null && RefusesHeader(e, "x-amz-checksum"))
+            {
+                return Put.ChecksumRefused;
+            }
+            catch (AmazonS3Exception e)
+                when (conditional && (e.StatusCode == HttpStatusCode.NotImplemented || RefusesHeader(e, "If-None-Match")))
             {
                 return Put.ConditionRefused;
             }
@@ -259,6 +226,10 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
         }
     }
 
+    private static bool RefusesHeader(AmazonS3Exception e, string header) =>
+        e is { StatusCode: HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented, ErrorCode: not "XAmzContentChecksumMismatch" }
+        && e.Message.Contains(header, StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Whether another attempt may succeed. The SDK has already retried other errors.</summary>
     private static bool IsTransient(Exception e) => e switch
     {
@@ -289,7 +260,10 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
             _client = null;
         }
 
-        return new BackupStorageException(problem, $"{Place}: cannot {what}: {why}");
+        return new BackupStorageException(problem, $"{Place}: cannot {what}: {why}")
+        {
+            IsThrottled = e is AmazonS3Exception { StatusCode: var status } && (int)status is 429 or 500 or 502 or 503 or 504,
+        };
     }
 
     private (StorageProblem Problem, string Why) Classify(AmazonS3Exception e)
@@ -305,6 +279,8 @@ public sealed class S3Storage(string bucket, string prefix, S3Options options) :
                 (StorageProblem.Denied, $"the bucket is in another region ({code}): name it in 'backup: region:'"),
             (HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized, _) or (_, "ExpiredToken" or "InvalidToken") =>
                 (StorageProblem.Denied, $"the credentials do not allow it ({code})"),
+            (HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented, _) =>
+                (StorageProblem.Unavailable, $"the service answered {code}: {Quoted.Of(e.Message[..Math.Min(e.Message.Length, 200)])}"),
             _ => (StorageProblem.Unavailable, $"the service answered {code}"),
         };
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using MySqlHa.ApiClient;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
@@ -27,6 +28,14 @@ internal static class ElectionAccount
         Description = "File with the account's password in its first line",
         HelpName = "FILE",
     };
+
+    public static void RequireBoth(CommandResult result)
+    {
+        if (result.GetValue(User) is null != result.GetValue(PasswordFile) is null)
+        {
+            result.AddError("--user and --password-file must be used together");
+        }
+    }
 
     /// <summary>Throws <see cref="ClientException"/> if no account is known, or a file cannot be read.</summary>
     public static ClientAccount Of(ParseResult parse, MemberView leader, string file) => Of(parse, User, leader, file);

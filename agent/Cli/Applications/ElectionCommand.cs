@@ -72,11 +72,7 @@ internal static class ElectionCommand
 
         command.Validators.Add(result =>
         {
-            if (result.GetValue(ElectionAccount.User) is null != result.GetValue(ElectionAccount.PasswordFile) is null)
-            {
-                result.AddError("--user and --password-file must be used together");
-            }
-
+            ElectionAccount.RequireBoth(result);
             if (symbols.Contains(Yes) && !result.GetValue(Yes))
             {
                 result.AddError("this removes all leases and resets their terms: confirm it with --yes");

@@ -13,26 +13,36 @@ internal static class BackupCommand
         Description = "Member whose data is copied, or compared; default: a follower", HelpName = "NODE",
     };
 
+    private static readonly Option<bool> NoWait = new("--no-wait") { Description = "Return when the copy has begun" };
+
     private delegate Command Asking(Command command, Func<ParseResult, ClusterClient, CancellationToken, Task<int>> run);
 
     public static Command Build()
     {
         var command = Build((command, run) => command.Client(run));
+        command.Subcommands.Add(FindCommand.Build());
         command.Subcommands.Add(Key());
         return command;
     }
 
     /// <summary><c>./sandbox backup</c>: the same for the sandbox at <c>--base-ip</c>.</summary>
-    public static Command BuildForSandbox() => Build((command, run) => command.Client(NodeAddresses.OfSandbox, run));
+    public static Command BuildForSandbox()
+    {
+        var backup = Build((command, run) => command.Client(NodeAddresses.OfSandbox, run));
+        backup.Subcommands.Add(FindCommand.BuildForSandbox());
+        return backup;
+    }
 
     private static Command Build(Asking asking) => new("backup", "Backups of the cluster")
     {
         asking(
-            new Command("now", "Makes a base copy now; returns when it has begun") { Node, ClientOptions.Json },
+            new Command("now", "Makes a base copy now, and waits until it is complete") { Node, NoWait, ClientOptions.Json },
             async (parse, client, cancellation) =>
             {
                 var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
-                return await OperatorCall.PrintAsync(parse, await client.AskAsync(new BackupRequest(0, member.Id), cancellation));
+                return await OperatorCall.PrintAsync(parse, await (parse.GetValue(NoWait)
+                    ? client.AskAsync(new BackupRequest(0, member.Id), cancellation)
+                    : AwaitedCopy.MakeAsync(client, member, parse.InvocationConfiguration.Error, cancellation)));
             }),
         asking(
             new Command("verify", "Restores the newest backup beside a follower and compares all tables; returns when it has begun")
@@ -81,9 +91,27 @@ internal static class BackupCommand
             output.WriteLine("        mysqlha backup key check FILE");
         }
 
-        output.WriteLine(backups is { From: { } from, Until: { } until }
-            ? until > from ? $"every moment from {Time(from)} to {Time(until)} can be restored" : $"the moment {Time(from)} can be restored"
-            : "there is no base copy yet, so nothing can be restored: 'mysqlha backup now' makes one");
+        var periods = backups.Periods
+            ?? (backups.Until > backups.From ? [new RestorablePeriod(backups.From.Value, backups.Until.Value)] : []);
+        foreach (var (begins, until) in periods)
+        {
+            var from = begins.AddTicks(TimeSpan.TicksPerSecond - 1); // whole seconds within the period
+            output.WriteLine(from.ToUnixTimeSeconds() <= until.ToUnixTimeSeconds()
+                ? $"every moment from {Time(from)} to {Time(until)} can be restored"
+                : $"the moment {RestorePoint.TextOf(until)} can be restored");
+        }
+
+        if (periods.Count == 0)
+        {
+            output.WriteLine(backups.Copies is [var newest, ..] ? $"the base copy {newest.Id} can be restored"
+                : "there is no base copy yet, so nothing can be restored: 'mysqlha backup now' makes one");
+        }
+
+        foreach (var note in backups.Notes ?? [])
+        {
+            output.WriteLine($"note:   {PlainText.OneLine(note)}");
+        }
+
         if (backups.Proof is { } proof)
         {
             Print(output, proof);
@@ -107,7 +135,9 @@ internal static class BackupCommand
 
     private static void Print(TextWriter output, ProofView proof)
     {
-        output.WriteLine(proof.Holds
+        output.WriteLine(proof is { Compared: 0, Differences: [] }
+            ? $"NOT PROVED on {proof.Node} as of {Time(proof.Moment)}:{(proof.Holds ? " restored, but there was no table to compare" : "")}"
+            : proof.Holds
             ? FormattableString.Invariant(
                 $"restored and compared on {proof.Node} as of {Time(proof.Moment)}: {proof.Compared} tables are equal")
                 + (proof.Bytes > 0 ? FormattableString.Invariant($" ({proof.BytesCompared * 100 / proof.Bytes} % of the data)") : "")

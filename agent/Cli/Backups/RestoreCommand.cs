@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using System.Diagnostics;
 using MySqlHa.ApiClient;
@@ -24,7 +25,7 @@ internal static class RestoreCommand
     public static Command Build()
     {
         var command = new Command("restore", Description) { Data, DryRun, ClientOptions.Json };
-        RestoreSource.AddTo(command);
+        RestoreOptions.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(Data) is null && !result.GetValue(DryRun))
@@ -32,19 +33,8 @@ internal static class RestoreCommand
                 result.AddError("--data: is missing; pass an empty or new directory");
             }
         });
-        command.SetAction(async (parse, cancellation) =>
-        {
-            try
-            {
-                await RestoreSource.TranslateErrorsAsync(() => RestoreAsync(parse, cancellation), cancellation);
-                return ExitCodes.Ok;
-            }
-            catch (ClientException e)
-            {
-                await parse.InvocationConfiguration.Error.WriteLineAsync($"mysqlha: {e.Message}");
-                return e.ExitCode;
-            }
-        });
+        command.SetAction((parse, cancellation) =>
+            BackupSource.RunAsync(parse, "nothing was restored", () => RestoreAsync(parse, cancellation), cancellation));
         return command;
     }
 
@@ -54,24 +44,25 @@ internal static class RestoreCommand
         var messages = isJson ? parse.InvocationConfiguration.Error : output;
         var isDry = parse.GetValue(DryRun);
         var directory = Path.GetFullPath(parse.GetValue(Data) ?? ".");
-        var mysqld = isDry ? "" : RestoreSource.MysqldOf(parse);
+        var mysqld = isDry ? "" : RestoreOptions.MysqldOf(parse);
         if (!isDry)
         {
             RestoreRun.RequireEmpty(directory);
         }
 
-        await using var source = await RestoreSource.OpenAsync(parse, cancellation);
-        var progress = new RestoreProgressText(messages, TimeProvider.System);
-        var planning = Stopwatch.StartNew();
-        var plan = await source.PlanAsync(parse, progress, cancellation);
-        if (!isJson)
+        await using var source = await BackupSource.OpenAsync(parse, null, cancellation);
+        var archive = new ArchiveReader(source.Vault) { RequestLimit = isDry ? ArchiveReader.Quick : int.MaxValue };
+        var (clock, time, notes) = (Stopwatch.StartNew(), TimeSpan.Zero, ImmutableArray<string>.Empty);
+        var plan = await archive.RestoreAsync(RestoreOptions.PointOf(parse), async planned =>
         {
-            RestorePlanText.Write(plan, source.Vault, messages);
-        }
-
+            time = isDry ? clock.Elapsed + await RestoreEstimate.OfAsync(source.Vault, planned, cancellation) : time;
+            RestorePlanText.Write(planned, source.Vault, isJson ? TextWriter.Null : messages);
+            var progress = new RestoreProgressText(messages, TimeProvider.System);
+            notes = isDry ? notes : await new RestoreRun(archive, mysqld, directory).RunAsync(planned, progress, cancellation);
+            return planned;
+        }, cancellation);
         if (isDry)
         {
-            var time = planning.Elapsed + await RestoreEstimate.OfAsync(source.Vault, plan, cancellation);
             var report = RestoreReport.Of("possible", source.Vault.Cluster, plan, plan.Notes) with
             {
                 EstimatedSeconds = (long)time.TotalSeconds,
@@ -81,7 +72,6 @@ internal static class RestoreCommand
             return;
         }
 
-        var notes = await new RestoreRun(source.Vault, mysqld, directory).RunAsync(plan, progress, cancellation);
         if (isJson)
         {
             await output.WriteLineAsync(RestoreReport.Of("done", source.Vault.Cluster, plan, plan.Notes.Concat(notes)).ToJson());

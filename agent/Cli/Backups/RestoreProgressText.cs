@@ -3,17 +3,13 @@ using MySqlHa.Backups;
 namespace MySqlHa.Cli;
 
 /// <summary>Prints the progress of a restore every few seconds: how far it is, its speed, and the remaining time of the step.</summary>
-internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock)
-    : IProgress<RestoreProgress>, IProgress<(int Done, int Total)>
+internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock) : IProgress<RestoreProgress>
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
     private readonly Lock _gate = new();
     private string _step = "";
     private (long At, long Done) _began;
     private long _printedAt;
-
-    public void Report((int Done, int Total) value) =>
-        Print("reading the archive", value.Done, value.Total, done => FormattableString.Invariant($"{done:N0} objects"));
 
     public void Report(RestoreProgress value)
     {

@@ -37,4 +37,5 @@ internal sealed record ReportedTransaction(string Gtid, DateTimeOffset Committed
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]
 [JsonSerializable(typeof(RestoreReport))]
+[JsonSerializable(typeof(FoundTransaction))]
 internal sealed partial class RestoreJson : JsonSerializerContext;

@@ -38,14 +38,10 @@ internal static class RestoreSchemaCommand
         {
             Schema, Tables, As, Work, ElectionAccount.User, ElectionAccount.PasswordFile,
         };
-        RestoreSource.AddTo(command);
+        RestoreOptions.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(ElectionAccount.User) is null != result.GetValue(ElectionAccount.PasswordFile) is null)
-            {
-                result.AddError("--user and --password-file must be used together");
-            }
-
+            ElectionAccount.RequireBoth(result);
             if (result.GetValue(Schema) is { } schema)
             {
                 if (SystemSchemas.Contains(schema, StringComparer.OrdinalIgnoreCase))
@@ -59,11 +55,8 @@ internal static class RestoreSchemaCommand
                 }
             }
         });
-        return command.Client(async (parse, client, cancellation) =>
-        {
-            await RestoreSource.TranslateErrorsAsync(() => RestoreAsync(parse, client, cancellation), cancellation);
-            return ExitCodes.Ok;
-        });
+        return command.Client((parse, client, cancellation) =>
+            BackupSource.RunAsync(parse, "nothing was restored", () => RestoreAsync(parse, client, cancellation), cancellation));
     }
 
     private static string NewName(string schema, string? given) => given ?? $"{schema}_restored";
@@ -71,7 +64,7 @@ internal static class RestoreSchemaCommand
     private static async Task RestoreAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var output = parse.InvocationConfiguration.Output;
-        var (mysqld, directory) = (RestoreSource.MysqldOf(parse), Path.GetFullPath(parse.GetValue(Work)!));
+        var (mysqld, directory) = (RestoreOptions.MysqldOf(parse), Path.GetFullPath(parse.GetValue(Work)!));
         RestoreRun.RequireEmpty(directory);
         var schema = parse.GetRequiredValue(Schema);
         var order = new SchemaOrder(schema, [.. (parse.GetValue(Tables) ?? []).Distinct()], NewName(schema, parse.GetValue(As)));
@@ -88,20 +81,26 @@ internal static class RestoreSchemaCommand
             var progress = new RestoreProgressText(output, TimeProvider.System);
             var restore = new SchemaRestore(await MysqlPrograms.FindAsync(mysqld, cancellation), order, cluster, progress);
             await restore.RequireFreeAsync(cancellation);
-            await using var source = await RestoreSource.OpenAsync(parse, cancellation);
-            var plan = await source.PlanAsync(parse, progress, cancellation);
-            RestorePlanText.Write(plan, source.Vault, output);
-            var tables = 0;
-            await new RestoreRun(source.Vault, mysqld, directory).VisitAsync(plan, async server =>
+            await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
+            var (archive, tables) = (new ArchiveReader(source.Vault), 0);
+            _ = await archive.RestoreAsync(RestoreOptions.PointOf(parse), async plan =>
+            {
+                RestorePlanText.Write(plan, source.Vault, output);
+                await new RestoreRun(archive, mysqld, directory).VisitAsync(plan, CopyAsync, progress, cancellation);
+                return plan;
+            }, cancellation);
+            await output.WriteLineAsync(FormattableString.Invariant(
+                $"The cluster has the schema {Quoted.Of(order.As)} now. Its tables, {tables} in all, are the same as in the backup."));
+            restore.Notes.ForEach(output.WriteLine);
+
+            async Task CopyAsync(ServerAccess server)
             {
                 // A long socket path uses a file descriptor of this process, which child processes must address by pid.
                 var socket = server.Socket.Replace("/proc/self/", $"/proc/{Environment.ProcessId}/", StringComparison.Ordinal);
                 MysqlPrograms.WriteOptions(restored, ("socket", socket), ("user", server.User), ("password", server.Password));
                 var live = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, new MysqlAccount(account.User, account.Password));
                 tables = await restore.RunAsync(restored, (server, live), cancellation);
-            }, progress, cancellation);
-            await output.WriteLineAsync(FormattableString.Invariant(
-                $"The cluster has the schema {Quoted.Of(order.As)} now. Its tables, {tables} in all, are the same as in the backup."));
+            }
         }
         finally
         {

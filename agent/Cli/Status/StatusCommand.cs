@@ -71,6 +71,17 @@ internal static class StatusCommand
             output.WriteLine($"verified: {string.Join(", ", times)}");
         }
 
+        output.WriteLine("backups: " + view.Backups switch
+        {
+            null => "none, so deleted data cannot be restored",
+            { Copied: { } copied } => $"base copy of {ViewText.Time(copied)}; " + view.Backups.Proof switch
+            {
+                { Holds: false } => "the proof failed",
+                { Tables: > 0 } proof => $"proved {ViewText.Time(proof.Begun)}{(proof.Percent is { } share ? $" ({share} %)" : "")}",
+                _ => "not proved yet",
+            },
+            _ => "no base copy is known yet",
+        });
         if (view.Proxy is { } proxy)
         {
             var host = IPAddress.TryParse(proxy.Host, out var ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any))

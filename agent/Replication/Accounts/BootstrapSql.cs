@@ -115,7 +115,7 @@ public static class BootstrapSql
     /// </summary>
     public static IReadOnlyList<string> RestoringAccount(MysqlAccount account) =>
     [
-        $"CREATE USER {AccountStatements.Account(account.User, "localhost")} IDENTIFIED BY {Sql.Quoted(account.Password)}",
+        $"CREATE USER IF NOT EXISTS {AccountStatements.Account(account.User, "localhost")} IDENTIFIED BY {Sql.Quoted(account.Password)}",
         $"GRANT ALL ON *.* TO {AccountStatements.Account(account.User, "localhost")} WITH GRANT OPTION",
     ];
 

@@ -108,11 +108,14 @@ internal static class Catalog
             + " FROM information_schema.REFERENTIAL_CONSTRAINTS"))
         .Select(r => (TableOf(r), new TableName(r.Text("UNIQUE_CONSTRAINT_SCHEMA"), r.Text("REFERENCED_TABLE_NAME"))));
 
+    /// <param name="row">A row of information_schema.COLUMNS.</param>
+    public static TableColumn ColumnOf(Row row) => new(
+        row.Text("COLUMN_NAME"), row.Text("DATA_TYPE"), row.Text("COLUMN_TYPE"), row["CHARACTER_SET_NAME"],
+        row.Text("GENERATION_EXPRESSION").Length > 0);
+
     private static TableShape ShapeOf(TableName name, IEnumerable<Row> stored, IEnumerable<Row> indexed)
     {
-        var columns = stored.Select(r => new TableColumn(
-            r.Text("COLUMN_NAME"), r.Text("DATA_TYPE"), r.Text("COLUMN_TYPE"), r["CHARACTER_SET_NAME"],
-            r.Text("GENERATION_EXPRESSION").Length > 0)).ToImmutableArray();
+        var columns = stored.Select(ColumnOf).ToImmutableArray();
         TableColumn? Of(Row part) => columns.FirstOrDefault(c => c.Name == part["COLUMN_NAME"]);
 
         // MySQL cannot read a SET, or the prefix of a column, in ranges that follow each other.

@@ -10,6 +10,9 @@ internal sealed record TableColumn(string Name, string Kind, string Type, string
 {
     public string Quoted => Sql.Name(Name);
 
+    public bool IsGeometry => Kind is "geometry" or "point" or "linestring" or "polygon" or "multipoint" or "multilinestring"
+        or "multipolygon" or "geomcollection";
+
     public bool IsNumber => Kind is "tinyint" or "smallint" or "mediumint" or "int" or "bigint" or "decimal";
 
     /// <summary>A text that no two values have in common, and that is short whatever the value's size.</summary>

@@ -75,10 +75,13 @@ internal static class Sql
         return command;
     }
 
-    public static async Task ExecuteAsync(this DbConnection connection, string sql)
+    public static Task ExecuteAsync(this DbConnection connection, string sql) => connection.CountAsync(sql);
+
+    /// <summary>Runs statements, and returns how many rows they met.</summary>
+    public static async Task<int> CountAsync(this DbConnection connection, string sql)
     {
         await using var command = Command(connection, sql);
-        _ = await command.ExecuteNonQueryAsync();
+        return await command.ExecuteNonQueryAsync();
     }
 
     public static async Task<ImmutableArray<Row>> QueryAsync(this DbConnection connection, string sql) =>

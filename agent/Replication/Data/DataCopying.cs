@@ -10,7 +10,9 @@ namespace MySqlHa.Replication;
 /// <param name="Version">Like '8.4.7'.</param>
 /// <param name="Settings">The settings that a server needs to open the data.</param>
 /// <param name="Unfit">Data that MySQL cannot copy, or that cannot be opened elsewhere; empty: none.</param>
-public sealed record CopySource(string Version, ImmutableSortedDictionary<string, string> Settings, ImmutableArray<string> Unfit);
+public sealed record CopySource(
+    string Version, ImmutableSortedDictionary<string, string> Settings, ImmutableArray<string> Unfit,
+    ImmutableSortedDictionary<string, string> DataSettings);
 
 /// <summary>
 /// Copies the data of the running local server into a folder on the same machine (CLONE LOCAL). The server continues to work.
@@ -43,7 +45,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
 
     public Task<Outcome<CopySource>> InspectAsync(CancellationToken cancellation) => LocalServer.RunAsync(_control, async connection =>
     {
-        var row = await connection.RowAsync(Settings);
+        var row = await connection.RowAsync($"{Settings}, {DataSettings.Columns}");
         var unfit = ImmutableArray.CreateBuilder<string>();
         await NameAsync(Elsewhere, "files outside the data directory");
         await NameAsync(Encrypted, "encrypted tablespaces");
@@ -55,7 +57,7 @@ public sealed partial class DataCopying(ServerAccess agent, MysqlAccount cloning
         string[] names = ["lower_case_table_names", "innodb_page_size", "innodb_data_file_path"];
         return new CopySource(
             VersionPattern().Match(row.Text("version")).Value,
-            names.ToImmutableSortedDictionary(n => n, row.Text, StringComparer.Ordinal), unfit.ToImmutable());
+            names.ToImmutableSortedDictionary(n => n, row.Text, StringComparer.Ordinal), unfit.ToImmutable(), DataSettings.Of(row));
 
         async Task NameAsync(string query, string what)
         {

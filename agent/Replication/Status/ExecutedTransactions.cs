@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
@@ -5,7 +6,11 @@ namespace MySqlHa.Replication;
 /// <summary>The transactions that a server has executed. Commits that wait for an acknowledgement are not included.</summary>
 /// <param name="All">All of them.</param>
 /// <param name="Purged">Those that are not in its binary logs, because they were purged or came with a clone.</param>
-public sealed record Executed(GtidSet All, GtidSet Purged);
+public sealed record Executed(GtidSet All, GtidSet Purged)
+{
+    /// <summary>See <see cref="DataSettings"/>.</summary>
+    public ImmutableSortedDictionary<string, string>? Settings { get; init; }
+}
 
 /// <summary>Reads which transactions a server has executed.</summary>
 public sealed class ExecutedTransactions(ServerAccess access) : IAsyncDisposable
@@ -16,8 +21,9 @@ public sealed class ExecutedTransactions(ServerAccess access) : IAsyncDisposable
         _session,
         async connection =>
         {
-            var row = await connection.RowAsync("SELECT @@GLOBAL.gtid_executed AS executed, @@GLOBAL.gtid_purged AS purged");
-            return new Executed(row.Gtids("executed"), row.Gtids("purged"));
+            var row = await connection.RowAsync(
+                $"SELECT @@GLOBAL.gtid_executed AS executed, @@GLOBAL.gtid_purged AS purged, {DataSettings.Columns}");
+            return new Executed(row.Gtids("executed"), row.Gtids("purged")) { Settings = DataSettings.Of(row) };
         },
         cancellation);
 

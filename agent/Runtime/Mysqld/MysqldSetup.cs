@@ -79,7 +79,7 @@ internal sealed class MysqldSetup(
         var taken = (Taken ?? local().Settings.Begun).Values.Where(s => SettingRules.IsForAll(s.Key));
         return Options with
         {
-            Defaults = Defaults,
+            Defaults = Defaults.SetItems(Backups.RestoredSettings.Read(options.MysqldDirectory)),
             Settings = options.Settings.AddRange(taken.Where(s => !options.Settings.ContainsKey(s.Key))),
         };
     }

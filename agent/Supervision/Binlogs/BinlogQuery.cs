@@ -19,6 +19,9 @@ internal sealed record BinlogQuery(string Schema, string Text, bool EngineCommit
     private const byte LoggedWithXid = 17;
     private const byte TooManySchemas = 254;
 
+    /// <summary>The statement begins, divides or ends a transaction, and changes nothing itself.</summary>
+    public bool OnlyFrames => Text.Split(' ', 2)[0] is "BEGIN" or "COMMIT" or "SAVEPOINT" or "XA";
+
     /// <summary>The beginning of the text, for messages.</summary>
     public string Beginning => Text.Length <= 100 ? Text : Text[..100];
 

@@ -128,6 +128,7 @@ internal sealed class OwnBackups : ComponentResource
                     Id = "old-versions-and-unfinished-uploads",
                     Status = "Enabled",
                     Filter = new Aws.S3.Inputs.BucketLifecycleConfigurationRuleFilterArgs { Prefix = "" },
+                    Expiration = new Aws.S3.Inputs.BucketLifecycleConfigurationRuleExpirationArgs { ExpiredObjectDeleteMarker = true },
                     NoncurrentVersionExpiration =
                         new Aws.S3.Inputs.BucketLifecycleConfigurationRuleNoncurrentVersionExpirationArgs { NoncurrentDays = Recoverable },
                     AbortIncompleteMultipartUpload =

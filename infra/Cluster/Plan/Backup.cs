@@ -13,4 +13,12 @@ public sealed record Backup(string Line, string? To, IReadOnlyDictionary<string,
     public int? ScratchGb { get; init; }
 
     public bool IsOwn => To is null;
+
+    /// <summary>The line if the stack's default adds scratch volumes; null: the configuration decides about them.</summary>
+    internal string? LineWithScratch { get; init; }
+
+    /// <summary>Adds volumes on which a copy fits while the data volume is up to 80 % full.</summary>
+    /// <param name="madeGb">The size of those that exist, which cannot shrink.</param>
+    internal Backup WithDefaultScratch(int dataGb, int madeGb) =>
+        LineWithScratch is null ? this : this with { Line = LineWithScratch, ScratchGb = Math.Max(madeGb, (dataGb * 9 / 10) + 5) };
 }

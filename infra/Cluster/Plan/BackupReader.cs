@@ -28,7 +28,7 @@ internal static partial class BackupReader
     /// <summary>Adds the backup configuration to the settings.</summary>
     public static Settings Read(ValueReader read, Settings settings)
     {
-        var own = Own(settings.Region, new Dictionary<string, string>());
+        var own = Of(settings.Region, new Dictionary<string, string>(), null, null);
         if (!read.Has(Key) || read.Mapping(Key, Allowed) is not { } map || !map.EnumerateObject().Any())
         {
             return settings with { BackupByDefault = own };
@@ -46,15 +46,13 @@ internal static partial class BackupReader
                     read.Refuse($"{Key}.{key}", "needs an existing bucket", "set backup.to to that bucket's address, or remove this key");
                 }
 
-                return settings with { Backup = Own(settings.Region, values) with { ScratchGb = scratch } };
+                return settings with { Backup = Of(settings.Region, values, null, scratch) };
             case var to:
                 Check(read, to, values, settings.Existing.InstanceProfile);
-                var line = Line(settings.Region, values, to);
-                return settings with { Backup = new Backup(line, to, ServiceOf(values)) { ScratchGb = scratch } };
+                return settings with { Backup = Of(settings.Region, values, to, scratch) };
         }
     }
 
-    /// <summary>The agents get the folder in place of the size, so that a larger volume restarts none of them.</summary>
     private static int? ScratchOf(ValueReader read, SortedDictionary<string, string> values)
     {
         if (!values.Remove(Scratch, out var text))
@@ -63,12 +61,12 @@ internal static partial class BackupReader
         }
 
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size)
-            || size is < LeastScratchGb or > SettingsReader.MaxDataGb)
+            || size is (> 0 and < LeastScratchGb) or > SettingsReader.MaxDataGb)
         {
-            read.Refuse($"{Key}.{Scratch}", $"'{text}'", $"use a whole number from {LeastScratchGb} to {SettingsReader.MaxDataGb}");
+            read.Refuse(
+                $"{Key}.{Scratch}", $"'{text}'", $"use a whole number from {LeastScratchGb} to {SettingsReader.MaxDataGb}, or 0 for none");
         }
 
-        values["scratch"] = Paths.Scratch;
         return size;
     }
 
@@ -117,8 +115,15 @@ internal static partial class BackupReader
     private static Dictionary<string, string> ServiceOf(IReadOnlyDictionary<string, string> values) =>
         OfBucket.Where(values.ContainsKey).ToDictionary(key => key, key => values[key]);
 
-    private static Backup Own(string region, IReadOnlyDictionary<string, string> values) =>
-        new(Line(region, values, Backup.OwnBucket), To: null, ServiceOf(values));
+    /// <summary>The agents get the scratch folder in place of its size, so that a larger volume restarts none of them.</summary>
+    /// <param name="scratch">Null: the stack's default.</param>
+    private static Backup Of(string region, IReadOnlyDictionary<string, string> values, string? to, int? scratch)
+    {
+        var plain = new Backup(Line(region, values, to ?? Backup.OwnBucket), to, ServiceOf(values));
+        var line = Line(region, new Dictionary<string, string>(values) { ["scratch"] = Paths.Scratch }, to ?? Backup.OwnBucket);
+        return scratch is null ? plain with { LineWithScratch = line } : scratch > 0 ? plain with { Line = line, ScratchGb = scratch }
+            : plain;
+    }
 
     private static string Line(string region, IReadOnlyDictionary<string, string> values, string to)
     {

@@ -57,7 +57,13 @@ public static class BackupRights
 
     private static JsonObject[] Use(string bucket) =>
     [
-        new() { ["Sid"] = "List", ["Effect"] = "Allow", ["Action"] = "s3:ListBucket", ["Resource"] = bucket },
+        new()
+        {
+            ["Sid"] = "List",
+            ["Effect"] = "Allow",
+            ["Action"] = new JsonArray("s3:ListBucket", "s3:ListBucketVersions"),
+            ["Resource"] = bucket,
+        },
         new()
         {
             ["Sid"] = "Use",

@@ -45,7 +45,8 @@ public static class MadeVolumes
     /// <summary>The version of the defaults that a stack was created with. Stacks without this tag have no backups by default.</summary>
     private const string DefaultsTag = "mysqlha:defaults";
 
-    private const string Defaults = "2";
+    private const string WithBackups = "2";
+    private const string WithScratch = "3";
 
     /// <summary>The part of the stack that is a node's data volume.</summary>
     public static string PartOf(string node) => $"{node}-data";
@@ -65,7 +66,7 @@ public static class MadeVolumes
         };
         if (plan.Settings.HasNewDefaults)
         {
-            tags[DefaultsTag] = Defaults;
+            tags[DefaultsTag] = plan.Settings.HasScratchByDefault ? WithScratch : WithBackups;
         }
 
         return tags;
@@ -78,8 +79,16 @@ public static class MadeVolumes
     /// <param name="made">This stack's volumes.</param>
     public static Settings WithDefaults(Settings settings, IReadOnlyList<MadeVolume> made)
     {
-        var isNew = made.Count == 0 || made.Any(volume => volume.Tags.ContainsKey(DefaultsTag));
-        return settings with { HasNewDefaults = isNew, Backup = settings.Backup ?? (isNew ? settings.BackupByDefault : null) };
+        var versions = made.Where(volume => !volume.IsScratch).Select(volume => volume.Tags.GetValueOrDefault(DefaultsTag));
+        var version = versions.DefaultIfEmpty(WithScratch).Max(StringComparer.Ordinal);
+        var backup = settings.Backup ?? (version is null ? null : settings.BackupByDefault);
+        var madeGb = made.Where(volume => volume.IsScratch).Select(volume => volume.Gb).DefaultIfEmpty().Max();
+        return settings with
+        {
+            HasNewDefaults = version is not null,
+            HasScratchByDefault = version == WithScratch,
+            Backup = version == WithScratch ? backup?.WithDefaultScratch(settings.DataGb, madeGb) : backup,
+        };
     }
 
     /// <summary>Returns one sentence per conflict between the settings and the volumes.</summary>
@@ -108,7 +117,7 @@ public static class MadeVolumes
     public static IEnumerable<string> CheckScratch(Settings settings, IEnumerable<MadeVolume> scratch) => scratch
         .Where(volume => volume.Gb > settings.Backup?.ScratchGb).OrderByDescending(volume => volume.Gb).Take(1).Select(volume =>
             $"backup.scratchGb '{settings.Backup!.ScratchGb}': {volume.Name} ({volume.Id}) has {volume.Gb} GiB, and an EBS volume can "
-            + $"grow, not shrink: use a whole number from {volume.Gb} to {SettingsReader.MaxDataGb}, or first deploy without the key");
+            + $"grow, not shrink: use a whole number from {volume.Gb} to {SettingsReader.MaxDataGb}, or first deploy with 0");
 
     /// <summary>The configuration key and value that identify the machines' network.</summary>
     private static (string Key, string Value) NetworkOf(Settings settings) => settings.Existing switch

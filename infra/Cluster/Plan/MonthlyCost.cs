@@ -20,6 +20,9 @@ internal static class MonthlyCost
 
     private const double Balancer = 0.0225;
 
+    /// <summary>Writes every 0.7 s with the agents' checks, and 9 base copies with 14 old versions at 0.023 USD a GiB.</summary>
+    private const string Bucket = "; backups in S3 add up to 25 USD for requests and, by default, 0.53 USD for each compressed GiB of data";
+
     /// <summary>A 'large' of each family, with Linux, on demand. Other sizes cost in proportion.</summary>
     private static readonly Dictionary<string, double> Large = new()
     {
@@ -41,7 +44,8 @@ internal static class MonthlyCost
         List<(string What, double Price)> parts =
         [
             ($"{nodes} x {settings.InstanceType}", nodes * (machine ?? 0)),
-            ("disks", nodes * (settings.RootGb + settings.DataGb + (settings.Backup?.ScratchGb ?? 0)) * Gigabyte),
+            ("disks", nodes * (settings.RootGb + settings.DataGb) * Gigabyte),
+            ("scratch disks for backups", nodes * (settings.Backup?.ScratchGb ?? 0) * Gigabyte),
             ("public addresses", addresses * Address * Hours),
         ];
         if (settings.HasLoadBalancer)
@@ -54,7 +58,7 @@ internal static class MonthlyCost
         var unknown = machine is null ? $" and {nodes} x {settings.InstanceType}, whose price is not known here" : "";
         var elsewhere = settings.Region == Region ? "" : $", which are not those of {settings.Region}";
         return $"{sum}{unknown}; at list prices of {Region} in {Day}{elsewhere}; "
-            + $"without data transfer, also between zones, snapshots{(settings.Backup is null ? "" : ", backups")} and taxes";
+            + $"without data transfer, also between zones, snapshots and taxes{(settings.Backup is null ? "" : Bucket)}";
     }
 
     private static string Round(double price) => Math.Round(price).ToString(CultureInfo.InvariantCulture);

@@ -117,6 +117,9 @@ public sealed record Settings
     /// </summary>
     public bool HasNewDefaults { get; init; }
 
+    /// <summary>Whether the stack was created with scratch volumes as a default.</summary>
+    internal bool HasScratchByDefault { get; init; }
+
     /// <summary>A line for each token that the agents' API takes; empty: none but the ring's.</summary>
     public string Tokens { get; init; } = "";
 

@@ -29,7 +29,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         var scratch = (await volumes ?? []).Where(volume => volume.IsScratch).ToList();
         var found = new Found([.. (await volumes ?? []).Where(volume => !volume.IsScratch)], await subnets ?? []);
         var made = await image;
-        settings = MadeVolumes.WithDefaults(settings, found.Volumes);
+        settings = MadeVolumes.WithDefaults(settings, [.. found.Volumes, .. scratch]);
         var existing = await ExistingSurvey.OfAsync(settings, found, questions);
         questions.ThrowFailures();
         (settings, found) = (existing.Settings, found with { Given = existing.Subnets });

@@ -26,4 +26,16 @@ public sealed class BaseCopyingTests
         var leader = view.Members[0] with { Problems = [new Reason("backups", "late"), new Reason("backup-gap", "lacks 1-5")] };
         Assert.Equal("lacks 1-5", BaseCopying.GapOf(view with { Members = view.Members.SetItem(0, leader) }));
     }
+
+    [Theory]
+    [InlineData(30, 70, true, "")]
+    [InlineData(38, 62, true, "stop fitting")]
+    [InlineData(48, 52, true, "no longer fit")]
+    [InlineData(60, 92, false, "")]
+    [InlineData(80, 92, false, "stop fitting")]
+    public void A_node_warns_before_copies_stop_fitting(long data, long free, bool isShared, string words)
+    {
+        var warning = ScratchSpace.Warning("disk", data << 30, free << 30, isShared);
+        Assert.True(words.Length == 0 ? warning.Length == 0 : warning.Contains(words, StringComparison.Ordinal), warning);
+    }
 }

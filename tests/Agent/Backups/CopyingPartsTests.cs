@@ -265,6 +265,11 @@ public sealed class CopyingPartsTests : IDisposable
         public IAsyncEnumerable<StoredObject> ListAsync(string prefix, string after, CancellationToken cancellation) =>
             throw new NotSupportedException();
 
+        public Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation) => throw new NotSupportedException();
+
+        public Task<IReadOnlyList<StoredObject>> FindAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+            throw new NotSupportedException();
+
         public Task DeleteAsync(string name, CancellationToken cancellation) => throw new NotSupportedException();
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -38,10 +38,12 @@ public sealed class ProvingRecordTests
         Assert.Throws<BackupDamagedException>(() => ProofRecords.Parse(System.Text.Encoding.UTF8.GetBytes(text), "proof/x"));
 
     [Fact]
-    public void A_difference_or_a_problem_fails_the_proof()
+    public void A_difference_a_problem_or_no_compared_table_fails_the_proof()
     {
         var record = Record(DateTimeOffset.UnixEpoch);
-        Assert.True((record with { NotCompared = [new UncomparedTable("shop.a", "it was altered meanwhile")] }).Holds);
+        var partly = record with { NotCompared = [new UncomparedTable("shop.a", "it was altered meanwhile")], Bytes = 400 };
+        Assert.False(partly.Holds);
+        Assert.True((partly with { Compared = 1, BytesCompared = 100 }) is { Holds: true, Percent: 25 });
         Assert.False((record with { Differences = ["shop.a differs"] }).Holds);
         Assert.False((record with { Problem = "there is no base copy" }).Holds);
     }

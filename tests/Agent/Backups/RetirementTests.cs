@@ -14,6 +14,8 @@ public sealed class RetirementTests
 
     public RetirementTests() => _vault = new BackupVault(_storage, new BackupKeys([BackupKey.Make()]), "c");
 
+    private ArchiveReader Reader => new(_vault);
+
     [Theory]
     [InlineData(20, 7, 11, 12 * 24)]
     [InlineData(9, 7, 0, 24)]
@@ -23,11 +25,11 @@ public sealed class RetirementTests
     public async Task Only_objects_that_the_retention_period_does_not_need_are_deleted(int days, int keep, int copies, int logs)
     {
         await ArchiveAsync(days);
-        Assert.Equal((copies, logs), await Retirement.RunAsync(_vault, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
-        Assert.Equal((0, 0), await Retirement.RunAsync(_vault, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
+        Assert.Equal((copies, logs), await Retirement.RunAsync(Reader, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
+        Assert.Equal((0, 0), await Retirement.RunAsync(Reader, TimeSpan.FromDays(keep), default, Now, CancellationToken.None));
         Assert.Equal(((days - copies) * 3) + (days * 24) - logs, _storage.Objects.Count);
         // The remainder has no gap: the oldest copy holds every transaction before the first log object.
-        var left = await BaseCopies.ListAsync(_vault, CancellationToken.None);
+        var left = (await Reader.KnownAsync(default)).Copies;
         Assert.True(days == 0 || left[0].Copy.Transactions.Contains((await ArchiveEnd.BeganWithAsync(_vault, CancellationToken.None))!));
         Assert.True(days <= keep + 1 || left[0].Copy.Ended <= Now.AddDays(-keep));
     }
@@ -42,16 +44,15 @@ public sealed class RetirementTests
         var (keep, rule) = (TimeSpan.FromDays(7), new KeepRule(weeks, months));
         for (var ago = 60; ago >= 0; ago--)
         {
-            _ = await Retirement.RunAsync(_vault, keep, rule, Now.AddDays(-ago), default);
+            _ = await Retirement.RunAsync(Reader, keep, rule, Now.AddDays(-ago), default);
         }
 
-        var left = await BaseCopies.ListAsync(_vault, default);
+        var left = (await Reader.KnownAsync(default)).Copies;
         Assert.Equal(kept, string.Join(' ', left.SkipLast(9).Select(c => c.Id[4..8])));
-        var end = await ArchiveEnd.FindAsync(_vault, 1, default);
-        Assert.Equal(Now.AddDays(-8), await BaseCopies.ContinuedFromAsync(_vault, left, end, default));
-        foreach (var (id, copy) in left)
+        Assert.Equal(Now.AddDays(-8), Assert.Single((await ArchiveSurvey.TakeAsync(Reader, null, default)).Periods()).From);
+        foreach (var (id, copy, _) in left)
         {
-            var plan = await new ArchiveReader(_vault).PlanAsync(RestorePoint.Parse(id, before: false, out _)!, null, default);
+            var plan = await new ArchiveReader(_vault).PlanAsync(RestorePoint.Parse(id, before: false, out _)!, default);
             Assert.Equal((id, copy.Transactions, 0), (plan.Copy.Id, plan.Transactions, plan.Log.Length));
         }
     }
@@ -71,7 +72,7 @@ public sealed class RetirementTests
     public async Task A_clock_that_is_ahead_deletes_nothing_that_is_needed()
     {
         await ArchiveAsync(days: 20);
-        Assert.Equal((11, 12 * 24), await Retirement.RunAsync(_vault, TimeSpan.FromDays(7), default, Now.AddDays(30), default));
+        Assert.Equal((11, 12 * 24), await Retirement.RunAsync(Reader, TimeSpan.FromDays(7), default, Now.AddDays(30), default));
     }
 
     [Fact]
@@ -94,12 +95,13 @@ public sealed class RetirementTests
                 Epoch = 1, Number = hour, Previous = "", Before = UpTo(hour - 1), Holds = GtidSet.Of(Uuid, hour), Server = "8.4.7",
                 Until = at,
             };
-            await _vault.WriteAsync(ObjectNames.Log(1, hour), LogObjectFormat.Write(new LogObject(head, [])), CancellationToken.None);
+            var events = MadeUpBackups.Events([new LoggedTransaction(Uuid, hour, at)]);
+            await _vault.WriteAsync(ObjectNames.Log(1, hour), LogObjectFormat.Write(new LogObject(head, events)), CancellationToken.None);
         }
 
         for (var day = 1; day <= days; day++)
         {
-            await BaseCopiesTests.WriteAsync(_vault, Now.AddDays(day - days), UpTo(day * 24), parts: 2);
+            await MadeUpBackups.CopyAsync(_vault, Now.AddDays(day - days), UpTo(day * 24), parts: 2);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using MySqlHa.Backups;
 using MySqlHa.Model;
+using MySqlHa.Tests.Fixtures.Backups;
 
 namespace MySqlHa.Tests.Agent.Fuzz;
 
@@ -9,7 +10,8 @@ internal static class BackupTargets
 {
     private const string Name = "cluster/log/0000000001/0000000001";
 
-    public static readonly IReadOnlyList<FuzzTarget> All = [Keys(), Objects(), Manifests(), Logs(), Proofs()];
+    public static readonly IReadOnlyList<FuzzTarget> All =
+        [Keys(), Objects(), Manifests(), Logs(), Proofs(), Rows(), Documents(), Points()];
 
     /// <summary>Accepted keys must survive a round trip.</summary>
     private static FuzzTarget Keys() => new(
@@ -93,4 +95,44 @@ internal static class BackupTargets
             }
         },
         e => e is BackupDamagedException);
+
+    private static FuzzTarget Rows()
+    {
+        byte[] map = [.. new byte[8], 1, 115, 0, 1, 116, 0, 7, 3, 246, 19, 254, 16, 17, 252, 9, 4, 2, 1, 254, 9, 1, 1, 0, 1, 0];
+        byte[] row = [0, 1, 0, 0, 0, 129, 5, 127, 255, 255, 246, 1, 97, 1, 1, 9, 9, 9, 9, 2, 7, 7];
+        byte[] events = [.. MadeUpBackups.Event(19, map), .. MadeUpBackups.Event(31, [.. new byte[8], 2, 0, 7, 127, 127, .. row, .. row])];
+        using var packer = new ZstdSharp.Compressor();
+        return new FuzzTarget("rows of transactions", [events, MadeUpBackups.Event(40, [2, 1, 0, 0, .. packer.Wrap(events)])], bytes =>
+        {
+            var content = new TransactionContent(hasChecksums: false, 1 << 20);
+            bytes.Chunk(50).ToList().ForEach(piece => content.Add(piece));
+            foreach (var (table, before, after) in content.IsPartial ? [] : content.Rows ?? [])
+            {
+                _ = LoggedTable.Cells(new ByteCursor((before ?? after)!.Value), table.Columns)
+                    .Zip(table.Columns, (cell, column) => cell is null ? null
+                        : CellText.Of(column, isUnsigned: false, cell.Value)).ToList();
+            }
+        }, e => e is InvalidDataException);
+    }
+
+    /// <summary>Whatever a document holds, its strings stay within their quotes.</summary>
+    private static FuzzTarget Documents() => new(
+        "binary JSON",
+        [[0, 1, 0, 32, 0, 11, 0, 1, 0, 2, 12, 0, 59, 2, 0, 20, 0, 12, 10, 0, 15, 14, 0, 3, 39, 59, 39, 246, 4, 4, 2, 129, 5], [5, 1, 0]],
+        bytes =>
+        {
+            var parts = JsonCell.Of(bytes).Split('\'');
+            if (parts.Length % 2 == 0 || parts.Where((part, n) => part.AsSpan().ContainsAny(n % 2 == 0 ? ";#/`\"\\" : "\\\n")).Any())
+            {
+                throw new InvalidOperationException("a value became SQL");
+            }
+        },
+        e => e is InvalidDataException);
+
+    private static FuzzTarget Points() => new(
+        "restore points",
+        ["2026-03-01 15:20:00.123456789 +01:00"u8.ToArray(), "99999 days ago"u8.ToArray(), "0001-01-01T00:00+00"u8.ToArray()],
+        bytes => _ = RestorePoint.Parse(Encoding.UTF8.GetString(bytes), before: false, out var why)?.ToString()
+            ?? throw new InvalidDataException(why),
+        e => e is InvalidDataException);
 }

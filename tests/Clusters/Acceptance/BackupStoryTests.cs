@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Clusters.Buckets;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -74,7 +75,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         await BeginAsync();
         var faults = new Queue<(double At, string[][] Commands)>(
         [
-            (0.2, [["kill", "leader", "--machine"]]), (0.4, [["up"], ["backup", "now"]]), (0.6, [["switchover"]]),
+            (0.2, [["kill", "leader", "--machine"]]), (0.4, [["up"], ["backup", "now", "--no-wait"]]), (0.6, [["switchover"]]),
             (0.8, [["kill", "leader", "--mysqld"]]),
         ]);
         var (clock, moments, rows, injecting) = (Stopwatch.StartNew(), new List<(DateTimeOffset At, int Rows)>(), 0, Task.CompletedTask);
@@ -223,7 +224,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
                     }
 
                     _ = await SandboxCluster.DoAsync(
-                        connection, $"INSERT IGNORE INTO kept.notes VALUES ({id}, REPEAT('x', {id % 1000}))", within: 10);
+                        connection, DependentWrites.Of(id, every: clock is null ? 10 : 200), within: 10);
                 }
             }
             catch (Exception e) when (e is DbException or TimeoutException or IOException && timeout.Elapsed < TimeSpan.FromSeconds(60))
@@ -303,7 +304,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
             await using var connection = await SandboxCluster.OpenAsync(
                 MysqlDriver.Remote(Restored, 3306, client.User, client.Password), within: 10);
             var found = await Column.ReadAsync(
-                connection, "SELECT COUNT(*) FROM kept.notes UNION ALL SELECT MAX(id) FROM kept.notes WHERE note = REPEAT('x', id % 1000)",
+                connection, "SELECT COUNT(*) FROM kept.notes WHERE note = REPEAT('x', id % 1000) UNION ALL SELECT MAX(id) FROM kept.notes",
                 value => Convert.ToInt32(value, CultureInfo.InvariantCulture));
             return (found[0], found[1]);
         }

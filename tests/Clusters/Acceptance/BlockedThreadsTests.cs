@@ -36,7 +36,7 @@ public sealed class BlockedThreadsTests : OwnAgents
 
         var leader = await AgentNode.StartAsync(Nodes);
         var (next, proving) = (Nodes.First(n => n != leader), Nodes.Last(n => n != leader));
-        await RunCliAsync(leader, "backup", "now", "--node", proving.Host);
+        await RunCliAsync(leader, "backup", "now", "--no-wait", "--node", proving.Host);
         string[] Manifests() => Directory.GetFiles(folder, "manifest", SearchOption.AllDirectories);
         await proving.UntilAsync("a base copy is complete", () => Task.FromResult(Manifests().Length > 0), Timeout);
 

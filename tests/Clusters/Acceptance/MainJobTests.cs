@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>One real cluster through a lost leader, a switchover and a restore, with the commands of the README.</summary>
+/// <summary>One real cluster through a lost leader, a switchover, an undo and a restore, with the commands of the README.</summary>
 [Collection(AgentCollection.Name)]
 public sealed class MainJobTests : IAsyncDisposable
 {
@@ -39,6 +39,12 @@ public sealed class MainJobTests : IAsyncDisposable
         await UntilAsync("the switchover is not refused", async () => (await TryAsync(Cluster, "switchover", $"{lost}")).Exit != Refused);
         await UntilAsync("the lost node leads", async () => await StatusAsync() is { Whole: true } status && status.LeaderNumber == lost);
         await WriteRoundAsync();
+
+        _ = await SqlAsync(Cluster, "leader", "DELETE FROM shop.t3");
+        await UntilAsync("the DELETE is found and undone", async () =>
+            JsonElement.Parse(await RunAsync(Cluster, "backup", "find", "--table", "t3", "--json")).EnumerateArray()
+                .Where(found => found.GetProperty("tables")[0].GetProperty("deleted").GetInt32() == 27).ToList() is [var wrong]
+            && await RunAsync(Cluster, "undo", $"{wrong.GetProperty("gtid")}", "--apply", "--yes") is { Length: > 0 });
 
         var (written, expected) = (DateTimeOffset.UtcNow, ExpectedRows());
         var read = string.Concat(Enumerable.Range(0, _rounds).Select(n => $"SELECT id, total, note->>'$.a' FROM shop.t{n} ORDER BY id;"));

@@ -78,7 +78,7 @@ internal sealed class AgentCluster(
         CommandAsync(from, "switchover", "--to", to.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Begins a base copy of a node.</summary>
-    public Task BackUpAsync(int node) => CommandAsync(node, "backup", "now", "--node", BenchmarkNetwork.Host(node));
+    public Task BackUpAsync(int node) => CommandAsync(node, "backup", "now", "--no-wait", "--node", BenchmarkNetwork.Host(node));
 
     public Task ProveAsync(int node) => CommandAsync(node, "backup", "verify", "--node", BenchmarkNetwork.Host(node));
 

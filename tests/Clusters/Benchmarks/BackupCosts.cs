@@ -49,7 +49,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
         var before = ProcessCost.Of(agent).Mebibytes;
 
         var (without, during, proof, memory) = await WriteAsync(vault, leader, copied, agent);
-        var (id, copy) = (await BaseCopies.ListAsync(vault, CancellationToken.None))[^1];
+        var (id, copy, _) = (await new ArchiveReader(vault).KnownAsync(default)).Copies[^1];
         var size = copy.Files.Sum(f => f.Length) / 1e6;
         var clone = new Sample([await CloneAsync(copied), await CloneAsync(copied), await CloneAsync(copied)]).Median;
         // The first restore JIT-compiles much of this process, whereas an agent is precompiled.
@@ -59,7 +59,7 @@ internal sealed class BackupCosts(BenchmarkNetwork network, AgentCluster cluster
 
         await FillAsync(leader, copied, More, 2 * Fills);
         var memoryLarger = await CopyAsync(vault, copied, agent);
-        var larger = (await BaseCopies.ListAsync(vault, CancellationToken.None))[^1].Copy.Files.Sum(f => f.Length) / 1e6;
+        var larger = (await new ArchiveReader(vault).KnownAsync(default)).Copies[^1].Copy.Files.Sum(f => f.Length) / 1e6;
         await using (var connection = await cluster.ConnectAsync(leader, within: 10))
         {
             _ = await SandboxCluster.DoAsync(connection, $"DROP TABLE {More}", within: 120);

@@ -15,9 +15,9 @@ namespace MySqlHa.Tests.Clusters.Buckets;
 /// <summary>Three real nodes that back up to the bucket behind a proxy, and a client that writes a few rows a second.</summary>
 internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : IAsyncDisposable
 {
-    public const string FirstKey = "AKIDFIRST";
+    public const string FirstKey = S3Server.KeyId;
 
-    private const string Secret = "verysecret";
+    private const string Secret = S3Server.Secret;
 
     private static readonly int[] Addresses = [61, 62, 63];
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(300);
@@ -74,7 +74,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
             do
             {
                 _rows++;
-                await DoAsync($"INSERT IGNORE INTO kept.notes VALUES ({_rows}, REPEAT('x', {_rows % 1000}))");
+                await DoAsync(DependentWrites.Of(_rows, every: 4));
                 moment = new Moment(DateTimeOffset.UtcNow, _rows);
                 await Task.Delay(Pace);
             }
@@ -117,6 +117,10 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
         output.WriteLine($"caught up after {since.Elapsed.TotalSeconds:0} s, at {moment.Rows} rows");
         return moment;
     }
+
+    public IBackupStorage OpenBucket() => BackupAddress.Parse(_to).Open(new S3Options(proxy.Address, null, Credentials));
+
+    public async Task<DateTimeOffset?> CopiedAsync() => (DateTimeOffset?)(await ViewAsync())?["backups"]?["copied"];
 
     public async Task LoseLeaderAsync()
     {

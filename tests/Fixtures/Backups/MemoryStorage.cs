@@ -25,9 +25,11 @@ internal sealed class MemoryStorage : IBackupStorage
     /// <summary>Creates a storage, which needs no disposal.</summary>
     public static MemoryStorage Make() => new();
 
-    public Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
+    /// <summary>When objects were written, if not in 1970.</summary>
+    public Dictionary<string, DateTimeOffset> Written { get; } = [];
+
+    public Task<bool> PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation) => CallAsync(() =>
     {
-        Count(cancellation);
         if (Writable-- == 0)
         {
             Writable = 0;
@@ -41,45 +43,46 @@ internal sealed class MemoryStorage : IBackupStorage
             throw new BackupStorageException(StorageProblem.Unavailable, "the answer was lost");
         }
 
-        return Task.FromResult(isNew);
-    }
+        return isNew;
+    }, cancellation);
 
-    public Task<byte[]?> GetAsync(string name, CancellationToken cancellation)
-    {
-        Count(cancellation);
-        return Task.FromResult(Objects.GetValueOrDefault(name)?.ToArray());
-    }
+    public Task<byte[]?> GetAsync(string name, CancellationToken cancellation) =>
+        CallAsync(() => Objects.GetValueOrDefault(name)?.ToArray(), cancellation);
 
     public async IAsyncEnumerable<StoredObject> ListAsync(
         string prefix, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        Count(cancellation);
-        await Task.CompletedTask;
-        foreach (var (name, content) in Objects.ToList())
+        foreach (var found in await FindAsync(Below(prefix).Where(name => string.CompareOrdinal(name, after) > 0), cancellation))
         {
-            if (name.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)
-            {
-                yield return new StoredObject(name, content.Length, DateTimeOffset.UnixEpoch);
-            }
+            yield return found;
         }
     }
 
-    public Task DeleteAsync(string name, CancellationToken cancellation)
-    {
-        Count(cancellation);
-        _ = Objects.Remove(name);
-        return Task.CompletedTask;
-    }
+    public Task<IReadOnlyList<string>> FoldersAsync(string prefix, CancellationToken cancellation) => CallAsync<IReadOnlyList<string>>(
+        () => [.. Below(prefix).Select(name => name[prefix.Length..].Split('/')).Where(p => p.Length > 1).Select(p => p[0]).Distinct()],
+        cancellation);
+
+    public Task<IReadOnlyList<StoredObject>> FindAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        FindAsync(names.Where(Objects.ContainsKey), cancellation);
+
+    public Task DeleteAsync(string name, CancellationToken cancellation) => CallAsync(() => Objects.Remove(name), cancellation);
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private void Count(CancellationToken cancellation)
+    private IEnumerable<string> Below(string prefix) => Objects.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal));
+
+    private Task<IReadOnlyList<StoredObject>> FindAsync(IEnumerable<string> names, CancellationToken cancellation) =>
+        CallAsync<IReadOnlyList<StoredObject>>(
+            () => [.. names.Select(n => new StoredObject(n, Objects[n].Length, Written.GetValueOrDefault(n, DateTimeOffset.UnixEpoch)))],
+            cancellation);
+
+    private Task<T> CallAsync<T>(Func<T> call, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        Calls++;
-        if (Fault is not null)
+        lock (Objects)
         {
-            throw Fault;
+            Calls++;
+            return Fault is null ? Task.FromResult(call()) : throw Fault;
         }
     }
 }

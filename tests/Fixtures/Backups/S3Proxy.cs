@@ -104,7 +104,7 @@ internal sealed class S3Proxy : IAsyncDisposable
             context.Response.StatusCode = fault.Status;
             context.Response.ContentType = "application/xml";
             await context.Response.WriteAsync(
-                method == "HEAD" ? "" : $"<Error><Code>{fault.Code}</Code><Message>secret words</Message></Error>");
+                method == "HEAD" ? "" : $"<Error><Code>{fault.Code}</Code><Message>{fault.Message}</Message></Error>");
             return;
         }
 
@@ -208,7 +208,7 @@ internal enum FaultKind
     ConditionIgnored,
 }
 
-internal readonly record struct Fault(FaultKind Kind, int Status = 0, string Code = "")
+internal readonly record struct Fault(FaultKind Kind, int Status = 0, string Code = "", string Message = "secret words")
 {
     public static Fault None => default;
 

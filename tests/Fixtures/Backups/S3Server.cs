@@ -1,15 +1,19 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Amazon.S3;
+using MySqlHa.Backups;
 using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Fixtures.Backups;
 
 /// <summary>A local moto server, which emulates Amazon S3. <c>tools/fetch-object-store</c> installs it.</summary>
-public sealed class S3Server : IAsyncLifetime, IDisposable
+public class S3Server : IAsyncLifetime, IDisposable
 {
     public const string Bucket = "shop-backups";
+    public const string KeyId = "AKIDFIRST";
+    public const string Secret = "verysecret";
 
     private readonly string _host;
     private Process? _process;
@@ -31,7 +35,7 @@ public sealed class S3Server : IAsyncLifetime, IDisposable
 
     public async ValueTask InitializeAsync()
     {
-        if (!Has.Moto)
+        if (!IsInstalled)
         {
             return;
         }
@@ -42,25 +46,25 @@ public sealed class S3Server : IAsyncLifetime, IDisposable
             Address = new Uri($"http://{_host}:{((IPEndPoint)socket.LocalEndPoint!).Port}");
         }
 
-        var start = new ProcessStartInfo(Programs.Moto, ["-H", _host, "-p", $"{Address.Port}"])
-        {
-            RedirectStandardOutput = true, RedirectStandardError = true,
-        };
+        var start = Command();
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
         _process = Process.Start(start)!;
         _process.OutputDataReceived += (_, _) => { };
         _process.ErrorDataReceived += (_, _) => { };
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        using var client = new HttpClient { BaseAddress = Address };
+        using var client = new AmazonS3Client(
+            KeyId, Secret, new AmazonS3Config { ServiceURL = $"{Address}", ForcePathStyle = true, MaxErrorRetry = 0 });
         for (var deadline = Stopwatch.StartNew(); ; await Task.Delay(100))
         {
             try
             {
-                using var made = await client.PutAsync(new Uri(Bucket, UriKind.Relative), null);
-                Assert.True(made.IsSuccessStatusCode, $"the bucket was not created: {made.StatusCode}");
+                _ = await client.PutBucketAsync(Bucket);
+                await PrepareAsync(client);
                 return;
             }
-            catch (HttpRequestException) when (!_process.HasExited && deadline.Elapsed < TimeSpan.FromMinutes(2))
+            catch (Exception e)
+                when (e is HttpRequestException or AmazonS3Exception && !_process.HasExited && deadline.Elapsed < TimeSpan.FromMinutes(2))
             {
                 // It is not up yet.
             }
@@ -69,11 +73,18 @@ public sealed class S3Server : IAsyncLifetime, IDisposable
 
     public ValueTask DisposeAsync()
     {
-        Dispose();
+        Dispose(disposing: true);
+        GC.SuppressFinalize(this);
         return ValueTask.CompletedTask;
     }
 
     public void Dispose()
+    {
+        Dispose(disposing: true);
+        GC.SuppressFinalize(this);
+    }
+
+    protected virtual void Dispose(bool disposing)
     {
         if (_process is { HasExited: false })
         {
@@ -84,4 +95,18 @@ public sealed class S3Server : IAsyncLifetime, IDisposable
         _process?.Dispose();
         _process = null;
     }
+
+    /// <summary>Writes the credentials to a file, and returns the bucket at this address.</summary>
+    internal static S3Storage Open(Uri address, string prefix, string credentials)
+    {
+        Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
+        File.WriteAllText(credentials, $"[default]\naws_access_key_id = {KeyId}\naws_secret_access_key = {Secret}\n");
+        return new S3Storage(Bucket, prefix, new S3Options(address, null, credentials));
+    }
+
+    protected virtual bool IsInstalled => Has.Moto;
+
+    protected virtual ProcessStartInfo Command() => new(Programs.Moto, ["-H", _host, "-p", $"{Address.Port}"]);
+
+    protected virtual Task PrepareAsync(IAmazonS3 client) => Task.CompletedTask;
 }

@@ -199,6 +199,22 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
         Assert.False(Directory.Exists(Scratch));
     }
 
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_single_node_is_proved_while_it_takes_writes()
+    {
+        await using var alone = await ArchivedServer.StartAsync(template, 88);
+        _ = await alone.DoAsync("CREATE DATABASE shop", Orders, Rows(400));
+        var order = Order(alone.Node) with { Leads = true, Timeout = TimeSpan.FromMinutes(2) };
+        var proof = BackupProof.RunAsync(order, alone.Vault(), new Reports(), TestNode.Within(600));
+        while (!proof.IsCompleted)
+        {
+            _ = await alone.DoAsync([.. Enumerable.Repeat("UPDATE shop.orders SET text = UUID() WHERE id % 50 = 1", 200)]);
+        }
+
+        Assert.True(await proof is { Holds: true, Compared: 1, Percent: 100 }, $"{await proof}");
+    }
+
     private static string Rows(int count) =>
         $"""
         INSERT INTO shop.orders (text) WITH RECURSIVE n AS (SELECT 1 AS i UNION ALL SELECT i + 1 FROM n WHERE i < {count})

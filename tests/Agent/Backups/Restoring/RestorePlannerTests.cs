@@ -47,6 +47,27 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
+    public async Task Disk_and_memory_do_not_grow_with_the_log()
+    {
+        _ = _history.Copy();
+        var log = _history.Commit(1, 1) with { Length = 45L << 30 };
+
+        Assert.Equal(5000 + (1280L << 20), (await _history.PlanAsync("latest") with { Log = [log] }).NeededBytes);
+        Assert.Equal(3L << 30, RestoreRun.PoolFor(7L << 30, 1L << 40, besideProduction: false));
+        Assert.Equal(64L << 20, RestoreRun.PoolFor(400L << 20, 1L << 40, besideProduction: true));
+    }
+
+    [Fact]
+    public async Task A_typed_set_that_skips_a_transaction_is_refused()
+    {
+        _ = _history.Copy();
+        _ = _history.Commit(1, 5);
+
+        Assert.Equal($"{Source(1)}:4", (await _history.PlanAsync($"{Source(9)}:1-5,\n{Source(1)}:1-3")).Next?.Gtid);
+        _ = await Assert.ThrowsAsync<RestoreRefusedException>(() => _history.PlanAsync($"{Source(9)}:1-5,{Source(1)}:1:3"));
+    }
+
+    [Fact]
     public async Task The_estimate_adds_download_replay_and_server_start()
     {
         _ = _history.Copy();
@@ -214,13 +235,14 @@ public sealed class RestorePlannerTests
         _ = _history.Commit(1, 1);
         var plan = await _history.PlanAsync("latest");
         Assert.Equal((whole, 4), (plan.Copy, plan.Replayed.Count));
-        Assert.Equal(["The base copy copy-1 cannot be used: base/copy-1/00000001 is missing"], plan.Notes.AsEnumerable());
+        Assert.Equal(["The base copy copy-1 cannot be used: base/copy-1/00000001 is missing or damaged"], plan.Notes.AsEnumerable());
 
         var broken = new History();
         _ = broken.Copy(0, 1);
         _ = broken.Commit(1, 1);
         var refused = await Assert.ThrowsAsync<RestoreRefusedException>(() => broken.PlanAsync("latest"));
-        Assert.Contains("base/copy-0/00000000 and 1 more parts are missing. No other moment", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "base/copy-0/00000000 and 1 more parts are missing or damaged. No other moment", refused.Message, StringComparison.Ordinal);
         Assert.Contains(
             "there is no base copy", (await Assert.ThrowsAsync<RestoreRefusedException>(() => new History().PlanAsync("latest"))).Message,
             StringComparison.Ordinal);

@@ -5,6 +5,9 @@ public sealed class BucketLifecycleConfigurationRuleArgs : ResourceArgs
     [Input("abortIncompleteMultipartUpload")]
     public Input<BucketLifecycleConfigurationRuleAbortIncompleteMultipartUploadArgs>? AbortIncompleteMultipartUpload { get; set; }
 
+    [Input("expiration")]
+    public Input<BucketLifecycleConfigurationRuleExpirationArgs>? Expiration { get; set; }
+
     [Input("filter")]
     public Input<BucketLifecycleConfigurationRuleFilterArgs>? Filter { get; set; }
 
@@ -34,4 +37,10 @@ public sealed class BucketLifecycleConfigurationRuleNoncurrentVersionExpirationA
 {
     [Input("noncurrentDays", required: true)]
     public Input<int> NoncurrentDays { get; set; } = null!;
+}
+
+public sealed class BucketLifecycleConfigurationRuleExpirationArgs : ResourceArgs
+{
+    [Input("expiredObjectDeleteMarker")]
+    public Input<bool>? ExpiredObjectDeleteMarker { get; set; }
 }

@@ -68,9 +68,10 @@ internal sealed class ArchivedServer : IAsyncDisposable
 
     public async Task<GtidSet> ArchiveAsync()
     {
-        var executed = (await Node.StatusAsync()).Executed;
-        await _archiver!.ArchiveAsync(new Executed(executed, GtidSet.Empty), DateTimeOffset.UtcNow, TestNode.Within(300));
-        return executed;
+        await using var server = new ExecutedTransactions(TestNode.Access(Node.Options));
+        var executed = (await server.ReadAsync(TestNode.Within(60))).OrThrow();
+        await _archiver!.ArchiveAsync(executed with { Purged = GtidSet.Empty }, DateTimeOffset.UtcNow, TestNode.Within(300));
+        return executed.All;
     }
 
     /// <summary>The newest object of the log.</summary>
@@ -95,14 +96,14 @@ internal sealed class ArchivedServer : IAsyncDisposable
 
     public Task<RestorePlan> PlanAsync(string point, bool before = false, string? store = null) =>
         new ArchiveReader(Vault(store)).PlanAsync(
-            RestorePoint.Parse(point, before, out var why) ?? throw new ArgumentException(why), null, TestNode.Within(120));
+            RestorePoint.Parse(point, before, out var why) ?? throw new ArgumentException(why), TestNode.Within(120));
 
     /// <summary>Restores into a new directory. Batches are small, so that there are several.</summary>
     public async Task<(string Directory, ImmutableArray<string> Notes)> RestoreAsync(
         RestorePlan plan, string? store = null, long batchLength = 20_000)
     {
         var directory = Path.Combine(Restored, $"{Random.Shared.Next():x8}");
-        var run = new RestoreRun(Vault(store), MysqldOnThisMachine.Mysqld, directory) { BatchLength = batchLength };
+        var run = new RestoreRun(new ArchiveReader(Vault(store)), MysqldOnThisMachine.Mysqld, directory) { BatchLength = batchLength };
         return (directory, await run.RunAsync(plan, new Progress<RestoreProgress>(), TestNode.Within(600)));
     }
 
@@ -113,6 +114,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
         {
             Command = MysqldOnThisMachine.Mysqld, DataDirectory = directory, RunDirectory = $"{directory}-run",
             ErrorLog = $"{directory}.log",
+            Settings = RestoredSettings.Read(directory),
             Host = "127.0.41.99", ServerId = 99,
         };
         var mysqld = await PrivateMysqld.StartAsync(options, TestNode.Within(300));

@@ -263,7 +263,7 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
         var directory = Path.Combine(server.Home, "target");
         _ = Directory.CreateDirectory(Path.Combine(directory, ".restoring", "data"));
         await File.WriteAllTextAsync(Path.Combine(directory, ".restoring", "data", "half"), "");
-        var run = new RestoreRun(server.Vault(), MysqldOnThisMachine.Mysqld, directory);
+        var run = new RestoreRun(new ArchiveReader(server.Vault()), MysqldOnThisMachine.Mysqld, directory);
         _ = await run.RunAsync(plan, new Progress<RestoreProgress>(), TestNode.Within(600));
         Assert.True(File.Exists(Path.Combine(directory, "ibdata1")));
         Assert.False(File.Exists(Path.Combine(directory, "half")) || File.Exists(Path.Combine(directory, "auto.cnf"))

@@ -78,10 +78,35 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         }
     }
 
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Long_rows_are_restored_and_no_trigger_reaches_the_live_schema_before_its_table_is_moved_back()
+    {
+        await using var server = await ArchivedServer.StartAsync(template, 87);
+        _ = await server.DoAsync(
+            "CREATE DATABASE tr", "USE tr", "CREATE TABLE audit (n INT)",
+            "CREATE TABLE t (id INT PRIMARY KEY, b LONGBLOB, j JSON, f FLOAT, INDEX ((CAST(j AS UNSIGNED ARRAY))))",
+            "INSERT t VALUES (1, REPEAT(x'00', 40 << 20), '[1, 2]', 52.520008), (2, 'b', '[3]', 1), (3, NULL, NULL, NULL)",
+            "CREATE PROCEDURE note() INSERT tr.audit VALUES (10)",
+            "CREATE TRIGGER tr.direct AFTER DELETE ON tr.t FOR EACH ROW BEGIN INSERT `tr` . audit VALUES (1); END",
+            "CREATE TRIGGER called AFTER DELETE ON t FOR EACH ROW CALL note()",
+            "CREATE TRIGGER own AFTER DELETE ON t FOR EACH ROW INSERT audit VALUES (100)");
+        var notes = new List<string>();
+
+        Assert.Equal(2, await RestoreAsync(server, await server.PlanAsync("latest"), new SchemaOrder("tr", [], "back"), notes));
+
+        _ = await server.DoAsync("DELETE FROM back.t WHERE id = 2", "DROP TABLE tr.t");
+        Assert.Equal(["0", "100"], await ReadAsync(server, "SELECT COUNT(*) AS v FROM tr.audit UNION ALL SELECT SUM(n) FROM back.audit"));
+        Assert.Equal(4, notes.Count);
+        var programs = await MysqlPrograms.FindAsync(MysqldOnThisMachine.Mysqld, default);
+        _ = await programs.AskAsync(Path.Combine(server.Home, "cluster.cnf"), $"{notes[^1]}\nDELETE FROM tr.t WHERE id = 3;", default);
+        Assert.Equal(["111", "41943040"], await ReadAsync(server, "SELECT SUM(n) AS v FROM tr.audit UNION ALL SELECT LENGTH(b) FROM tr.t"));
+    }
+
     private static string Rows(string schema) =>
         $"SELECT HEX(CONCAT_WS('|', id, text, raw, j, twice, at, CAST(f AS DOUBLE))) AS v FROM `{schema}`.`or``ders` ORDER BY id";
 
-    private static async Task<int> RestoreAsync(ArchivedServer server, RestorePlan plan, SchemaOrder order)
+    private static async Task<int> RestoreAsync(ArchivedServer server, RestorePlan plan, SchemaOrder order, List<string>? notes = null)
     {
         var (programs, within) = (await MysqlPrograms.FindAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(40)), TestNode.Within(300));
         var (cluster, restored) = (Path.Combine(server.Home, "cluster.cnf"), Path.Combine(server.Home, "restored.cnf"));
@@ -90,7 +115,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         var restore = new SchemaRestore(programs, order, cluster, new Progress<RestoreProgress>());
         await restore.RequireFreeAsync(within);
         var (directory, tables) = (Path.Combine(server.Restored, "temporary"), 0);
-        await new RestoreRun(server.Vault(), MysqldOnThisMachine.Mysqld, directory).VisitAsync(
+        await new RestoreRun(new ArchiveReader(server.Vault()), MysqldOnThisMachine.Mysqld, directory).VisitAsync(
             plan,
             async temporary =>
             {
@@ -100,6 +125,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
             },
             new Progress<RestoreProgress>(), within);
         Assert.False(Directory.Exists(directory));
+        notes?.AddRange(restore.Notes);
         return tables;
     }
 

@@ -27,7 +27,10 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
     private const int Limit = 20;
 
     private static readonly string[] DumpOptions =
-        ["--single-transaction", "--set-gtid-purged=OFF", "--no-tablespaces", "--hex-blob", "--skip-comments"];
+        ["--single-transaction", "--set-gtid-purged=OFF", "--no-tablespaces", "--hex-blob", "--skip-comments", "--skip-triggers"];
+
+    /// <summary>After the restore: warnings, and the SQL that moves tables with triggers back.</summary>
+    internal List<string> Notes { get; } = [];
 
     /// <summary>
     /// Call this before anything is restored. Throws <see cref="RestoreRefusedException"/> if the cluster has the new schema already.
@@ -64,12 +67,23 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         {
             string[] what = ["--", order.Schema, .. order.Tables];
             string[] routines = order.Tables.IsEmpty ? ["--routines"] : [];
-            string[] triggers = order.Tables.IsEmpty ? [] : ["--skip-triggers"];
-            await CopyAsync([.. routines, "--no-data", "--skip-triggers", .. what]);
+            await CopyAsync([.. routines, "--no-data", .. what]);
+            await using var backup = new TableReader(servers.Backup, cancellation);
+            await using var leader = new TableReader(servers.Leader, cancellation);
+            var triggers = new RestoredTriggers(order);
+            await triggers.TakeAsync(backup, tables);
+            foreach (var table in tables)
+            {
+                await LongRows.MoveAsync(backup, new TableName(order.Schema, table), leader, order.As);
+            }
+
             await WidenAsync(restored, tables, cancellation);
-            await CopyAsync([.. triggers, "--no-create-info", .. what]);
+            await CopyAsync(["--no-create-info", .. what]);
+            await using var later = new TableReader(servers.Leader, cancellation); // an idle session may have timed out
+            await triggers.CreateAsync(later);
+            Notes.AddRange(triggers.Notes());
         }
-        catch (Exception e) when (e is RestoreFailedException or IOException or OperationCanceledException)
+        catch (Exception e) when (e is RestoreFailedException or IOException or DbException or OperationCanceledException)
         {
             await DropAsync(e);
             throw;
@@ -80,7 +94,10 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         var different = tables.Where(t => sums[t] is null || sums[t] != copied[t]).ToList();
         return different.Count == 0 ? tables.Count : throw new RestoreFailedException(
             $"the schema {Quoted.Of(order.As)} was restored, but these tables differ from the backup: {Listed(different)}. "
-                + "Compare the rows before you use them");
+                + "Compare the rows before you use them")
+        {
+            LeftSomething = true,
+        };
 
         Task CopyAsync(string[] arguments) => programs.CopyAsync(
             restored, [.. DumpOptions, .. arguments], cluster, order.As,
@@ -159,7 +176,10 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         }
         catch (DbException e)
         {
-            throw new RestoreFailedException($"the tables of {Quoted.Of(schema)} cannot be compared: {Quoted.Of(e.Message)}", e);
+            throw new RestoreFailedException($"the tables of {Quoted.Of(schema)} cannot be compared: {Quoted.Of(e.Message)}", e)
+            {
+                LeftSomething = true,
+            };
         }
 
         return sums;
@@ -175,7 +195,10 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         catch (Exception e) when (e is RestoreFailedException or OperationCanceledException)
         {
             throw new RestoreFailedException(
-                $"{why.Message}. The schema {Quoted.Of(order.As)} is incomplete, and could not be dropped: drop it", why);
+                $"{why.Message}. The schema {Quoted.Of(order.As)} is incomplete, and could not be dropped: drop it", why)
+            {
+                LeftSomething = true,
+            };
         }
     }
 

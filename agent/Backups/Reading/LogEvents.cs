@@ -7,6 +7,14 @@ namespace MySqlHa.Backups;
 /// <summary>Reads the events of archived log objects.</summary>
 internal static class LogEvents
 {
+    /// <summary>Throws <see cref="BackupDamagedException"/>, also if there is no content.</summary>
+    public static LogObject Read(string name, byte[]? content)
+    {
+        var log = LogObjectFormat.Read(name, content ?? throw new BackupDamagedException(name, "is missing"));
+        return ObjectNames.Log(log.Head.Epoch, log.Head.Number) == name ? log
+            : throw new BackupDamagedException(name, "has the content of another object");
+    }
+
     /// <summary>
     /// Returns the transactions that end in the object, in its order. Throws <see cref="BackupDamagedException"/> if they are not those
     /// that its head names.
@@ -42,6 +50,21 @@ internal static class LogEvents
         {
             yield return one;
         }
+    }
+
+    /// <summary>Whether a statement is logged as text. That happens at the beginning of a transaction, and never compressed.</summary>
+    public static bool MayHaveDdl(LogObject log)
+    {
+        using var events = log.Head.PartAt > 0 ? null : BinlogReader.Open(new MemoryStream(log.Events, writable: false));
+        while (events?.Next() == true)
+        {
+            if (events.Type == BinlogEvent.Query && BinlogQuery.Read(events.Body(BinlogQuery.LongestHead))?.OnlyFrames != true)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Returns the length of the magic bytes and the format description event, with which every object begins.</summary>

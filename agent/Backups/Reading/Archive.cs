@@ -13,7 +13,7 @@ public sealed record Archive(
 
 /// <param name="Id">The id in the names of the copy's objects.</param>
 /// <param name="Copy">Its manifest.</param>
-/// <param name="MissingParts">The numbers of missing parts. The copy can be restored only if there are none.</param>
+/// <param name="MissingParts">The numbers of missing or damaged parts. The copy can be restored only if there are none.</param>
 public sealed record StoredCopy(string Id, BaseCopy Copy, ImmutableArray<int> MissingParts);
 
 /// <summary>An object of the archived log: its head, and what only its events show.</summary>
@@ -21,7 +21,18 @@ public sealed record StoredCopy(string Id, BaseCopy Copy, ImmutableArray<int> Mi
 /// <param name="Head">As it was written.</param>
 /// <param name="Latest">The latest commit time in the object; null: no transaction ends in it.</param>
 /// <param name="Length">The size of its events, in bytes.</param>
-public sealed record ArchivedObject(string Name, LogHead Head, DateTimeOffset? Latest, long Length);
+public sealed record ArchivedObject(string Name, LogHead Head, DateTimeOffset? Latest, long Length)
+{
+    /// <summary>
+    /// Set if this stands for a run of objects that were not read, and says how many; 0: the rest of the epoch. The head is then derived
+    /// from the objects around the run, <see cref="Latest"/> is an upper bound, and <see cref="Length"/> an estimate.
+    /// </summary>
+    public long? Unread { get; init; }
+
+    public long Count => Unread ?? 1;
+
+    internal IEnumerable<(long Epoch, long Number)> Places => Enumerable.Range(0, (int)Count).Select(n => (Head.Epoch, Head.Number + n));
+}
 
 /// <param name="Name">The name in the vault.</param>
 /// <param name="Why">A whole sentence that includes the name.</param>

@@ -41,5 +41,6 @@ internal sealed class ArchiveFaults(Archive archive)
 
     private static string PartsOf(StoredCopy copy) =>
         $"The base copy {copy.Id} cannot be used: {ObjectNames.Part(copy.Id, copy.MissingParts[0])}"
-        + (copy.MissingParts.Length > 1 ? $" and {copy.MissingParts.Length - 1} more parts are missing" : " is missing");
+        + (copy.MissingParts.Length > 1 ? $" and {copy.MissingParts.Length - 1} more parts are missing or damaged"
+            : " is missing or damaged");
 }

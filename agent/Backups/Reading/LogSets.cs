@@ -21,7 +21,7 @@ internal sealed class LogSets
         for (var i = 0; i < log.Length; i++)
         {
             _undone[i] = undone = undone.Union(log[i].Head.Undone);
-            _whole[i] = BeginningOf(i) is null ? GtidSet.Empty : log[i].Head.Holds;
+            _whole[i] = BeginningOf(i) is null ? log[i].Head.Holds.Minus(GtidSet.Parse(log[i].Head.Part ?? "")) : log[i].Head.Holds;
             there = there.Union(_whole[i]);
         }
 
@@ -86,17 +86,41 @@ internal sealed class LogSets
     /// </summary>
     public IEnumerable<string> MissingNames()
     {
-        var heads = _log.Select(o => o.Head).OrderBy(h => h.Epoch).ThenBy(h => h.Number).ToList();
+        var heads = _log.Select(o => (o.Head.Epoch, o.Head.Number, o.Count)).Order().ToList();
         for (var i = 1; i < heads.Count; i++)
         {
             var head = heads[i];
-            var from = heads[i - 1].Epoch == head.Epoch ? heads[i - 1].Number + 1 : 1;
+            var from = heads[i - 1].Epoch == head.Epoch ? heads[i - 1].Number + heads[i - 1].Count : 1;
             for (var number = from; number < head.Number; number++)
             {
                 yield return ObjectNames.Log(head.Epoch, number);
             }
         }
     }
+
+    /// <summary>Returns the transactions that the cluster had before an object, and that the log before it does not name.</summary>
+    public GtidSet LostBefore(int index) => index == 0 ? GtidSet.Empty : Start(index).Minus(After(index - 1));
+
+    /// <summary>Describes transactions that no object contains, with the index of the object after them.</summary>
+    public IEnumerable<(int Index, string Text)> Gaps() =>
+        from index in Enumerable.Range(0, _log.Length).Skip(1)
+        let lost = LostBefore(index).Union(_log[index].Head.Holds).Minus(Stored)
+        where !lost.IsEmpty
+        select (index, $"The log lacks {lost.Count} transactions after {RestorePoint.TextOf(_log[index - 1].Head.Until)}, before "
+            + $"{_log[index].Name}: {RestorePlanner.Shortened(lost)}");
+
+    /// <summary>Returns the names at both ends of each place where objects or transactions are missing.</summary>
+    public IEnumerable<string> Breaks() =>
+        from index in Enumerable.Range(0, _log.Length).Skip(1)
+        let head = _log[index].Head
+        let before = _log[index - 1].Head
+        where !LostBefore(index).IsEmpty || (head.Number > 1 && !Follows(index))
+        from name in (string[])[ObjectNames.Log(before.Epoch, before.Number + 1), ObjectNames.Log(head.Epoch, Math.Max(1, head.Number - 1))]
+        select name;
+
+    private bool Follows(int index) =>
+        (_log[index - 1].Head.Epoch, _log[index - 1].Head.Number + _log[index - 1].Count) == (_log[index].Head.Epoch,
+            _log[index].Head.Number);
 
     /// <summary>
     /// Returns the index of the object in which this one's transactions begin. That is another object only for the last part of a large
@@ -105,11 +129,10 @@ internal sealed class LogSets
     private int? BeginningOf(int index)
     {
         var at = index;
-        while (_log[at].Head is { PartAt: > 0 } here)
+        while (_log[at].Head is { PartAt: > 0 } here && here.Part == _log[index].Head.Part)
         {
-            if (--at < 0 || _log[at].Head is var before
-                && (before.Part != here.Part || before.PartAt >= here.PartAt || before.PartAt + _log[at].Length < here.PartAt
-                    || before.Epoch != here.Epoch || before.Number + 1 != here.Number))
+            if (at == 0 || !Follows(at--) || _log[at] is { Unread: null, Head: var before } read
+                && (before.Part != here.Part || before.PartAt >= here.PartAt || before.PartAt + read.Length < here.PartAt))
             {
                 return null;
             }

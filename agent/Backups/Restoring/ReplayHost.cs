@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Backups;
+
+/// <summary>
+/// The private server of a restore. It is started again whenever the log was written with other <see cref="DataSettings"/>.
+/// </summary>
+internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, MysqlAccount account) : IAsyncDisposable
+{
+    private (RunningMysqld Mysqld, ReplayServer Server, ImmutableSortedDictionary<string, string> Settings)? _running;
+
+    public ServerAccess Access => new(PrivateMysqld.SocketOf(options), account.User, account.Password);
+
+    /// <summary>Returns a server without relay logs.</summary>
+    /// <param name="settings">Null: those that it has.</param>
+    public async Task<ReplayServer> WithAsync(ImmutableSortedDictionary<string, string>? settings, CancellationToken cancellation)
+    {
+        if (_running is var (_, server, present))
+        {
+            _ = RestoreFailedException.Of(await server.ForgetSourceAsync(cancellation));
+            if (settings?.SequenceEqual(present) != false)
+            {
+                return server;
+            }
+
+            await ShutDownAsync(cancellation);
+        }
+
+        settings ??= ImmutableSortedDictionary<string, string>.Empty;
+        var own = options with
+        {
+            Settings = options.Settings.SetItems(settings.Where(s => DataSettings.Has(s.Key))),
+            StartStatements = [.. BootstrapSql.RestoringAccount(account)],
+        };
+        _running = (await PrivateMysqld.StartAsync(own, replay, cancellation), new ReplayServer(Access), settings);
+        return await WithAsync(null, cancellation);
+    }
+
+    public async Task ShutDownAsync(CancellationToken cancellation)
+    {
+        var mysqld = _running!.Value.Mysqld;
+        mysqld.ShutDown();
+        if (await mysqld.Exited.WaitAsync(cancellation) is { ExitCode: not 0 } exit)
+        {
+            throw new RestoreFailedException($"the restore's own mysqld did not shut down cleanly: {exit.Sentence}");
+        }
+
+        await DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_running is var (mysqld, server, _))
+        {
+            _running = null;
+            mysqld.Kill();
+            _ = await mysqld.Exited;
+            await server.DisposeAsync();
+        }
+    }
+}

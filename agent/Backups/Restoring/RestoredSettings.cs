@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Backups;
+
+/// <summary>
+/// The <see cref="DataSettings"/> of restored data, in a file of its directory. The first node of the new cluster starts with them, makes
+/// them the cluster's configuration, and deletes the file.
+/// </summary>
+public static class RestoredSettings
+{
+    public static string PathIn(string directory) => Path.Combine(directory, "mysqlha-settings.txt");
+
+    public static ImmutableSortedDictionary<string, string> Read(string directory) =>
+        (File.Exists(PathIn(directory)) ? File.ReadAllLines(PathIn(directory)) : []).Select(line => line.Split('=', 2))
+        .Where(parts => parts is [var name, _] && DataSettings.Has(name))
+        .ToImmutableSortedDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
+
+    /// <summary>Returns remarks for the operator.</summary>
+    internal static List<string> Write(string directory, RestorePlan plan)
+    {
+        var notes = new List<string>();
+        if (!plan.DataSettings.IsEmpty)
+        {
+            SecretFile.Write(PathIn(directory), Text(plan.DataSettings, '\n'));
+            notes.Add($"the data depends on {Text(plan.DataSettings, ' ')}, which the new cluster takes over; "
+                + "run 'mysqlha restart --rolling' there before clients write");
+        }
+
+        if (plan.Copy.Copy.Configured?.Where(s => !DataSettings.Has(s.Key)).ToList() is [_, ..] others)
+        {
+            notes.Add($"the former cluster had the settings {Text(others, ' ')}; set those that you need with 'mysqlha config set'");
+        }
+
+        return notes;
+    }
+
+    private static string Text(IEnumerable<KeyValuePair<string, string>> settings, char separator) =>
+        string.Join(separator, settings.Select(s => PlainText.OneLine($"{s.Key}={s.Value}")));
+}

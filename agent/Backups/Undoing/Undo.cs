@@ -1,0 +1,181 @@
+using System.Data.Common;
+using System.Text;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Backups;
+
+/// <summary>Reverses the rows of one archived transaction on the leader, last row first.</summary>
+internal sealed class Undo
+{
+    /// <summary>The statements need these settings.</summary>
+    public const string Settings = $"SET NAMES utf8mb4, SESSION time_zone = '+00:00', SESSION sql_mode = '{TableReader.SqlMode}'";
+
+    /// <summary>For how many half seconds the archive may lack the leader's transactions.</summary>
+    private const int Patience = 40;
+
+    private readonly BackupVault _vault;
+    private readonly DbConnection _leader;
+    private readonly Dictionary<TableName, UndoTable> _tables = [];
+    private GtidSet _checked;
+
+    private Undo(BackupVault vault, DbConnection leader, (LoggedTransaction, TransactionContent, GtidSet) found) =>
+        (_vault, _leader, (Transaction, Content, _checked)) = (vault, leader, found);
+
+    public LoggedTransaction Transaction { get; }
+
+    public TransactionContent Content { get; }
+
+    /// <summary>The rows that have changed since, and are left out.</summary>
+    public List<string> Changed { get; private set; } = [];
+
+    /// <summary>The changes that are reversed.</summary>
+    public List<RowChange> Rows { get; private set; } = [];
+
+    /// <summary>Tables in which nothing shows whether the deleted rows are back already.</summary>
+    public IEnumerable<TableName> WithoutKey =>
+        _tables.Values.Where(t => !t.HasKey && Content.Counts[t.Name].Deleted > 0).Select(t => t.Name);
+
+    /// <summary>Writes nothing. Throws <see cref="NotReversibleException"/> and <see cref="RestoreRefusedException"/>.</summary>
+    public static async Task<Undo> PrepareAsync(BackupVault vault, DbConnection leader, GtidSet gtid, CancellationToken cancellation)
+    {
+        await leader.ExecuteAsync($"{TableReader.Settings}; {Settings}");
+        var (reader, executed) = await CatchUpAsync(vault, leader, cancellation);
+        var rowBytes = Math.Min(1L << 30, MachineMemory.Available() / 4 ?? long.MaxValue);
+        var found = executed.Contains(gtid) ? await new ArchivedTransactions(reader, _ => { }).OneAsync(gtid, rowBytes, cancellation)
+            : null;
+        var undo = new Undo(vault, leader, found ?? throw new RestoreRefusedException(
+            $"the transaction {gtid} is not in the {(executed.Contains(gtid) ? "archived log" : "cluster")}; "
+            + "list the transactions with 'mysqlha backup find'"));
+        UndoObstacles.Check(undo.Content);
+        await undo.RequireUnalteredAsync(reader, executed, cancellation);
+        foreach (var logged in undo.Content.Rows!.Select(row => row.Table).DistinctBy(table => table.Name))
+        {
+            var table = undo._tables[logged.Name] = await UndoTable.ReadAsync(leader, logged)
+                ?? throw undo.Refusal($"{logged.Name} has other columns now, or this account cannot see them");
+            await UndoObstacles.CheckAsync(leader, table, undo.Content);
+        }
+
+        try
+        {
+            (undo.Changed, undo.Rows) = await ChangedRows.FindAsync(leader, undo._tables, undo.Content.Rows!);
+            var limit = (await leader.RowAsync("SELECT @@max_allowed_packet AS n")).Number("n");
+            return undo.Statements().All(s => Encoding.UTF8.GetByteCount(s.Sql) < limit) ? undo
+                : throw undo.Refusal("the statement for one of its rows is longer than max_allowed_packet");
+        }
+        catch (InvalidDataException e)
+        {
+            throw undo.Refusal(e.Message);
+        }
+    }
+
+    /// <summary>Returns the statements, and how many rows each has to meet. None of them overwrites a row that has changed.</summary>
+    public IEnumerable<(string Sql, int Rows)> Statements()
+    {
+        var (insert, into, count) = (new StringBuilder(), default(UndoTable), 0);
+        foreach (var (logged, before, after) in Enumerable.Reverse(Rows))
+        {
+            var (table, prepare) = (_tables[logged.Name], new List<string>());
+            var sql = after is not { } now ? table.Values(before!.Value, prepare)
+                : (before is { } old ? $"UPDATE {Sql.Name(table.Name)} SET {table.Assignments(old, now, prepare)}"
+                    : $"DELETE FROM {Sql.Name(table.Name)}")
+                    + $" WHERE {table.Exactly(now, table.Written)} LIMIT 1";
+            if (count > 0 && (after is not null || into != table || prepare.Count > 0 || insert.Length + sql.Length > Batches.Length))
+            {
+                yield return (insert.ToString(), count);
+                (_, count) = (insert.Clear(), 0);
+            }
+
+            foreach (var statement in prepare)
+            {
+                yield return (statement, 0);
+            }
+
+            if (after is null)
+            {
+                (into, _) = (table, insert.Append(count++ == 0 ? table.Insert : ",").Append('\n').Append(sql));
+            }
+            else
+            {
+                yield return (sql, 1);
+            }
+        }
+
+        if (count > 0)
+        {
+            yield return (insert.ToString(), count);
+        }
+    }
+
+    /// <summary>Runs the statements as one transaction. After an exception the caller closes the connection, which rolls it back.</summary>
+    public async Task ApplyAsync(CancellationToken cancellation)
+    {
+        // From here on no table can be altered.
+        await _leader.ExecuteAsync(
+            string.Concat(_tables.Keys.Select(t => $"; SELECT 1 FROM {Sql.Name(t)} LIMIT 0").Prepend("START TRANSACTION")));
+        var (reader, executed) = await CatchUpAsync(_vault, _leader, cancellation);
+        await RequireUnalteredAsync(reader, executed, cancellation);
+        foreach (var table in _tables.Values)
+        {
+            await UndoObstacles.CheckAsync(_leader, table, Content);
+        }
+
+        foreach (var batch in Batches.Of(Statements(), s => s.Sql.Length, 500))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (await _leader.CountAsync(string.Join(";\n", batch.Select(s => s.Sql))) != batch.Sum(s => s.Rows))
+            {
+                throw new RestoreRefusedException("a row changed while the undo ran; run the command again to see which");
+            }
+        }
+
+        try
+        {
+            await _leader.ExecuteAsync("COMMIT");
+        }
+        catch (DbException e)
+        {
+            throw new RestoreFailedException(
+                $"the outcome of the commit is unknown ({e.Message}); look for it with 'mysqlha backup find'", e)
+            {
+                LeftSomething = true,
+            };
+        }
+    }
+
+    /// <summary>Waits until the archive has all that the leader has executed now.</summary>
+    private static async Task<(ArchiveReader, GtidSet)> CatchUpAsync(BackupVault vault, DbConnection leader, CancellationToken cancellation)
+    {
+        var executed = (await leader.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
+        for (var attempt = 1; ; attempt++)
+        {
+            var reader = new ArchiveReader(vault);
+            var archive = await reader.KnownAsync(cancellation);
+            if (archive.Log is [.., var last] && last.Head.After.Contains(executed))
+            {
+                return (reader, executed);
+            }
+
+            await (attempt < Patience && !archive.Log.IsEmpty ? Task.Delay(500, cancellation) : throw new RestoreRefusedException(
+                $"the archive in {vault.Place} lacks the cluster's newest transactions; check 'mysqlha status'"
+                + new ArchiveFaults(archive).Unusable(ObjectNames.Logs)));
+        }
+    }
+
+    private NotReversibleException Refusal(string why) => new(why, Content.Counts.Keys);
+
+    private async Task RequireUnalteredAsync(ArchiveReader reader, GtidSet executed, CancellationToken cancellation)
+    {
+        var later = new ArchivedTransactions(reader, gap => throw Refusal($"it is unknown whether its tables were altered since. {gap}"));
+        foreach (var (by, statement) in await later.DdlAsync(executed.Minus(_checked), cancellation))
+        {
+            if (Content.OpenedTables.FirstOrDefault(table => statement.Alters(table)) is { } altered)
+            {
+                throw Refusal($"{altered} was altered since, by {by.Gtid}: {Quoted.Of(statement.Shown(100))}");
+            }
+        }
+
+        _checked = executed;
+    }
+}

@@ -1,0 +1,77 @@
+using System.Data.Common;
+using System.Text.RegularExpressions;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Backups;
+
+/// <summary>The transaction cannot be reversed exactly. The message says why.</summary>
+public sealed class NotReversibleException(string why, IEnumerable<TableName> tables) : Exception(why)
+{
+    /// <summary>The tables to restore instead. An empty name stands for the whole schema.</summary>
+    public IReadOnlyList<TableName> Tables { get; } = [.. tables.Distinct()];
+}
+
+/// <summary>Finds what keeps the reversed rows of a transaction from restoring exactly what was there before it.</summary>
+internal static class UndoObstacles
+{
+    /// <summary>Throws <see cref="NotReversibleException"/> for what the log itself shows.</summary>
+    public static void Check(TransactionContent content)
+    {
+        if (content.Statements is [var statement, ..])
+        {
+            var dropsSeveral = TableStatement.Read(statement.Schema, statement.Text) is { Verb: "DROP TABLE", Words: [',', ..] };
+            var target = dropsSeveral ? statement.Target with { Name = "" } : statement.Target;
+            throw new NotReversibleException(
+                $"it is DDL, whose rows are in no log: {Quoted.Of(statement.Shown(100))}", [target]);
+        }
+
+        var why = content.IsXa ? "it is a part of an XA transaction"
+            : content.IsPartial ? "the log has only partial images of its rows (binlog_row_image, binlog_row_value_options)"
+            : content.Rows is null ? "its rows are too large for the memory of this command"
+            : content.Counts.Keys.FirstOrDefault(table => !Catalog.IsUsers(table.Schema)) is { } own
+                ? $"it changed the system's table {own}"
+            : null;
+        if (why is not null)
+        {
+            throw new NotReversibleException(why, content.Counts.Keys);
+        }
+    }
+
+    /// <summary>Throws <see cref="NotReversibleException"/> for triggers and cascades, of the transaction or of its reversal.</summary>
+    public static async Task CheckAsync(DbConnection leader, UndoTable table, TransactionContent content)
+    {
+        var (schema, name, counts) = (Sql.Quoted(table.Name.Schema), Sql.Quoted(table.Name.Name), content.Counts[table.Name]);
+        var answers = await leader.QueryAllAsync(
+            $"""
+            SELECT TRIGGER_NAME, EVENT_MANIPULATION FROM information_schema.TRIGGERS
+                WHERE EVENT_OBJECT_SCHEMA = {schema} AND EVENT_OBJECT_TABLE = {name};
+            SELECT k.TABLE_SCHEMA, k.TABLE_NAME, REFERENCED_COLUMN_NAME, UPDATE_RULE, DELETE_RULE
+                FROM information_schema.REFERENTIAL_CONSTRAINTS
+                  JOIN information_schema.KEY_COLUMN_USAGE k USING (CONSTRAINT_SCHEMA, CONSTRAINT_NAME)
+                WHERE k.REFERENCED_TABLE_SCHEMA = {schema} AND k.REFERENCED_TABLE_NAME = {name}
+            """);
+        var deletes = counts.Inserted + counts.Deleted > 0;
+        if (answers[0].FirstOrDefault(r => r["EVENT_MANIPULATION"] == "UPDATE" ? counts.Changed > 0 : deletes) is { } trigger)
+        {
+            throw new NotReversibleException(
+                $"{table.Name} has the trigger {Quoted.Of(trigger.Text("TRIGGER_NAME"))}", content.Counts.Keys);
+        }
+
+        var children = answers[1].Where(
+            r => (deletes && Acts(r["DELETE_RULE"])) || (Acts(r["UPDATE_RULE"]) && Changes(r.Text("REFERENCED_COLUMN_NAME"))))
+            .Select(r => new TableName(r.Text("TABLE_SCHEMA"), r.Text("TABLE_NAME"))).ToList();
+        if (children.Count > 0)
+        {
+            throw new NotReversibleException(
+                $"a foreign key cascades from {table.Name} to {children[0]}, and the log lacks those rows",
+                    content.OpenedTables.Concat(children));
+        }
+
+        static bool Acts(string? rule) => rule is "CASCADE" or "SET NULL";
+
+        bool Changes(string column) => content.Rows!.Exists(row => row.Table.Name == table.Name
+            && row is { Before: { } before, After: { } after } && table.Changed(before, after).Contains(table.IndexOf(column)));
+    }
+}

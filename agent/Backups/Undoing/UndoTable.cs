@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using System.Security.Cryptography;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Backups;
+
+/// <summary>A live table, and the SQL for rows that the log has of it.</summary>
+internal sealed class UndoTable
+{
+    /// <summary>Longer values are compared by their hashes.</summary>
+    private const int LongestCompared = 4096;
+
+    private readonly IReadOnlyList<LoggedColumn> _logged;
+    private readonly List<(TableColumn Column, bool SetsItself)> _columns;
+
+    private UndoTable(LoggedTable logged, ImmutableArray<Row> columns, ImmutableArray<Row> indexed)
+    {
+        (Name, _logged) = (logged.Name, logged.Columns);
+        _columns =
+            [.. columns.Select(r => (Catalog.ColumnOf(r), r.Text("EXTRA").Contains("on update", StringComparison.OrdinalIgnoreCase)))];
+        Written = [.. _columns.Index().Where(c => !c.Item.Column.IsGenerated).Select(c => c.Index)];
+        var unique = indexed.GroupBy(r => r.Text("INDEX_NAME"))
+            .Select(parts =>
+                (Columns: parts.Select(p => IndexOf(p.Text("COLUMN_NAME"))).ToList(), Nulls: parts.Any(p => p["NULLABLE"] == "YES")))
+            .Where(index => !index.Columns.Contains(-1)).ToList();
+        (Unique, Key) = (unique.ConvertAll(index => index.Columns), unique.Find(index => !index.Nulls).Columns ?? Written);
+    }
+
+    public TableName Name { get; }
+
+    /// <summary>The columns that are not generated.</summary>
+    public List<int> Written { get; }
+
+    /// <summary>The columns that identify a row; all of them if no index does.</summary>
+    public List<int> Key { get; }
+
+    public bool HasKey => Key != Written;
+
+    public List<List<int>> Unique { get; }
+
+    public string Insert => $"INSERT INTO {Sql.Name(Name)} ({string.Join(", ", Written.Select(Quoted))}) VALUES";
+
+    /// <summary>Null: the table is gone, or has another number of columns.</summary>
+    public static async Task<UndoTable?> ReadAsync(DbConnection leader, LoggedTable logged)
+    {
+        var which = $"TABLE_SCHEMA = {Sql.Quoted(logged.Name.Schema)} AND TABLE_NAME = {Sql.Quoted(logged.Name.Name)}";
+        var answers = await leader.QueryAllAsync(
+            $"""
+            SELECT COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, CHARACTER_SET_NAME, GENERATION_EXPRESSION, EXTRA FROM information_schema.COLUMNS
+                WHERE {which} ORDER BY ORDINAL_POSITION;
+            SELECT INDEX_NAME, COLUMN_NAME, NULLABLE FROM information_schema.STATISTICS
+                WHERE NON_UNIQUE = 0 AND {which} ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX
+            """);
+        return answers[0].Length == logged.Columns.Length ? new UndoTable(logged, answers[0], answers[1]) : null;
+    }
+
+    public int IndexOf(string column) => _columns.FindIndex(c => c.Column.Name.Equals(column, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>The columns that an update changed.</summary>
+    public IEnumerable<int> Changed(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after) => Cells(before).Zip(Cells(after)).Index()
+        .Where(c => c.Item is ({ } old, { } now) ? !old.Span.SequenceEqual(now.Span) : c.Item is not (null, null)).Select(c => c.Index);
+
+    /// <summary>Names a row for people, and tells it from all others.</summary>
+    public string Identify(ReadOnlyMemory<byte> row) => $"{Name} {Each(row, Key, ", ", (n, cell) => cell?.Length > LongestCompared
+        ? $"{_columns[n].Column.Name} #{Hash(cell.Value)}" : $"{_columns[n].Column.Name} = {Literal(n, cell)}")}";
+
+    /// <summary>A condition for the rows that an index takes for equal to this one.</summary>
+    public string Like(ReadOnlyMemory<byte> row, List<int> columns) => Each(row, columns, " AND ", (n, cell) =>
+        _logged[n].Type == CellType.Set || cell?.Length > LongestCompared ? Equal(n, cell) : $"{Quoted(n)} = {Literal(n, cell)}");
+
+    /// <summary>A condition for a row with exactly these values in the columns, whatever their collations say.</summary>
+    public string Exactly(ReadOnlyMemory<byte> row, List<int> columns)
+    {
+        var rest = columns.Where(n => !HasKey || !Key.Contains(n) || _columns[n].Column.CharacterSet is not null).ToList();
+        return string.Join(" AND ", new[] { HasKey ? Like(row, Key) : "", Each(row, rest, " AND ", Equal) }.Where(part => part.Length > 0));
+    }
+
+    /// <param name="prepare">Receives the statements that have to run first.</param>
+    public string Values(ReadOnlyMemory<byte> row, List<string> prepare) =>
+        $"({Each(row, Written, ", ", (n, cell) => Value(n, cell, prepare))})";
+
+    /// <summary>The assignments that reverse an update.</summary>
+    public string Assignments(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, List<string> prepare) => Each(
+        before, Changed(before, after).Intersect(Written).Union(Written.Where(n => _columns[n].SetsItself)).DefaultIfEmpty(Written[0]),
+            ", ",
+        (n, cell) => $"{Quoted(n)} = {Value(n, cell, prepare)}");
+
+    private static string Hash(ReadOnlyMemory<byte> value) => Convert.ToHexStringLower(SHA256.HashData(value.Span));
+
+    private string Quoted(int number) => _columns[number].Column.Quoted;
+
+    private ReadOnlyMemory<byte>?[] Cells(ReadOnlyMemory<byte> row) => LoggedTable.Cells(new ByteCursor(row), _logged);
+
+    private string Each(ReadOnlyMemory<byte> row, IEnumerable<int> columns, string separator, Func<int, ReadOnlyMemory<byte>?, string> text)
+    {
+        var cells = Cells(row);
+        return string.Join(separator, columns.Select(n => text(n, cells[n])));
+    }
+
+    private bool IsString(int number) =>
+        _logged[number].Type is CellType.VarChar or CellType.String or CellType.Blob or CellType.Geometry or CellType.Vector;
+
+    private string Equal(int number, ReadOnlyMemory<byte>? cell) =>
+        cell is not { } value ? $"{Quoted(number)} <=> NULL"
+        : _logged[number].Type is CellType.Set or CellType.Bit ? $"CAST({Quoted(number)} AS UNSIGNED) = {Literal(number, cell)}"
+        : !IsString(number) ? $"{Quoted(number)} = {Literal(number, cell)}"
+        : value.Length > LongestCompared ? $"SHA2(CAST({Quoted(number)} AS BINARY), 256) = '{Hash(value)}'"
+        : $"CAST({Quoted(number)} AS BINARY) = {Literal(number, cell)}";
+
+    private string Value(int number, ReadOnlyMemory<byte>? cell, List<string> prepare)
+    {
+        if (cell is not { Length: > LongRows.Piece / 4 } value || !IsString(number))
+        {
+            return Literal(number, cell);
+        }
+
+        prepare.AddRange(LongRows.Assign($"@undo{number}", value));
+        return $"@undo{number}";
+    }
+
+    /// <summary>The log leaves out the zeros at the end of a BINARY.</summary>
+    private string Literal(int number, ReadOnlyMemory<byte>? cell) => (cell, _columns[number].Column) switch
+    {
+        (null, _) => "NULL",
+        ({ } value, { Kind: "binary" }) =>
+            CellText.String([.. value.Span, .. new byte[Math.Max(0, _logged[number].Size - value.Length)]], null),
+        ({ } value, var column) => CellText.Of(_logged[number], column.Type.Contains("unsigned", StringComparison.Ordinal), value)
+            ?? CellText.String(value.Span, column.CharacterSet),
+    };
+}

@@ -1,0 +1,195 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Data.Common;
+using MySqlHa.ApiClient;
+using MySqlHa.Backups;
+using MySqlHa.Configuration;
+using MySqlHa.Model;
+using MySqlHa.Sandbox;
+
+namespace MySqlHa.Cli;
+
+/// <summary>The options that say where backups are, and the storage of these backups.</summary>
+internal sealed class BackupSource : IAsyncDisposable
+{
+    public static readonly Option<string?> From = Place("--from");
+
+    /// <summary>For commands whose --from is a time.</summary>
+    public static readonly Option<string?> Backups = Place("--backups");
+
+    private static readonly Option<string?> Key = new("--key")
+    {
+        Description = "File with the backup key. Default: that of this machine's agent, with its backups", HelpName = "FILE",
+    };
+
+    private static readonly Option<string?> Cluster = new("--cluster")
+    {
+        Description = "Cluster id, if several clusters share the backup location", HelpName = "ID",
+    };
+
+    private static readonly Option<string?> Endpoint = new("--endpoint")
+    {
+        Description = "URL of an S3-compatible service. Default: AWS", HelpName = "URL",
+    };
+
+    private static readonly Option<string?> Region = new("--region")
+    {
+        Description = "Region of the bucket. Default: the same as for the AWS tools", HelpName = "NAME",
+    };
+
+    private static readonly Option<string?> Credentials = new("--credentials")
+    {
+        Description = "AWS credentials file. Default: the same as for the AWS tools", HelpName = "FILE",
+    };
+
+    private readonly IBackupStorage _storage;
+
+    private BackupSource(IBackupStorage storage, BackupVault vault) => (_storage, Vault) = (storage, vault);
+
+    public BackupVault Vault { get; }
+
+    /// <summary>Adds these options to a command, with validators that refuse invalid values before it runs.</summary>
+    public static void AddTo(Command command, Option<string?> place)
+    {
+        foreach (var option in (Option[])[place, Key, Cluster, Endpoint, Region, Credentials])
+        {
+            command.Options.Add(option);
+        }
+
+        command.Validators.Add(result =>
+        {
+            Check(result, place, text => WrongAddress(text) is { } wrong ? $"{wrong}; allowed: {BackupAddress.Allowed}" : null);
+            Check(result, place, _ => result.GetResult(Key) is null ? "needs --key; pass the file with the backup key" : null);
+            Check(result, Endpoint, text =>
+                BackupSection.TryEndpoint(text, out _) ? null : $"is not allowed; allowed: {BackupSection.Endpoints}");
+            Check(result, Region, text =>
+                BackupSection.TryRegion(text, out _) ? null : $"is not allowed; allowed: {BackupSection.Regions}");
+            Check(result, Credentials, text => File.Exists(text) ? null : "does not exist");
+            var isFolder = result.GetValue(place) is { } from && !BackupAddress.MeansBucket(from);
+            foreach (var only in isFolder ? (Option<string?>[])[Endpoint, Region, Credentials] : [])
+            {
+                Check(result, only, _ => $"applies only to a bucket, but {place.Name} is a folder");
+            }
+        });
+    }
+
+    /// <summary>Whether the command reads backups itself.</summary>
+    public static bool IsUsedBy(Command command) => command.Options.Contains(Key);
+
+    /// <summary>The options with values that were given, to repeat them in an advised command.</summary>
+    public static IEnumerable<string> Given(ParseResult parse) =>
+        from given in parse.CommandResult.Children.OfType<OptionResult>()
+        from token in given.Option.ValueType == typeof(bool) ? [] : given.Tokens
+        from word in (string[])[given.Option.Name, token.Value]
+        select word;
+
+    /// <summary>Throws <see cref="ClientException"/>, and the exceptions for backups that cannot be read.</summary>
+    /// <param name="view">The running cluster, whose backups are preferred; null: there is none.</param>
+    public static async Task<BackupSource> OpenAsync(ParseResult parse, ClusterView? view, CancellationToken cancellation)
+    {
+        var own = (parse.GetValue(From) ?? parse.GetValue(Backups)) is { } given ? new BackupSettings(AddressOf(given), "")
+            : Own(parse, view);
+        var keys = BackupKeyFile.Read(parse.GetValue(Key) ?? own.Key);
+        var s3 = new S3Options(
+            parse.GetValue(Endpoint) is { } url ? new Uri(url) : own.S3.Endpoint, parse.GetValue(Region) ?? own.S3.Region,
+            parse.GetValue(Credentials) ?? own.S3.Credentials);
+        await using var searched = own.To.Open(s3);
+        var places = (await BackedUpClusters.ListAsync(searched, cancellation)).Select(below => $"{own.To}/{below}".TrimEnd('/')).ToList();
+        var place = Choose(own.To, places, parse.GetValue(Cluster), view?.ClusterId);
+        if (WrongAddress(place[..place.LastIndexOf('/')]) is not null)
+        {
+            throw new ClientException(
+                ExitCodes.Refused, $"{place} is not below a bucket or folder of backups; pass the value of 'backup.to'");
+        }
+
+        var storage = AddressOf(place[..place.LastIndexOf('/')]).Open(s3);
+        return new BackupSource(storage, new BackupVault(storage, keys, Path.GetFileName(place)));
+    }
+
+    /// <summary>Runs a command that reads backups, prints its error as one sentence, and returns the exit code.</summary>
+    /// <param name="result">What holds after an error: "nothing was restored".</param>
+    public static async Task<int> RunAsync(ParseResult parse, string result, Func<Task> work, CancellationToken cancellation)
+    {
+        var ending = $". {char.ToUpperInvariant(result[0])}{result[1..]}";
+        try
+        {
+            await work();
+            return ExitCodes.Ok;
+        }
+        catch (Exception e) when (Failure(e) is var (code, message))
+        {
+            await parse.InvocationConfiguration.Error.WriteLineAsync($"mysqlha: {PlainText.OneLine(message)}");
+            return code;
+        }
+
+        (int, string)? Failure(Exception e) => e switch
+        {
+            ClientException client => (client.ExitCode, e.Message),
+            RestoreRefusedException => (ExitCodes.Refused, e.Message + ending),
+            RestoreFailedException { LeftSomething: true } => (ExitCodes.Error, e.Message),
+            RestoreFailedException or BackupStorageException or BackupDamagedException or BackupKeyException or IOException
+                or UnauthorizedAccessException or DbException => (ExitCodes.Error, e.Message + ending),
+            OperationCanceledException when cancellation.IsCancellationRequested => (ExitCodes.Error, $"interrupted; {result}"),
+            _ => null,
+        };
+    }
+
+    public ValueTask DisposeAsync() => _storage.DisposeAsync();
+
+    public static void Check(CommandResult result, Option<string?> option, Func<string, string?> wrong)
+    {
+        if (result.GetResult(option) is not null && result.GetValue(option) is { } text && wrong(text) is { } why)
+        {
+            result.AddError($"{option.Name}: '{PlainText.OneLine(text)}' {why}");
+        }
+    }
+
+    private static string? WrongAddress(string text)
+    {
+        try
+        {
+            _ = AddressOf(text);
+            return null;
+        }
+        catch (FormatException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private static BackupAddress AddressOf(string text) =>
+        BackupAddress.Parse(text.Contains("://", StringComparison.Ordinal) || text.Length == 0 ? text : Path.GetFullPath(text));
+
+    private static Option<string?> Place(string name) => new(name)
+    {
+        Description = "Where the backups are: s3://BUCKET/PREFIX, or a folder. Default: 'backup.to' of this machine's agent",
+        HelpName = "ADDRESS",
+    };
+
+    private static BackupSettings Own(ParseResult parse, ClusterView? view) =>
+        view?.Member(view.Self)?.Address.Host is { } host
+            && SandboxPlace.With(host, SandboxPlace.DefaultHome()).FirstOrDefault() is { } sandbox
+            ? new BackupSettings(
+                AddressOf(sandbox.Settings?.Backup ?? throw new ClientException(
+                    ExitCodes.Refused, $"the sandbox at {sandbox.BaseIp} has no backups: enable them with 'up --backup FOLDER'")),
+                sandbox.BackupKeyFile)
+            : (NodeAddresses.File is { } file ? KnownNodes.BackupOf(file) : null) ?? throw new ClientException(
+                ExitCodes.Usage,
+                "no agent with backups is configured on this machine; pass "
+                + $"{(parse.CommandResult.Command.Options.Contains(From) ? From : Backups).Name} ADDRESS and --key FILE");
+
+    /// <summary>Returns the place of the named cluster, of the running one, or of the only one that has backups there.</summary>
+    private static string Choose(BackupAddress address, List<string> places, string? named, string? running)
+    {
+        var all = string.Join(", ", places.Take(20).Select(Path.GetFileName)) + (places.Count > 20 ? " and more" : "");
+        return places.Find(place => Path.GetFileName(place) == (named ?? running)) ?? (places, named) switch
+        {
+            ([], _) => throw new ClientException(ExitCodes.Refused, $"there are no backups in {address}"),
+            (_, { } one) => throw new ClientException(
+                ExitCodes.Refused, $"--cluster: '{PlainText.OneLine(one)}' has no backups in {address}; there are: {all}"),
+            ([var only], null) => only,
+            _ => throw new ClientException(
+                ExitCodes.Refused, $"several clusters have backups in {address}; name one with --cluster: {all}"),
+        };
+    }
+}

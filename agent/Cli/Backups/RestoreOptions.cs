@@ -1,0 +1,48 @@
+using System.CommandLine;
+using MySqlHa.ApiClient;
+using MySqlHa.Backups;
+using MySqlHa.Configuration;
+
+namespace MySqlHa.Cli;
+
+/// <summary>The options that say which backups to restore, to which moment, and with which server.</summary>
+internal static class RestoreOptions
+{
+    private static readonly Option<string?> Moment = new("--to")
+    {
+        Description =
+            "Moment to restore: latest, a base copy, a time (2026-12-31T23:59:00Z), a GTID set, or the last transaction (UUID:NUMBER)",
+        HelpName = "WHEN",
+        DefaultValueFactory = _ => "latest",
+    };
+
+    private static readonly Option<bool> Before = new("--before") { Description = "Stop just before the --to transaction" };
+
+    private static readonly Option<string?> Mysqld = new("--mysqld")
+    {
+        Description = "Server program. Default: mysqld in PATH", HelpName = "FILE",
+    };
+
+    public static void AddTo(Command command)
+    {
+        BackupSource.AddTo(command, BackupSource.From);
+        Array.ForEach<Option>([Moment, Before, Mysqld], command.Options.Add);
+        command.Validators.Add(result =>
+        {
+            BackupSource.Check(result, Mysqld, text => File.Exists(text) ? null : "does not exist");
+
+            // If the option is not given, it has no value at this point.
+            if (RestorePoint.Parse(result.GetValue(Moment) ?? "latest", result.GetValue(Before), out var why) is null)
+            {
+                result.AddError($"--to: {why}");
+            }
+        });
+    }
+
+    public static RestorePoint PointOf(ParseResult parse) =>
+        RestorePoint.Parse(parse.GetValue(Moment) ?? "latest", parse.GetValue(Before), out _)!;
+
+    /// <summary>The mysqld that restores the data. Throws <see cref="ClientException"/> if there is none.</summary>
+    public static string MysqldOf(ParseResult parse) => Path.GetFullPath(parse.GetValue(Mysqld) ?? StartChecks.FindMysqld()
+        ?? throw new ClientException(ExitCodes.Usage, "--mysqld: is not given, and there is no mysqld in PATH, /usr/sbin or /usr/libexec"));
+}

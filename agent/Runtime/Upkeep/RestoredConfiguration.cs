@@ -1,0 +1,41 @@
+using Microsoft.Extensions.Logging;
+using MySqlHa.Backups;
+using MySqlHa.Model;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>Makes the <see cref="RestoredSettings"/> the cluster's configuration, unless an operator has set them already.</summary>
+internal static class RestoredConfiguration
+{
+    private static readonly Caller Restore = new("restore", Caller.Admin, "local");
+
+    public static async Task RunAsync(string directory, NodeLoop loop, ILogger logger, CancellationToken cancellation)
+    {
+        for (var pause = 1; !cancellation.IsCancellationRequested && RestoredSettings.Read(directory) is { IsEmpty: false } settings;)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(pause), cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (loop.View is not { Established: true } view)
+            {
+                continue;
+            }
+
+            try
+            {
+                if (settings.RemoveRange(view.Configuration?.Settings.Keys ?? []) is not { IsEmpty: false } unset)
+                {
+                    File.Delete(RestoredSettings.PathIn(directory));
+                }
+                else if (await loop.AskAsync(new ConfigRequest(0, unset, null, null, DryRun: false), Restore, null, cancellation)
+                    is { Outcome: not OperatorOutcome.Done } answer)
+                {
+                    NodeLog.CheckFailed(logger, "the settings of the restored data", answer.Reason.Text);
+                    pause = Math.Min(pause * 2, 600);
+                }
+            }
+            catch (OperationCanceledException)
+            {
+                return;
+            }
+        }
+    }
+}
