@@ -87,7 +87,7 @@ config:
   # instanceProfile with access to it. Default: new for new stacks, none for stacks created by earlier versions.
   # Schedule and retention: {every: 1d, keep: 7d}.
   # scratchGb gives each node a volume of that size for base copies and proofs (test restores), which otherwise need half of the data
-  # volume.
+  # volume; 0: none. Default: 90 % of dataGb and 5 GiB for new stacks, none for stacks created by earlier versions.
   mysql-ha-stack:backup: {}
   # Restores another cluster's backups into a new cluster. Also run `pulumi config set --secret restoreKey < backup.key`. restoreTo is
   # latest, a time like 2026-03-08T14:20:00Z, or a transaction. A cluster that has data is not changed.

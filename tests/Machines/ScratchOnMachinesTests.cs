@@ -55,7 +55,7 @@ public sealed class ScratchOnMachinesTests(BackedUpStack stack) : IClassFixture<
     {
         var backup = stack.Backup["backup"];
         var (good, told) = await stack.Room.UpAsync(
-            new Dictionary<string, string> { ["backup"] = gib is null ? backup : backup.Insert(1, $"\"scratchGb\": {gib}, ") });
+            new Dictionary<string, string> { ["backup"] = backup.Insert(1, $"\"scratchGb\": {gib ?? 0}, ") });
         Assert.True(good, told);
     }
 

@@ -210,7 +210,7 @@ internal sealed class BackupProving(
         Mysqld = node.Mysqld.Command,
         Agent = node.Agent,
         Scratch = Scratch,
-        Leads = node.View is { Standalone: true },
+        Pausing = node.View is { Standalone: true } ? node.Cloning : null,
         Rate = node.Backup?.Rate ?? BaseCopying.UsualRate,
         Longest = node.Backup?.Rate is null ? Every / 2 : null,
     };

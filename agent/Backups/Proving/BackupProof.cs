@@ -55,8 +55,8 @@ public sealed class BackupProof
         await RequireSpaceAsync(cancellation);
         var before = await ProofRecords.NewestAsync(_vault, cancellation);
         await using var follower = new TableReader(_order.Agent, cancellation);
-        var taking = _order.Leads
-            ? CommitPause.TakeAsync(_order.Agent, follower.BeginSnapshotAsync, CatalogAsync, cancellation)
+        var taking = _order.Pausing is { } account
+            ? CommitPause.TakeAsync(_order.Agent, account, follower.BeginSnapshotAsync, CatalogAsync, cancellation)
             : ApplierPause.TakeAsync(_order.Agent, async control =>
             {
                 await follower.BeginSnapshotAsync();

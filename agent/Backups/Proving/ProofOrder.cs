@@ -15,8 +15,8 @@ public sealed record ProofOrder
     /// <summary>Access to this node's own server.</summary>
     public required ServerAccess Agent { get; init; }
 
-    /// <summary>The server takes writes, because it is the only one.</summary>
-    public bool Leads { get; init; }
+    /// <summary>The cluster's account for cloning, if the server is the only one and takes writes; null: it is a follower.</summary>
+    public MysqlAccount? Pausing { get; init; }
 
     /// <summary>A folder that nothing else uses, on a disk with room for all of the data. It exists only while a proof runs.</summary>
     public required string Scratch { get; init; }

@@ -6,6 +6,9 @@ namespace MySqlHa.Backups;
 /// <summary>A statement that is logged as text, with its session's default schema.</summary>
 internal sealed partial record LoggedStatement(string Schema, string Text)
 {
+    public bool DropsConstraint => TableStatement.Read(Schema, Text) is { Words: var words }
+        && SqlNames.Has(words, "DROP") && (SqlNames.Has(words, "FOREIGN") || SqlNames.Has(words, "CONSTRAINT"));
+
     /// <summary>Whether the statement may have changed, replaced or emptied a table.</summary>
     public bool Alters(TableName table)
     {

@@ -28,9 +28,6 @@ internal sealed class TransactionContent(bool hasChecksums, long rowBytes)
 
     public Dictionary<TableName, RowCounts> Counts { get; } = [];
 
-    /// <summary>Also those whose rows are not logged, such as the children of a cascade.</summary>
-    public IEnumerable<TableName> OpenedTables => _tables.Values.Select(table => table.Name).Distinct();
-
     /// <summary>The statements that are logged as text.</summary>
     public List<LoggedStatement> Statements { get; } = [];
 

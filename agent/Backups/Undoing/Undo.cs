@@ -170,9 +170,15 @@ internal sealed class Undo
         var later = new ArchivedTransactions(reader, gap => throw Refusal($"it is unknown whether its tables were altered since. {gap}"));
         foreach (var (by, statement) in await later.DdlAsync(executed.Minus(_checked), cancellation))
         {
-            if (Content.OpenedTables.FirstOrDefault(table => statement.Alters(table)) is { } altered)
+            if (Content.Counts.Keys.FirstOrDefault(table => statement.Alters(table)) is { } altered)
             {
                 throw Refusal($"{altered} was altered since, by {by.Gtid}: {Quoted.Of(statement.Shown(100))}");
+            }
+
+            if (statement.DropsConstraint
+                && Content.Counts.Any(c => c.Key.Schema == statement.Target.Schema && c.Value.Deleted + c.Value.Changed > 0))
+            {
+                throw Refusal($"{statement.Target} has lost a constraint since, by {by.Gtid}, which may have been a cascade");
             }
         }
 

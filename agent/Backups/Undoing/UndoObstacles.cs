@@ -66,7 +66,7 @@ internal static class UndoObstacles
         {
             throw new NotReversibleException(
                 $"a foreign key cascades from {table.Name} to {children[0]}, and the log lacks those rows",
-                    content.OpenedTables.Concat(children));
+                    content.Counts.Keys.Concat(children));
         }
 
         static bool Acts(string? rule) => rule is "CASCADE" or "SET NULL";

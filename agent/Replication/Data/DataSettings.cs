@@ -5,6 +5,8 @@ namespace MySqlHa.Replication;
 /// <summary>Settings that decide what a statement stores or a full-text search finds, and that the binary log does not record.</summary>
 public static class DataSettings
 {
+    private const string Global = "@@global.";
+
     private static readonly Dictionary<string, string> Defaults = new()
     {
         ["ngram_token_size"] = "2",
@@ -22,7 +24,7 @@ public static class DataSettings
     };
 
     /// <summary>The columns of a query for <see cref="Of"/>.</summary>
-    internal static string Columns { get; } = string.Join(", ", Defaults.Keys.Select(name => $"CONCAT(@@global.{name}) AS {name}"));
+    internal static string Columns { get; } = string.Join(", ", Defaults.Keys.Select(name => $"CONCAT({Global}{name}) AS {name}"));
 
     public static bool Has(string name) => Defaults.ContainsKey(name);
 

@@ -7,7 +7,7 @@ namespace MySqlHa.Runtime;
 /// <summary>Makes the <see cref="RestoredSettings"/> the cluster's configuration, unless an operator has set them already.</summary>
 internal static class RestoredConfiguration
 {
-    private static readonly Caller Restore = new("restore", Caller.Admin, "local");
+    private static readonly Caller Restore = new(Name: "restore", Caller.Admin, From: "local");
 
     public static async Task RunAsync(string directory, NodeLoop loop, ILogger logger, CancellationToken cancellation)
     {

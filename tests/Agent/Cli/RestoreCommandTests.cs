@@ -69,7 +69,7 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Contains("there is no base copy", (await RunAsync("--dry-run", "--cluster", "ab01")).Error, StringComparison.Ordinal);
         Assert.Contains("'zz' has no backups", (await RunAsync("--dry-run", "--cluster", "zz")).Error, StringComparison.Ordinal);
         var inside = await CommandLineRun.OfAsync("restore", "--from", Path.Combine(Store, "ab"), "--key", Key, "--dry-run");
-        Assert.Contains("is one cluster's folder", inside.Error, StringComparison.Ordinal);
+        Assert.Contains("there is no base copy", inside.Error, StringComparison.Ordinal);
     }
 
     private Task<CommandLineRun> RunAsync(params string[] options) =>

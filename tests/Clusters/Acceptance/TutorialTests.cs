@@ -20,6 +20,7 @@ public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
 
     private readonly Terminal _terminal = new();
     private string _exports = ":";
+    private string _found = "";
     private int _killedLeader;
     private Process? _client;
 
@@ -71,6 +72,14 @@ public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
         {
             _exports = command;
         }
+        else if (command.Contains("SELECT COUNT(*)", StringComparison.Ordinal))
+        {
+            _client!.Kill(entireProcessTree: true);
+        }
+        else if (command.Split(' ') is [_, "undo", var example, ..])
+        {
+            command = command.Replace(example, _found.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], StringComparison.Ordinal);
+        }
         else if (command == "./sandbox kill leader")
         {
             StartClient();
@@ -84,6 +93,7 @@ public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
         }
 
         var (exit, printed, errors) = await _terminal.TryAsync($"{_exports}; {command}", within: 1500);
+        _found = command.Contains("backup find", StringComparison.Ordinal) ? printed : _found;
         output.WriteLine($"$ {command}\n{printed}{errors}");
         Assert.True(exit == 0 || (exit == NoLeader && command == "./sandbox status"), $"'{command}' ended with {exit}: {errors}");
     }

@@ -11,7 +11,7 @@ public sealed class FoundTests
     [Fact]
     public async Task Moving_volumes_to_other_zones_leaves_the_data_volumes_pending_deletion()
     {
-        var stack = await LivingStack.CreateAsync();
+        var stack = await LivingStack.CreateAsync(OnlyDataVolumes);
         stack.Transformation = StackMutants.WithVolumesThatMove;
         stack.Cloud.HidesResources = true;
         stack.Cloud.RefusesAfter = now => now.Parts.Values.Count(part => part.Type == Types.Volume) == 6;
@@ -43,7 +43,7 @@ public sealed class FoundTests
     [Fact]
     public async Task Volumes_that_a_later_release_replaces_take_down_one_machine_after_the_other()
     {
-        var stack = await LivingStack.CreateAsync();
+        var stack = await LivingStack.CreateAsync(OnlyDataVolumes);
         stack.Transformation = StackMutants.WithoutWaiting;
         Assert.True(await stack.UpAsync(), stack.Log);
         stack.Transformation = StackMutants.WithOtherVolumesAndNoWait;
@@ -51,6 +51,8 @@ public sealed class FoundTests
         _ = await stack.UpAsync();
         Assert.Contains(stack.Cloud.Harm, harm => harm.EndsWith("are down at once", StringComparison.Ordinal));
     }
+
+    private static Dictionary<string, string?> OnlyDataVolumes => Changes("backup", """{"scratchGb": 0}""");
 
     private static Dictionary<string, string?> Changes(string key, string value, params (string Key, string Value)[] others) =>
         others.Prepend((key, value)).ToDictionary(c => c.Item1, string? (c) => c.Item2);

@@ -82,10 +82,10 @@ internal static class Rows
         One("resourceTags", "one more", """{"CostCenter": "42"}"""),
         One("namePrefix", "a first one", "acme-"),
         One("owner", "another", "acme/mysql-ha-stack/old"),
-        One("backup", "scratch volumes", Scratch),
+        One("backup", "scratch volumes", Scratch, ("backup", """{"scratchGb": 0}""")),
         One("backup", "larger scratch volumes", """{"scratchGb": 80}""", ("backup", Scratch)) with { OneWay = true },
         One("backup", "smaller scratch volumes", """{"scratchGb": 20}""", ("backup", Scratch)),
-        One("backup", "no scratch volumes any more", "{}", ("backup", Scratch)),
+        One("backup", "no scratch volumes any more", """{"scratchGb": 0}""", ("backup", Scratch)),
     ];
 
     private static Row One(string key, string title, string value, params (string Key, string? Value)[] before) =>

@@ -13,7 +13,7 @@ public sealed class ScratchVolumeTests
     [Fact]
     public async Task Scratch_volumes_are_added_enlarged_and_removed_without_stopping_a_machine()
     {
-        var stack = await LivingStack.CreateAsync(new Dictionary<string, string?> { ["protectData"] = "true" });
+        var stack = await LivingStack.CreateAsync(new Dictionary<string, string?>(Sized(0)) { ["protectData"] = "true" });
         var (parts, boots) = (stack.Cloud.State.Parts.Keys.ToHashSet(), Of(host => host.PublicIp)); // a restart changes the IP
 
         Assert.True(await stack.CheckedUpAsync(Sized(50)), stack.Log);

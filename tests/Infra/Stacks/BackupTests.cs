@@ -86,6 +86,20 @@ public sealed class BackupTests : IDisposable
         Assert.Matches("^echo The backups stay in s3://backups-bucket-id and [A-Za-z0-9 ./-]+$", run.Named("backups-kept").Text("delete"));
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(100)]
+    [InlineData(16384)]
+    public async Task A_new_stack_has_room_for_a_copy_of_a_data_volume_that_is_80_percent_full(int dataGb)
+    {
+        var run = await StackRun.OfAsync(new Dictionary<string, string> { ["dataGb"] = $"{dataGb}" });
+
+        // ext4 keeps up to 3 % of both volumes for itself. A copy needs a tenth more than the data, and 2 GiB.
+        Assert.InRange((double)run.Named("node3-scratch").Inputs["size"] * 0.97, (dataGb * 0.98 * 0.8 * 1.1) + 2, 16384);
+        Assert.Contains(
+            "\"expiredObjectDeleteMarker\":true", JsonSerializer.Serialize(run.Named("backups-cleaning").Inputs), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task The_machines_may_use_only_the_backup_bucket()
     {
@@ -94,7 +108,7 @@ public sealed class BackupTests : IDisposable
         var rights = statements.EnumerateArray().Select(s => $"{s.GetProperty("Action")} {s.GetProperty("Resource")}");
         Assert.Equal(
             [
-                "s3:ListBucket arn:aws:s3:::backups-bucket-id",
+                """["s3:ListBucket","s3:ListBucketVersions"] arn:aws:s3:::backups-bucket-id""",
                 """["s3:GetObject","s3:PutObject","s3:DeleteObject"] arn:aws:s3:::backups-bucket-id/*""",
             ],
             rights);
@@ -127,7 +141,9 @@ public sealed class BackupTests : IDisposable
     public async Task A_stack_created_with_backups_keeps_them_until_they_are_disabled()
     {
         var made = new FakeAws { Volumes = FakeAws.VolumesOf(ClusterPlan.Of(Good.Settings() with { HasNewDefaults = true })) };
-        _ = Assert.Single((await StackRun.OfAsync(aws: made)).Of(Bucket));
+        var upgraded = await StackRun.OfAsync(aws: made);
+        _ = Assert.Single(upgraded.Of(Bucket));
+        Assert.Equal(upgraded.DataVolumes, upgraded.Of("aws:ebs/volume:Volume"));
         var run = await StackRun.OfAsync(new Dictionary<string, string> { ["backup"] = """{"to": "none"}""" }, aws: made);
         Assert.DoesNotContain(run.Resources, r => r.Name.Contains("backup", StringComparison.Ordinal));
         Assert.Equal("2", Tags(run)["mysqlha:defaults"]);

@@ -21,7 +21,7 @@ public sealed class DataVolumeTests
     public async Task A_larger_size_is_passed_to_the_volume_and_to_the_machine(string size)
     {
         var run = await StackRun.OfAsync(new Dictionary<string, string> { ["dataGb"] = size }, volumes: Made);
-        Assert.All(run.Of("aws:ebs/volume:Volume"), v => Assert.Equal(double.Parse(size), v.Inputs["size"]));
+        Assert.All(run.DataVolumes, v => Assert.Equal(double.Parse(size), v.Inputs["size"]));
         Assert.All(
             new[] { 1, 2, 3 },
             n => Assert.Contains($"\nGB='{size}'\n", run.Named($"node{n}-prepare").Text("stdin"), StringComparison.Ordinal));
@@ -44,7 +44,7 @@ public sealed class DataVolumeTests
             ((ImmutableArray<object>)args["filters"]).Cast<ImmutableDictionary<string, object>>()
                 .Select(filter => $"{filter["name"]}: {string.Join(' ', (ImmutableArray<object>)filter["values"])}").Order());
         // The volumes carry the tags that the look-up expects.
-        Assert.All(run.Of("aws:ebs/volume:Volume"), v =>
+        Assert.All(run.DataVolumes, v =>
         {
             Assert.Equal(MadeVolumes.NameOf(Good.Plan(), v.Name.Split('-')[0]), v.Map("tags")["Name"]);
             Assert.Equal("shop/mysql-ha-stack/blue", v.Map("tags")["mysqlha:stack"]);
@@ -55,7 +55,7 @@ public sealed class DataVolumeTests
     public async Task A_zone_change_never_replaces_a_data_volume_and_deletion_takes_a_final_snapshot()
     {
         var run = await StackRun.OfAsync();
-        Assert.All(run.Of("aws:ebs/volume:Volume"), volume =>
+        Assert.All(run.DataVolumes, volume =>
         {
             Assert.Equal(true, volume.Inputs["finalSnapshot"]);
             Assert.Equal(["availabilityZone", "kmsKeyId"], volume.Options.IgnoreChanges);

@@ -56,7 +56,7 @@ public sealed class ExistingNetworkTests
                 + machine.Inputs["tenancy"]);
             Assert.Equal(FakeTeam.Key, machine.Map("rootBlockDevice")["kmsKeyId"]);
         });
-        Assert.All(run.Of("aws:ebs/volume:Volume"), volume =>
+        Assert.All(run.DataVolumes, volume =>
         {
             Assert.Equal((6000.0, 500.0, FakeTeam.Key), (volume.Inputs["iops"], volume.Inputs["throughput"], volume.Inputs["kmsKeyId"]));
             Assert.StartsWith("acme-mysql.production-node", (string)volume.Map("tags")["Name"], StringComparison.Ordinal);
@@ -91,7 +91,7 @@ public sealed class ExistingNetworkTests
     {
         var settings = Team.ToDictionary(pair => pair.Key, pair => pair.Value);
         var first = await StackRun.OfAsync(settings);
-        var made = first.Of("aws:ebs/volume:Volume").Select(volume => new MadeVolume(
+        var made = first.DataVolumes.Select(volume => new MadeVolume(
             $"vol-{volume.Name[4]}", (string)volume.Map("tags")["Name"], 100)
         {
             Zone = volume.Text("availabilityZone"),

@@ -13,6 +13,11 @@ public sealed class MonthlyCostTests
         Assert.Equal("about 217 USD (3 x m7g.large 179, disks 28, public addresses 11)" + Ending, MonthlyCost.Of(Good.Plan()));
 
     [Fact]
+    public void A_new_stack_also_pays_for_backups() => Assert.Matches(
+        @"\Aabout 240 USD \(.*scratch disks for backups 23, .*; backups in S3 add",
+        MonthlyCost.Of(ClusterPlan.Of(MadeVolumes.WithDefaults(Good.Settings(), []))));
+
+    [Fact]
     public void A_balancer_and_larger_machines_cost_more_and_an_unknown_price_is_not_guessed()
     {
         (string, string)[] balancer = [("loadBalancer", "internet-facing"), ("clientsFrom", """["10.9.0.0/16"]""")];

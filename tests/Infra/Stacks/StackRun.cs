@@ -110,6 +110,9 @@ internal sealed class StackRun : IMocks, IServiceProvider
 
     public IEnumerable<RecordedResource> Of(string type) => _resources.Where(r => r.Type == type);
 
+    public IEnumerable<RecordedResource> DataVolumes =>
+        Of("aws:ebs/volume:Volume").Where(volume => volume.Name.EndsWith("-data", StringComparison.Ordinal));
+
     public RecordedResource Named(string name) =>
         _resources.Single(r => r.Name == name && !r.Type.StartsWith("mysqlha:", StringComparison.Ordinal));
 

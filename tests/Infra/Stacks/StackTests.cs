@@ -34,7 +34,7 @@ public sealed class StackTests
     {
         var run = await StackRun.OfAsync();
         Assert.All(
-            run.Of("aws:ebs/volume:Volume"),
+            run.DataVolumes,
             v => Assert.Equal((true, "gp3", 100.0), (v.Inputs["encrypted"], v.Text("type"), v.Inputs["size"])));
         Assert.All(run.Of("aws:ec2/instance:Instance"), m =>
         {
@@ -256,7 +256,7 @@ public sealed class StackTests
     {
         var run = await StackRun.OfAsync(
             configured is null ? null : new Dictionary<string, string> { ["protectData"] = configured }, stack: stack);
-        var kept = run.Of("aws:ebs/volume:Volume").Append(run.Named("ring-key")).Append(run.Named("login-ssh-key"));
+        var kept = run.DataVolumes.Append(run.Named("ring-key")).Append(run.Named("login-ssh-key"));
         Assert.All(kept, r => Assert.Equal(isProtected ?? false, r.Options.Protect ?? false));
         Assert.All(run.Of("aws:ec2/instance:Instance"), m => Assert.NotEqual(true, m.Options.Protect));
     }

@@ -205,7 +205,7 @@ public sealed class ProvingTests(MysqldTemplate template) : IDisposable, IClassF
     {
         await using var alone = await ArchivedServer.StartAsync(template, 88);
         _ = await alone.DoAsync("CREATE DATABASE shop", Orders, Rows(400));
-        var order = Order(alone.Node) with { Leads = true, Timeout = TimeSpan.FromMinutes(2) };
+        var order = Order(alone.Node) with { Pausing = MysqldTemplate.Accounts.Cloning, Timeout = TimeSpan.FromMinutes(2) };
         var proof = BackupProof.RunAsync(order, alone.Vault(), new Reports(), TestNode.Within(600));
         while (!proof.IsCompleted)
         {

@@ -21,7 +21,7 @@ public sealed class RestorePointTests
     [InlineData("'2026-03-01 9:20 GMT-5'", "2026-03-01T14:20:00Z")]
     [InlineData("2026-03-01 15:20:00 +0100 CET", "2026-03-01T14:20:00Z")]
     [InlineData("2026-03-01T14:20:00,123456000+00:00", "2026-03-01T14:20:00.123456Z")]
-    [InlineData($"{Uuid}:1-5,\\n{Uuid}:6-9,\n{Uuid}:a:1", $"{Uuid}:1-9:a:1")]
+    [InlineData($"{Uuid}:1-5,\\n{Uuid}:6-9,\n{Uuid}:a:1", $"{Uuid}:1-9,{Uuid}:a:1")]
     [InlineData($"{Uuid}:23", $"{Uuid}:23")]
     [InlineData("3E11FA47-71CA-11E1-9E33-C80AA9429562:nightly:7", $"{Uuid}:nightly:7")]
     public void A_restore_point_round_trips(string text, string written)

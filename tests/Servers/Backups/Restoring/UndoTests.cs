@@ -113,7 +113,7 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
             ("DO 0", "DROP TABLE s.t", "DO 0", "it is DDL"),
             (Child + "DELETE CASCADE)", Delete, "DO 0", "cascades from s.t to s.c"),
             (Child + "UPDATE SET NULL)", "UPDATE s.t SET id = 2", "DO 0", "cascades from s.t to s.c"),
-            (Child + "DELETE CASCADE)", Delete, "ALTER TABLE s.c DROP FOREIGN KEY k", "s.c was altered since"),
+            (Child + "DELETE CASCADE)", Delete, "ALTER TABLE s.c DROP FOREIGN KEY k", "s.c has lost a constraint"),
             ("CREATE TRIGGER s.g BEFORE INSERT ON s.t FOR EACH ROW SET NEW.j = NULL", Delete, "DO 0", "has the trigger"),
             ("DO 0", Delete, "USE s; ALTER TABLE t MODIFY id INT UNSIGNED", "s.t was altered since"),
             ("CREATE TABLE s.n LIKE s.t", Delete, "RENAME TABLE s.n TO s.m, s.t TO s.o, s.m TO s.t", "s.t was altered since"),
