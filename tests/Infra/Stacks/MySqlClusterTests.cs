@@ -25,7 +25,7 @@ public sealed class MySqlClusterTests
         });
         Assert.DoesNotContain(run.Resources.GroupBy(r => (r.Type, r.Name)), same => same.Count() > 1);
         Assert.All(run.Resources, r => Assert.Matches("^(shop|wiki)(-|$)", r.Name));
-        var tagged = run.Resources.Where(r => r.Type == "aws:ebs/volume:Volume" && r.Name.EndsWith("-data", StringComparison.Ordinal))
+        var tagged = run.Resources.Where(r => r.Type == "aws:ebs/volume:Volume" && r.Name!.EndsWith("-data", StringComparison.Ordinal))
             .Select(r => (ImmutableDictionary<string, object>)r.Inputs["tags"]).ToList();
         Assert.Equal(
             [
