@@ -120,7 +120,9 @@ internal sealed class BackupKeeper : IAsyncDisposable
         var doing = _turn.Doing;
         var reader = new ArchiveReader(vault, retries: false) { RequestLimit = ArchiveReader.Quick };
         var survey = await ArchiveSurvey.TakeAsync(reader, null, cancellation);
-        await survey.RecordAsync(cancellation);
+
+        // A storage that takes no writes is listed nevertheless. The next survey marks the faults, or reports why it cannot.
+        await survey.RecordAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var views = survey.Usable.Select(c => new BaseCopyView(
                 c.Id, c.Copy.Node, c.Copy.Begun, c.Copy.Ended, c.Copy.Files.Sum(f => f.Length), c.Copy.Transactions))
             .Reverse().ToImmutableArray();

@@ -42,7 +42,8 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     private string Credentials => Path.Combine(_home, "credentials");
 
     /// <summary>Returns when there is a base copy.</summary>
-    public async Task StartAsync()
+    /// <param name="release">The folder of a released agent; null: this build.</param>
+    public async Task StartAsync(string? release = null)
     {
         BackupKeyFile.Create(Key, new BackupKeys([BackupKey.Make()]));
         WriteCredentials(FirstKey);
@@ -53,6 +54,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
                 MysqldOnThisMachine.Mysqld, Addresses.Where(n => n != last), "timing: wan",
                 "backup:", $"  to: {_to}", $"  key: {Key}", $"  endpoint: {proxy.Address}", $"  credentials: {Credentials}",
                 $"  scratch: {Path.Combine(_nodes[^1].Directory, "scratch")}");
+            _nodes[^1].Program = [_nodes[^1].Program[0], Path.Combine(release ?? AppContext.BaseDirectory, "mysqlha.dll")];
             _nodes[^1].Start();
         }
 
@@ -121,6 +123,16 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     public IBackupStorage OpenBucket() => BackupAddress.Parse(_to).Open(new S3Options(proxy.Address, null, Credentials));
 
     public async Task<DateTimeOffset?> CopiedAsync() => (DateTimeOffset?)(await ViewAsync())?["backups"]?["copied"];
+
+    /// <summary>Starts the nodes that are down with this build.</summary>
+    public void StartLost()
+    {
+        foreach (var node in _nodes.Where(n => !n.IsRunning))
+        {
+            node.Program = [node.Program[0], Path.Combine(AppContext.BaseDirectory, "mysqlha.dll")];
+            node.Start();
+        }
+    }
 
     public async Task LoseLeaderAsync()
     {

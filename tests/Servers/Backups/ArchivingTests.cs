@@ -217,7 +217,8 @@ public sealed class ArchivingTests(MysqldTemplate template) : IClassFixture<Mysq
 
     private ImmutableArray<LogObject> Read() =>
     [
-        .. _storage.Objects.Select(o => LogObjectFormat.Read(o.Key, SealedObject.Open(_keys, o.Key, o.Value))),
+        .. _storage.Objects.Where(o => o.Key.StartsWith("cluster/log/", StringComparison.Ordinal))
+            .Select(o => LogObjectFormat.Read(o.Key, SealedObject.Open(_keys, o.Key, o.Value))),
     ];
 
     private static GtidSet Union(IEnumerable<LogObject> objects) => objects.Aggregate(GtidSet.Empty, (all, o) => all.Union(o.Head.Holds));

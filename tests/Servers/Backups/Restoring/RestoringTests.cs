@@ -221,9 +221,10 @@ public sealed class RestoringTests(MysqldTemplate template) : IClassFixture<Mysq
         Assert.Contains(ObjectNames.Part("first", 1), damaged.Message, StringComparison.Ordinal);
 
         // The GTID set reveals a log that holds fewer transactions than planned.
-        var incomplete = plan with { Log = plan.Log.RemoveAt(1) };
+        _ = await Assert.ThrowsAsync<BackupDamagedException>(() => server.RestoreAsync(plan with { Log = plan.Log.RemoveAt(1) }));
+        var incomplete = plan with { Log = plan.Log[..^1] };
         var failed = await Assert.ThrowsAsync<RestoreFailedException>(() => server.RestoreAsync(incomplete));
-        Assert.Equal(third, failed.Missing);
+        Assert.Equal(sets[3].Minus(sets[2]), failed.Missing);
 
         // Path traversal in a forged manifest is refused.
         var manifest = (await BaseCopies.ReadAsync(server.Vault(), "first", CancellationToken.None))!;

@@ -6,10 +6,10 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Buckets;
 
-/// <summary>A cluster backs up to MinIO, where objects are deleted and damaged.</summary>
+/// <summary>A cluster backs up to MinIO, and is restored from it.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
-public sealed class DamagedBucketTests(MinioServer server, ITestOutputHelper output) : IClassFixture<MinioServer>
+public sealed class MinioClusterTests(MinioServer server, ITestOutputHelper output) : IClassFixture<MinioServer>
 {
     [Fact(Skip = "needs tools/fetch-minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
     public async Task A_damaged_copy_is_replaced_and_a_restore_falls_back_to_an_older_one_across_a_failover()
@@ -34,5 +34,22 @@ public sealed class DamagedBucketTests(MinioServer server, ITestOutputHelper out
 
         async Task<string> NewestPartAsync() => (await bucket.ListAsync("", "", default)
             .LastAsync(o => o.Name.Split('/') is [_, "base", _, "00000001"])).Name;
+    }
+
+    [Fact(Skip = "needs tools/fetch-minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
+    public async Task The_backups_of_the_last_release_are_continued_and_restored()
+    {
+        Assert.SkipUnless(Has.Releases, "needs git's whole history");
+        await using var cluster = new BucketCluster(await S3Proxy.StartAsync(server.Address), output);
+        await cluster.StartAsync(Rolling.Release.All[^1].Folder());
+        await cluster.LoseLeaderAsync();
+        var released = await cluster.UntilCaughtUpAsync();
+        await cluster.LoseAllAsync();
+        await cluster.RestoresExactlyAsync(released);
+
+        cluster.StartLost();
+        var continued = await cluster.UntilCaughtUpAsync();
+        await cluster.LoseAllAsync();
+        await cluster.RestoresExactlyAsync(continued);
     }
 }
