@@ -14,11 +14,42 @@ namespace MySqlHa.Provisioning;
 internal sealed record ArgumentReader(
     IReadOnlyDictionary<string, string> Values, IReadOnlySet<string> Secret, IReadOnlyList<string> Unknown)
 {
+    private const string Later = "known-after-up";
+    private const string Groups = """["sg-00000000"]""";
+    private const string Key = "-----BEGIN PRIVATE KEY-----";
+
+    /// <summary>
+    /// Values for unknown arguments that decide about no resource's existence. Each differs from any real one, so a preview shows the
+    /// resources that the real value will change.
+    /// </summary>
+    public static IReadOnlyDictionary<string, string> Placeholders { get; } = new Dictionary<string, string>
+    {
+        ["sshFrom"] = Groups,
+        ["censusFrom"] = Groups,
+        ["ringFrom"] = Groups,
+        ["clientsFrom"] = Groups,
+        ["securityGroupIds"] = Groups,
+        ["instanceProfile"] = Later,
+        ["placementGroup"] = Later,
+        ["namePrefix"] = Later,
+        ["image"] = "ami-00000000",
+        ["jumpHost"] = $"user@{Later}.invalid",
+        ["jumpHostKey"] = "ssh-ed25519 AAAA",
+        ["jumpHostPrivateKey"] = Key,
+        ["sshPublicKey"] = "ssh-ed25519 AAAA",
+        ["sshPrivateKey"] = Key,
+        ["resourceTags"] = $$"""{"{{Later}}": ""}""",
+        ["mysqlSettings"] = """{"known_after_up": "1"}""",
+    };
+
+    /// <summary>The resources from which arguments come.</summary>
+    public IReadOnlyList<Resource> Sources { get; private init; } = [];
+
     public static async Task<ArgumentReader> ReadAsync(MySqlClusterArgs args)
     {
         var values = new Dictionary<string, string>();
         var secret = new HashSet<string>();
-        var unknown = new List<string>();
+        var (unknown, sources) = (new List<string>(), new HashSet<Resource>());
         foreach (var (name, property) in InputNames.Of(typeof(MySqlClusterArgs)))
         {
             if (InputNames.Given(args, property) is not { } given)
@@ -27,6 +58,7 @@ internal sealed record ArgumentReader(
             }
 
             var text = TextOf(name, given);
+            sources.UnionWith(await OutputUtilities.GetDependenciesAsync(text));
             if (!await OutputUtilities.GetIsKnownAsync(text))
             {
                 unknown.Add(name);
@@ -41,7 +73,7 @@ internal sealed record ArgumentReader(
             }
         }
 
-        return new ArgumentReader(values, secret, unknown);
+        return new ArgumentReader(values, secret, unknown) { Sources = [.. sources] };
     }
 
     /// <summary>Null if the input resolves to no value.</summary>

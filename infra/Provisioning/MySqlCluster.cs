@@ -24,22 +24,41 @@ public sealed class MySqlCluster : ComponentResource
         : base(Token, name, options)
     {
         var given = Blocking.Await(() => ArgumentReader.ReadAsync(args));
-        if (given.Unknown.Count > 0)
+        if (string.Join(", ", given.Unknown.Except(ArgumentReader.Placeholders.Keys)) is { Length: > 0 } shaping)
         {
-            Log.Info(
-                $"{string.Join(", ", given.Unknown)}: not known before `pulumi up` creates their sources, so this preview does not "
-                + "show the cluster's resources",
-                this);
+            var why = $"{shaping}: not known before `pulumi up` creates their sources, so this preview cannot show the cluster's resources";
+            if (Blocking.Await(() => AwsSurvey.ExistsAsync(name, given.Values.GetValueOrDefault("owner"), this)))
+            {
+                // Pulumi would show every resource that is left out as deleted.
+                throw new RunException($"{why}. Create those sources first, with the former arguments; then pass them to {name}");
+            }
+
+            Log.Info(why, this);
             SetOutputs(null);
             return;
         }
 
+        var values = new Dictionary<string, string>(given.Values);
+        foreach (var key in given.Unknown)
+        {
+            values[key] = ArgumentReader.Placeholders[key];
+            Log.Info($"{key}: not known before `pulumi up` creates its source, so this preview shows a placeholder", this);
+        }
+
+        _ = options?.Protect == true && values.TryAdd("protectData", "true");
+
+        // The component has its URN when everything in dependsOn exists.
+        _ = Blocking.Await(() => OutputUtilities.GetValueAsync(Urn));
+        var listed = options is null ? [] : Blocking.Await(() => OutputUtilities.GetValueAsync(options.DependsOn.ToOutput())).OrEmpty();
+
         // The region of the component's provider, which may differ from the program's default.
         var region = Blocking.Await(() => Aws.GetRegion.InvokeAsync(null, new InvokeOptions { Parent = this })).Region;
         var configuration = ClusterConfiguration.OfArguments(
-            name, region, given.Values, given.Secret, Secret(args.SshPrivateKey), Secret(args.JumpHostPrivateKey));
+            name, region, values, given.Secret, Secret(args.SshPrivateKey), Secret(args.JumpHostPrivateKey));
         census ??= configuration.Census();
-        var survey = Blocking.Await(() => AwsSurvey.OfAsync(configuration.Settings, census, this));
+        var questions =
+            new Questions(this) { Unknown = given.Unknown, Sources = [.. given.Sources.Union(listed).Where(r => r != options?.Parent)] };
+        var survey = Blocking.Await(() => AwsSurvey.OfAsync(configuration.Settings, census, questions));
         SetOutputs(new Cluster(configuration, survey, census, this));
     }
 
@@ -120,7 +139,8 @@ public sealed class MySqlCluster : ComponentResource
     {
         var configuration = ClusterConfiguration.OfStack();
         census ??= configuration.Census();
-        return new MySqlCluster(configuration, Blocking.Await(() => AwsSurvey.OfAsync(configuration.Settings, census)), census);
+        return new MySqlCluster(
+            configuration, Blocking.Await(() => AwsSurvey.OfAsync(configuration.Settings, census)), census);
     }
 
     private static Output<string>? Secret(Input<string>? given) => given is null ? null : Output.CreateSecret(given.ToOutput());

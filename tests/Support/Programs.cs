@@ -17,7 +17,9 @@ internal static class Programs
 
     public static string Moto => Fetched("object-store/bin/moto_server");
 
-    public static string? Minio => Tool("fetch-minio");
+    public static string? Minio => Tool("fetch-conda minio");
+
+    public static string? Pulumi => Tool("fetch-conda pulumi");
 
     public static string? Haproxy => Tool("fetch-balancer haproxy --where");
 

@@ -1,5 +1,7 @@
 name: shop
 runtime: yaml
+options:
+  refresh: always
 packages:
   mysqlha: ../../.. # the path of your clone, relative to this file
 resources:

@@ -22,7 +22,8 @@ internal sealed class Cluster
             Log.Warn(warning, parent);
         }
 
-        ComponentResourceOptions Below() => new() { Parent = parent };
+        ComponentResourceOptions Below() => new() { Parent = parent, ResourceTransformations = { made => Adjust(made, survey.Sources) } };
+        RequireSameRegion(plan, parent);
         var agent = AgentBuild.Of(plan.Settings);
         AssetOrArchive archive = new FileAsset(Blocking.Await(agent.ArchiveAsync));
 
@@ -130,6 +131,35 @@ internal sealed class Cluster
     public Output<string> MonthlyCost { get; }
 
     private static CensusNode NoNode { get; } = new("", "", "");
+
+    /// <summary>
+    /// Makes each resource depend on the sources of the arguments. Steps inherit no protection, because changes replace them.
+    /// </summary>
+    private static ResourceTransformationResult? Adjust(ResourceTransformationArgs made, IReadOnlyList<Resource> sources)
+    {
+        if (made.Options is not CustomResourceOptions options)
+        {
+            return null;
+        }
+
+        var isStep = made.Resource.GetResourceType().StartsWith("command:", StringComparison.Ordinal);
+        var defaults = new CustomResourceOptions { DependsOn = sources.ToArray(), Protect = isStep ? false : null };
+        return new ResourceTransformationResult(made.Args, CustomResourceOptions.Merge(defaults, options));
+    }
+
+    /// <summary>In another region the survey finds nothing, so only the state can tell that the cluster is not new.</summary>
+    private static void RequireSameRegion(ClusterPlan plan, Resource? parent)
+    {
+        var region = plan.Settings.Region;
+        var note = new Pulumi.Command.Local.Command(
+            plan.Resource("region"), new Pulumi.Command.Local.CommandArgs { Stdin = region },
+            new CustomResourceOptions { Parent = parent, IgnoreChanges = { "stdin" } });
+        if (Blocking.Await(() => OutputUtilities.GetValueAsync(note.Stdin)) is { Length: > 0 } first && first != region)
+        {
+            throw new RunException($"aws:region '{region}': this cluster was created in {first}, and cannot move: use {first}, or create "
+                + "another stack, or run `pulumi destroy` first if there is no data yet");
+        }
+    }
 
     /// <summary>Logs the text as a warning, because a preview does not show outputs.</summary>
     private static string WarnIfAny(string text)

@@ -47,7 +47,7 @@ public sealed class NodeMachine : ComponentResource
         }, new CustomResourceOptions
         {
             Parent = this,
-            Protect = settings.ProtectData,
+            Protect = settings.ProtectData ? true : null,
             // Wait for the zone's subnet, so that an unavailable zone leaves no volume behind.
             DependsOn = { network },
             // Changing the zone or key would replace the volume with an empty one. The plan never does that; this is a safeguard.
@@ -221,7 +221,8 @@ public sealed class NodeMachine : ComponentResource
             Parent = parent,
             DependsOn = After(after),
             // Two machines that build the same sources may not get the same bytes: the version alone decides.
-            IgnoreChanges = { "source" },
+            // An update in place would return the ignored asset without its path, which the SDK refuses.
+            IgnoreChanges = { "source", "connection", "remotePath" },
         });
 
     private Remote.Command Run(

@@ -15,9 +15,11 @@ internal static class Tags
     /// The stack's full name, because two stacks in one account may share a short name. A component appends its own name, because a program
     /// may have several clusters.
     /// </summary>
-    public static string Owner(Settings settings) =>
-        (settings.Owner ?? $"{Deployment.Instance.OrganizationName}/{Deployment.Instance.ProjectName}/{Deployment.Instance.StackName}")
-        + (settings.ResourcePrefix.Length > 0 ? $"/{settings.ResourcePrefix.TrimEnd('-')}" : "");
+    public static string Owner(Settings settings) => Owner(settings.Owner, settings.ResourcePrefix);
+
+    public static string Owner(string? stack, string component) =>
+        (stack ?? $"{Deployment.Instance.OrganizationName}/{Deployment.Instance.ProjectName}/{Deployment.Instance.StackName}")
+        + (component.Length > 0 ? $"/{component.TrimEnd('-')}" : "");
 
     /// <summary>
     /// A name for resources that AWS limits to 32 characters, which Pulumi's generated name would exceed. Null for this repository's stack,

@@ -37,9 +37,10 @@ public static class MadeVolumes
 {
     public const string AddressTag = "mysqlha:address";
     private const string GroupTag = "mysqlha:group";
-    private const string NetworkTag = "mysqlha:network";
+    public const string NetworkTag = "mysqlha:network";
     private const string ArchitectureTag = "mysqlha:architecture";
     private const string ClientUserTag = "mysqlha:client-user";
+    private const string KeyTag = "mysqlha:key";
     private const string RootTag = "mysqlha:root-gb";
 
     /// <summary>The version of the defaults that a stack was created with. Stacks without this tag have no backups by default.</summary>
@@ -64,6 +65,11 @@ public static class MadeVolumes
             [ClientUserTag] = plan.Settings.ClientUser,
             [RootTag] = plan.Settings.RootGb.ToString(CultureInfo.InvariantCulture),
         };
+        if (plan.Settings.Existing.KmsKeyId is not null)
+        {
+            tags[KeyTag] = "configured";
+        }
+
         if (plan.Settings.HasNewDefaults)
         {
             tags[DefaultsTag] = plan.Settings.HasScratchByDefault ? WithScratch : WithBackups;
@@ -128,7 +134,8 @@ public static class MadeVolumes
     };
 
     private static IEnumerable<string> CheckKmsKey(Settings settings, IReadOnlyList<MadeVolume> planned) => planned
-        .Where(volume => settings.Existing.KmsKeyId is { } key && volume.Key.Length > 0 && volume.Key != key)
+        .Where(volume => settings.Existing.KmsKeyId is { } key ? volume.Key.Length > 0 && volume.Key != key
+            : volume.Tags.ContainsKey(KeyTag))
         .Take(1).Select(volume =>
             $"kmsKeyId '{settings.Existing.KmsKeyId}': the data of {volume.Node} ({volume.Id}) is encrypted with {volume.Key}, and a "
             + "volume keeps its key: set kmsKeyId to it; for another key create a second stack");

@@ -62,6 +62,11 @@ public static partial class SettingsReader
                 [$"name '{name}': AWS resource names begin with it: use 1 to 40 letters, digits, '-', '_' and '.', a letter first"]);
         }
 
+        if ($"{name}-".StartsWith("sg-", StringComparison.OrdinalIgnoreCase))
+        {
+            throw new PlanException([$"name '{name}': AWS allows no security group whose name begins with sg-: use another name"]);
+        }
+
         var given = new Dictionary<string, string>(values);
         if (GroupPattern().IsMatch(name))
         {

@@ -17,11 +17,17 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
     /// <summary>Whether AWS has scratch volumes of this stack, planned or not.</summary>
     public bool HasScratch { get; init; }
 
+    /// <summary>See <see cref="Questions.Sources"/>.</summary>
+    public IReadOnlyList<Resource> Sources { get; init; } = [];
+
+    /// <summary>Whether a component has volumes.</summary>
+    public static async Task<bool> ExistsAsync(string name, string? owner, Resource component) =>
+        await new Questions(component).VolumesAsync((Tags.Stack, [Tags.Owner(owner, name)])) is [_, ..];
+
     /// <summary>Throws <see cref="RunException"/> with all problems.</summary>
-    /// <param name="parent">The resources' parent; null: the stack.</param>
-    public static async Task<AwsSurvey> OfAsync(Settings settings, ICensus census, Resource? parent = null)
+    public static async Task<AwsSurvey> OfAsync(Settings settings, ICensus census, Questions? questions = null)
     {
-        var questions = new Questions(parent);
+        questions ??= new Questions(null);
         var image = questions.AskAsync($"the image of Ubuntu {settings.Ubuntu}", () => ImageAsync(settings, questions));
         var volumes = questions.AskAsync("this stack's data volumes", () => VolumesAsync(settings, questions));
         var subnets = questions.AskAsync("this stack's subnets", () => SubnetsAsync(settings, questions));
@@ -39,6 +45,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
             .. existing.Problems,
             .. MadeVolumes.Check(settings, found.Volumes),
             .. MadeVolumes.CheckScratch(settings, scratch),
+            .. await MissingMachines.CheckAsync(settings, found, questions),
             .. ZoneChoice.Check(settings, offered),
             .. await Quotas.CheckAsync(settings, found, questions),
         ];
@@ -66,7 +73,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
 
         await Balancers.CheckAsync(plan!, questions);
         plan = found.Volumes.Count > 1 ? plan!.WithTypes(await MachineTypes.KeptAsync(settings, questions, census)) : plan;
-        return new AwsSurvey(plan!, made!, questions.Warnings) { HasScratch = scratch.Count > 0 };
+        return new AwsSurvey(plan!, made!, questions.Warnings) { HasScratch = scratch.Count > 0, Sources = questions.Sources };
     }
 
     /// <summary>Canonical's newest image, from its public SSM parameter.</summary>
@@ -98,16 +105,8 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
 
     private static async Task<IReadOnlyList<MadeVolume>> VolumesAsync(Settings settings, Questions questions)
     {
-        var found = await Aws.Ebs.GetEbsVolumes.InvokeAsync(new Aws.Ebs.GetEbsVolumesArgs
-        {
-            Filters =
-            {
-                new Aws.Ebs.Inputs.GetEbsVolumesFilterArgs { Name = $"tag:{Tags.Stack}", Values = [.. OwnNames(settings)] },
-                // AWS still lists a deleted volume for a while.
-                new Aws.Ebs.Inputs.GetEbsVolumesFilterArgs { Name = "status", Values = { "creating", "available", "in-use" } },
-            },
-        }, questions.Options);
-        var all = await Task.WhenAll(found.Ids.OrEmpty().Select(id => VolumeAsync(id, questions)));
+        var ids = await questions.VolumesAsync((Tags.Stack, OwnNames(settings)));
+        var all = await Task.WhenAll(ids.Select(id => VolumeAsync(id, questions)));
         var made = all.Where(volume => volume.IsScratch).ToList();
         foreach (var ofNode in all.Where(volume => volume.Node is not null).GroupBy(volume => volume.Node))
         {

@@ -26,6 +26,10 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
         else if (existing.VpcId is not null)
         {
             await CheckRangeAsync(settings, found, questions, problems);
+
+            // Subnets that exist may have been given route tables of their own.
+            problems.AddRange(found.Subnets.Count == 0
+                && await GivenSubnets.EgressAsync(settings, null, existing.VpcId, questions) is { } why ? [why] : []);
         }
 
         await CheckGroupsAsync(settings, questions, problems);
@@ -53,7 +57,7 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
     /// <summary>Looks up the profile's role, so that the stack's own bucket can grant it access.</summary>
     private static async Task<string?> RoleAsync(Settings settings, Questions questions)
     {
-        if (settings is not { Existing.InstanceProfile: { } name, Backup.IsOwn: true })
+        if (settings is not { Existing.InstanceProfile: { } name, Backup.IsOwn: true } || questions.Unknown.Contains("instanceProfile"))
         {
             return null;
         }
@@ -104,7 +108,7 @@ internal sealed record ExistingSurvey(Settings Settings, IReadOnlyList<PlannedSu
 
     private static async Task CheckGroupsAsync(Settings settings, Questions questions, List<string> problems)
     {
-        foreach (var id in settings.Existing.SecurityGroupIds)
+        foreach (var id in questions.Unknown.Contains("securityGroupIds") ? [] : settings.Existing.SecurityGroupIds)
         {
             var group = await questions.AskAsync($"the security group {id}", () =>
                 Aws.Ec2.GetSecurityGroup.InvokeAsync(new Aws.Ec2.GetSecurityGroupArgs { Id = id }, questions.Options));

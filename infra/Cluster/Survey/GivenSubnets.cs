@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using MySqlHa.Infra.Components;
 using MySqlHa.Infra.Plan;
 using Aws = Pulumi.Aws;
 
@@ -12,6 +14,9 @@ internal static class GivenSubnets
     // This many addresses are tried before a subnet counts as full.
     private const int Tries = 64;
 
+    /// <summary>The cluster for which this process has set an address aside. Its volumes may not exist yet.</summary>
+    private static readonly ConcurrentDictionary<(string Stack, string Subnet, string Address), string> Planned = new();
+
     public static async Task<IReadOnlyList<GivenSubnet>> OfAsync(Settings settings, Found found, Questions questions, List<string> problems)
     {
         var ids = settings.Existing.SubnetIds;
@@ -21,7 +26,8 @@ internal static class GivenSubnets
         }
 
         var wanted = settings.Nodes - found.Volumes.Count(volume => volume.Address is not null);
-        var all = await Task.WhenAll(ids.Select(id => questions.AskAsync($"the subnet {id}", () => LookUpAsync(id, wanted, questions))));
+        var all = await Task.WhenAll(
+            ids.Select(id => questions.AskAsync($"the subnet {id}", () => LookUpAsync(settings, id, wanted, questions))));
         List<GivenSubnet> subnets = [.. all.OfType<GivenSubnet>()];
         if (subnets.Count < ids.Count)
         {
@@ -29,18 +35,56 @@ internal static class GivenSubnets
         }
 
         Check(settings, subnets, problems);
-        var egressProblems = await Task.WhenAll(subnets.Select(subnet => CheckEgressAsync(settings, subnet, questions)));
+        var egressProblems =
+            await Task.WhenAll(subnets.Select(subnet => EgressAsync(settings, subnet.Planned.Id, subnet.VpcId, questions)));
         problems.AddRange(egressProblems.OfType<string>());
         return subnets;
     }
 
-    private static async Task<GivenSubnet> LookUpAsync(string id, int wanted, Questions questions)
+    /// <summary>Returns the network interface that has an address; null: none.</summary>
+    public static async Task<string?> HolderAsync(string subnet, string address, Questions questions) =>
+        (await Aws.Ec2.GetNetworkInterfaces.InvokeAsync(new Aws.Ec2.GetNetworkInterfacesArgs
+        {
+            Filters =
+            {
+                new Aws.Ec2.Inputs.GetNetworkInterfacesFilterArgs { Name = "subnet-id", Values = { subnet } },
+                new Aws.Ec2.Inputs.GetNetworkInterfacesFilterArgs { Name = "addresses.private-ip-address", Values = { address } },
+            },
+        }, questions.Options)).Ids.OrEmpty().FirstOrDefault();
+
+    /// <summary>
+    /// Returns what is wrong with the routes. The same program may still be creating them, so an update waits for five minutes.
+    /// </summary>
+    /// <param name="subnet">Null: new subnets, which get the network's main route table.</param>
+    public static async Task<string?> EgressAsync(Settings settings, string? subnet, string vpc, Questions questions)
+    {
+        for (var left = questions.Sources.Count > 0 ? 60
+            : 0; await CheckEgressAsync(settings, subnet, vpc, questions) is { } problem; left--)
+        {
+            if (left == 0)
+            {
+                return problem;
+            }
+
+            if (Pulumi.Deployment.Instance.IsDryRun)
+            {
+                questions.Warn(problem);
+                break;
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(5));
+        }
+
+        return null;
+    }
+
+    private static async Task<GivenSubnet> LookUpAsync(Settings settings, string id, int wanted, Questions questions)
     {
         var subnet = await Aws.Ec2.GetSubnet.InvokeAsync(new Aws.Ec2.GetSubnetArgs { Id = id }, questions.Options);
         var planned = new PlannedSubnet(subnet.AvailabilityZone, subnet.CidrBlock)
         {
             Id = id,
-            Free = wanted > 0 ? await FindFreeAsync(id, Cidr.Parse(subnet.CidrBlock)!.Value, wanted, questions) : [],
+            Free = wanted > 0 ? await FindFreeAsync(settings, id, subnet, wanted, questions) : [],
         };
         return new GivenSubnet(planned, subnet.VpcId);
     }
@@ -48,23 +92,18 @@ internal static class GivenSubnets
     /// <summary>
     /// Searches downwards from the last address, to avoid manually assigned addresses. A node keeps its address in a tag of its volume.
     /// </summary>
-    private static async Task<IReadOnlyList<string>> FindFreeAsync(string id, Cidr range, int wanted, Questions questions)
+    private static async Task<IReadOnlyList<string>> FindFreeAsync(
+        Settings settings, string id, Aws.Ec2.GetSubnetResult subnet, int wanted, Questions questions)
     {
-        var free = new List<string>();
+        var (free, range, owner) = (new List<string>(), Cidr.Parse(subnet.CidrBlock)!.Value, Tags.Owner(settings));
         // The last address of a subnet, and its first four, are AWS' own.
         var (last, first) = ((1 << (32 - range.Bits)) - 2, 4);
         for (var number = last; number >= first && number > last - Tries && free.Count < wanted; number--)
         {
             var address = range.Host(number);
-            var taken = await Aws.Ec2.GetNetworkInterfaces.InvokeAsync(new Aws.Ec2.GetNetworkInterfacesArgs
-            {
-                Filters =
-                {
-                    new Aws.Ec2.Inputs.GetNetworkInterfacesFilterArgs { Name = "subnet-id", Values = { id } },
-                    new Aws.Ec2.Inputs.GetNetworkInterfacesFilterArgs { Name = "addresses.private-ip-address", Values = { address } },
-                },
-            }, questions.Options);
-            if (taken.Ids.OrEmpty().Length == 0)
+            if (await HolderAsync(id, address, questions) is null
+                && await questions.VolumesAsync((MadeVolumes.AddressTag, [address]), (MadeVolumes.NetworkTag, [subnet.VpcId])) is []
+                && Planned.GetOrAdd((Tags.Owner(null, ""), id, address), owner) == owner)
             {
                 free.Add(address);
             }
@@ -90,10 +129,10 @@ internal static class GivenSubnets
     }
 
     /// <summary>Returns why the machines would have no internet access; null if they have, or if the look-up fails.</summary>
-    private static async Task<string?> CheckEgressAsync(Settings settings, GivenSubnet subnet, Questions questions)
+    private static async Task<string?> CheckEgressAsync(Settings settings, string? subnet, string vpc, Questions questions)
     {
-        var id = subnet.Planned.Id!;
-        var table = await questions.TryAsync($"the routes of {id}", () => RoutesAsync(id, subnet.VpcId, questions));
+        var (key, id) = subnet is null ? ("vpcId", vpc) : ("subnetIds", subnet);
+        var table = await questions.TryAsync($"the routes of {id}", () => RoutesAsync(subnet, vpc, questions));
         if (table is null)
         {
             return null;
@@ -108,18 +147,18 @@ internal static class GivenSubnets
         }
 
         return egress is null
-            ? $"subnetIds '{id}': its route table {table.RouteTableId} has no route to 0.0.0.0/0, and the machines fetch MySQL's packages: "
+            ? $"{key} '{id}': its route table {table.RouteTableId} has no route to 0.0.0.0/0, and the machines fetch MySQL's packages: "
                 + "use a subnet with a NAT gateway, or an image that contains the packages"
             : isPublic == settings.PublicAddresses ? null
             : isPublic
-                ? $"subnetIds '{id}': its default route is an internet gateway, which serves only machines with public addresses: "
+                ? $"{key} '{id}': its default route is an internet gateway, which serves only machines with public addresses: "
                     + "use a subnet with a NAT gateway, or set publicAddresses to true"
                 : $"publicAddresses 'true': {id} has no route to an internet gateway, so the machines would be unreachable: "
                     + "set publicAddresses to false, or use a public subnet";
     }
 
     /// <summary>A subnet without a route table of its own has the network's main one.</summary>
-    private static async Task<Aws.Ec2.GetRouteTableResult> RoutesAsync(string subnet, string vpc, Questions questions)
+    private static async Task<Aws.Ec2.GetRouteTableResult> RoutesAsync(string? subnet, string vpc, Questions questions)
     {
         async Task<string?> FindAsync(params (string Name, string Value)[] filters)
         {
@@ -129,7 +168,8 @@ internal static class GivenSubnets
             return (await Aws.Ec2.GetRouteTables.InvokeAsync(args, questions.Options)).Ids.OrEmpty().FirstOrDefault();
         }
 
-        var id = await FindAsync(("association.subnet-id", subnet)) ?? await FindAsync(("association.main", "true"), ("vpc-id", vpc));
+        var id = (subnet is null ? null : await FindAsync(("association.subnet-id", subnet)))
+            ?? await FindAsync(("association.main", "true"), ("vpc-id", vpc));
         return await Aws.Ec2.GetRouteTable.InvokeAsync(new Aws.Ec2.GetRouteTableArgs { RouteTableId = id }, questions.Options);
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Pulumi;
+using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Infra.Survey;
 
@@ -13,6 +14,12 @@ internal sealed partial class Questions(Resource? parent)
 
     /// <summary>Selects the parent's provider, which may use another region or account.</summary>
     public InvokeOptions Options { get; } = new() { Parent = parent };
+
+    /// <summary>The arguments whose values are placeholders, which AWS does not know.</summary>
+    public IReadOnlyList<string> Unknown { get; init; } = [];
+
+    /// <summary>The program's resources from which arguments come.</summary>
+    public IReadOnlyList<Resource> Sources { get; init; } = [];
 
     public IReadOnlyList<string> Warnings => [.. _warnings.Distinct()];
 
@@ -56,6 +63,18 @@ internal sealed partial class Questions(Resource? parent)
             return default;
         }
     }
+
+    /// <summary>Returns the ids of the volumes that have one of the values in each of these tags.</summary>
+    public async Task<ImmutableArray<string>> VolumesAsync(params (string Tag, string[] Values)[] tags) =>
+        (await Aws.Ebs.GetEbsVolumes.InvokeAsync(new Aws.Ebs.GetEbsVolumesArgs
+        {
+            Filters =
+            [
+                .. tags.Select(tag => new Aws.Ebs.Inputs.GetEbsVolumesFilterArgs { Name = $"tag:{tag.Tag}", Values = [.. tag.Values] }),
+                // AWS still lists a deleted volume for a while.
+                new Aws.Ebs.Inputs.GetEbsVolumesFilterArgs { Name = "status", Values = { "creating", "available", "in-use" } },
+            ],
+        }, Options)).Ids.OrEmpty();
 
     public void ThrowFailures()
     {

@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Clusters.Buckets;
 [Collection(AgentCollection.Name)]
 public sealed class MinioClusterTests(MinioServer server, ITestOutputHelper output) : IClassFixture<MinioServer>
 {
-    [Fact(Skip = "needs tools/fetch-minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
+    [Fact(Skip = "needs tools/fetch-conda minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
     public async Task A_damaged_copy_is_replaced_and_a_restore_falls_back_to_an_older_one_across_a_failover()
     {
         await using var cluster = new BucketCluster(await S3Proxy.StartAsync(server.Address), output);
@@ -36,7 +36,7 @@ public sealed class MinioClusterTests(MinioServer server, ITestOutputHelper outp
             .LastAsync(o => o.Name.Split('/') is [_, "base", _, "00000001"])).Name;
     }
 
-    [Fact(Skip = "needs tools/fetch-minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
+    [Fact(Skip = "needs tools/fetch-conda minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
     public async Task The_backups_of_the_last_release_are_continued_and_restored()
     {
         Assert.SkipUnless(Has.Releases, "needs git's whole history");

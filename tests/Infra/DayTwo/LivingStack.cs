@@ -171,18 +171,18 @@ internal sealed class LivingStack
             return new ClusterStack(census, options);
         }
 
-        return new StackRun(Program, _state, _ => Providers(), output)
+        return new StackRun(Program, _state, _ => Providers(Cloud), output)
         {
             Stack = stack, Call = (token, arguments) => Lookups.Answer(Cloud, token, arguments),
         };
     }
 
-    private Dictionary<string, IProvider> Providers()
+    public static Dictionary<string, IProvider> Providers(Cloud cloud)
     {
-        var all = Types.OfAws.ToDictionary(type => type, IProvider (type) => new AwsProvider(Cloud, type));
+        var all = Types.OfAws.ToDictionary(type => type, IProvider (type) => new AwsProvider(cloud, type));
         foreach (var type in new[] { Types.RemoteCommand, Types.LocalCommand, Types.Copy })
         {
-            all[type] = new Commands(Cloud, type);
+            all[type] = new Commands(cloud, type);
         }
 
         return all;

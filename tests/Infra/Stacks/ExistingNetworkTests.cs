@@ -1,4 +1,5 @@
 using MySqlHa.Infra.Plan;
+using Pulumi;
 using Xunit;
 
 namespace MySqlHa.Tests.Infra.Stacks;
@@ -87,7 +88,7 @@ public sealed class ExistingNetworkTests
     }
 
     [Fact]
-    public async Task An_existing_cluster_keeps_its_addresses_regardless_of_other_hosts()
+    public async Task An_existing_cluster_keeps_its_addresses_and_its_key()
     {
         var settings = Team.ToDictionary(pair => pair.Key, pair => pair.Value);
         var first = await StackRun.OfAsync(settings);
@@ -102,7 +103,18 @@ public sealed class ExistingNetworkTests
         static IEnumerable<string> Addresses(StackRun run) =>
             run.Of("aws:ec2/instance:Instance").Select(machine => $"{machine.Name} {machine.Text("privateIp")}").Order();
         Assert.Equal(Addresses(first), Addresses(later));
-        Assert.DoesNotContain(later.Calls, call => call.Token == "aws:ec2/getNetworkInterfaces:getNetworkInterfaces");
+
+        // The fake account has no machines, so whatever has a node's address is a stranger.
+        var taken = new FakeAws { Volumes = made, Team = new FakeTeam { Taken = [made[0].Address!] } };
+        var refused = await Assert.ThrowsAsync<RunException>(() => StackRun.OfAsync(settings, aws: taken));
+        Assert.Contains($"has its address {made[0].Address}: free the address", refused.Message, StringComparison.Ordinal);
+
+        var second = await StackRun.OfAsync(settings, stack: "second", aws: new FakeAws { Volumes = made });
+        Assert.Empty(Addresses(first).Intersect(Addresses(second)));
+
+        _ = settings.Remove("kmsKeyId");
+        refused = await Assert.ThrowsAsync<RunException>(() => StackRun.OfAsync(settings, volumes: made));
+        Assert.Contains("a volume keeps its key", refused.Message, StringComparison.Ordinal);
 
         settings["kmsKeyId"] = "alias/databases";
         Assert.Contains(

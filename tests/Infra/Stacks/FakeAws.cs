@@ -91,6 +91,7 @@ internal sealed class FakeAws
         "volume-id" => filter.Value.Contains(volume.Id),
         "status" => filter.Value.Contains(InUse.Contains(volume.Id) ? "in-use" : "available"),
         "tag:mysqlha:stack" => filter.Value.Contains(volume.Tags.GetValueOrDefault("mysqlha:stack", "dev")),
+        "tag:mysqlha:address" or "tag:mysqlha:network" => filter.Value.Contains(volume.Tags.GetValueOrDefault(filter.Key[4..])),
         _ => throw new NotSupportedException(filter.Key),
     });
 

@@ -111,6 +111,28 @@ public sealed class MySqlClusterTests
     }
 
     [Fact]
+    public async Task Two_clusters_in_the_same_subnets_take_different_addresses()
+    {
+        var run = await ProgramRun.OfAsync(census => Array.ForEach(["orders", "billing"], name => _ = new MySqlCluster(
+            name, new MySqlClusterArgs { AgentArchive = ProgramRun.Archive, SubnetIds = FakeTeam.Private.Select(s => s.Id).ToArray() },
+                census)));
+
+        Assert.Equal(
+            6, run.Resources.Where(r => r.Type == "aws:ec2/instance:Instance").Select(r => r.Inputs["privateIp"]).Distinct().Count());
+    }
+
+    [Fact]
+    public void Every_placeholder_is_a_valid_value_and_a_name_for_a_security_group_is_not()
+    {
+        var values = new Dictionary<string, string>(ArgumentReader.Placeholders) { ["subnetIds"] = """["subnet-0000000a"]""" };
+
+        Assert.NotNull(
+            SettingsReader.ReadComponent("orders", "dev", Good.Region, values, ["sshPrivateKey", "jumpHostPrivateKey"]).JumpHost);
+        var refused = Assert.Throws<PlanException>(() => SettingsReader.ReadComponent("sg-orders", "dev", Good.Region, values, []));
+        Assert.Contains("begins with sg-", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_arguments_are_exactly_the_stacks_keys() =>
         Assert.Equal(SettingsReader.Keys.Order(), InputNames.Of(typeof(MySqlClusterArgs)).Select(input => input.Name).Order());
 

@@ -25,7 +25,7 @@ public sealed partial class PreviewRightsTests
         ["aws:ec2/getEips:getEips"] = "ec2:DescribeAddresses",
         ["aws:ec2/getInstances:getInstances"] = "ec2:DescribeInstances",
         ["aws:ec2/getInstance:getInstance"] = "ec2:DescribeInstances",
-        ["aws:servicequotas/getServiceQuota:getServiceQuota"] = "servicequotas:GetServiceQuota",
+        ["aws:servicequotas/getServiceQuota:getServiceQuota"] = "servicequotas:GetAWSDefaultServiceQuota",
         ["aws:ec2/vpc:Vpc"] = "ec2:DescribeVpcs",
         ["aws:ec2/subnet:Subnet"] = "ec2:DescribeSubnets",
         ["aws:ec2/internetGateway:InternetGateway"] = "ec2:DescribeInternetGateways",

@@ -162,7 +162,8 @@ public sealed class StackTests
             Assert.Superset(new HashSet<string> { "connection", "create" }, secret.Options.IgnoreChanges.ToHashSet());
         }
 
-        Assert.All(run.Of("command:remote:CopyToRemote"), c => Assert.Equal(["source"], c.Options.IgnoreChanges));
+        Assert.All(
+            run.Of("command:remote:CopyToRemote"), c => Assert.Equal(["source", "connection", "remotePath"], c.Options.IgnoreChanges));
         string[] kept = ["ami", "userData", "keyName", "placementGroup", "tenancy", "associatePublicIpAddress"];
         Assert.All(run.Of("aws:ec2/instance:Instance"), machine => Assert.Equal(kept, machine.Options.IgnoreChanges));
     }

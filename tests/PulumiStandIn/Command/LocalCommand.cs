@@ -11,6 +11,9 @@ public class Command : CustomResource
     [Output("stderr")]
     public Output<string> Stderr { get; private set; } = null!;
 
+    [Output("stdin")]
+    public Output<string?> Stdin { get; private set; } = null!;
+
     [Output("stdout")]
     public Output<string> Stdout { get; private set; } = null!;
 

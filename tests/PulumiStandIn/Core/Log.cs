@@ -1,6 +1,6 @@
 namespace Pulumi;
 
-/// <summary>Messages to the person at the console. Here they go to standard error.</summary>
+/// <summary>Messages to the person at the console. With mocks they go to standard error.</summary>
 public static class Log
 {
     public static void Debug(string message, Resource? resource = null, int? streamId = null, bool? ephemeral = null)
@@ -8,11 +8,11 @@ public static class Log
     }
 
     public static void Info(string message, Resource? resource = null, int? streamId = null, bool? ephemeral = null) =>
-        Console.Error.WriteLine(message);
+        Deployment.Report(1, "", message);
 
     public static void Warn(string message, Resource? resource = null, int? streamId = null, bool? ephemeral = null) =>
-        Console.Error.WriteLine($"warning: {message}");
+        Deployment.Report(2, "warning: ", message);
 
     public static void Error(string message, Resource? resource = null, int? streamId = null, bool? ephemeral = null) =>
-        Console.Error.WriteLine($"error: {message}");
+        Deployment.Report(3, "error: ", message);
 }

@@ -4,16 +4,18 @@ using Pulumi.Testing;
 
 namespace Pulumi;
 
-/// <summary>One run of a program against mocks. Registers resources concurrently, each as soon as its inputs resolve.</summary>
+/// <summary>
+/// One run of a program against mocks or Pulumi's engine. Registers resources concurrently, each as soon as its inputs resolve.
+/// </summary>
 public sealed class Deployment
 {
     private static readonly AsyncLocal<Deployment?> Running = new();
 
-    private readonly IMocks _mocks;
+    private readonly IMocks? _mocks;
     private readonly List<Resource> _resources = [];
     private readonly List<Task> _tasks = [];
 
-    internal Deployment(IMocks mocks, TestOptions options)
+    internal Deployment(IMocks? mocks, TestOptions options)
     {
         _mocks = mocks;
         Options = options;
@@ -31,19 +33,32 @@ public sealed class Deployment
 
     private DeploymentInstance Own { get; }
 
-    public static Task<int> RunAsync(Action action) => NoEngine();
+    /// <summary>Null: the program runs against mocks.</summary>
+    private EngineClient? Engine { get; init; }
 
-    public static Task<int> RunAsync(Func<IDictionary<string, object?>> func) => NoEngine();
+    public static Task<int> RunAsync(Action action) => RunAsync(() =>
+    {
+        action();
+        return new Dictionary<string, object?>();
+    });
 
-    public static Task<int> RunAsync(Func<Task> func) => NoEngine();
+    public static Task<int> RunAsync(Func<IDictionary<string, object?>> func) => WithEngineAsync(() =>
+    {
+        var stack = new Stack();
+        stack.RegisterGivenOutputs(func());
+        return stack;
+    });
 
-    public static Task<int> RunAsync(Func<Task<IDictionary<string, object?>>> func, StackOptions? options = null) => NoEngine();
+    public static Task<int> RunAsync(Func<Task> func) => RunAsync(() => func().GetAwaiter().GetResult());
+
+    public static Task<int> RunAsync(Func<Task<IDictionary<string, object?>>> func, StackOptions? options = null) =>
+        RunAsync(() => func().GetAwaiter().GetResult());
 
     public static Task<int> RunAsync<TStack>()
-        where TStack : Stack, new() => NoEngine();
+        where TStack : Stack, new() => WithEngineAsync(() => new TStack());
 
     public static Task<int> RunAsync<TStack>(IServiceProvider serviceProvider)
-        where TStack : Stack => NoEngine();
+        where TStack : Stack => WithEngineAsync(() => (TStack)serviceProvider.GetService(typeof(TStack))!);
 
     public static Task<ImmutableArray<Resource>> TestAsync<TStack>(IMocks mocks, TestOptions? options = null)
         where TStack : Stack, new() => TestAsync(mocks, options, () => new TStack());
@@ -68,6 +83,9 @@ public sealed class Deployment
     public static Task<(ImmutableArray<Resource> Resources, IDictionary<string, object?> Outputs)> TestAsync(
         IMocks testMocks, TestOptions testOptions, Func<Task<IDictionary<string, object?>>> createResources) =>
         TestAsync(testMocks, testOptions, () => createResources().GetAwaiter().GetResult());
+
+    internal static void Report(int severity, string prefix, string message) =>
+        Track(Running.Value?.Engine?.LogAsync(severity, message) ?? Console.Error.WriteLineAsync(prefix + message));
 
     /// <summary>Adds a task to the run, which fails if the task does.</summary>
     internal static void Track(Task task) => Running.Value?.Add(task);
@@ -96,17 +114,44 @@ public sealed class Deployment
         }
 
         var call = new MockCallArgs { Token = token, Args = (ImmutableDictionary<string, object>)given.Value!, Provider = "" };
-        var result = State(await _mocks.CallAsync(call).ConfigureAwait(false));
+        var result = Engine is not null ? await Engine.InvokeAsync(token, await args.EachAsync())
+            : State(await _mocks!.CallAsync(call).ConfigureAwait(false));
         return given with { Value = Converter.To(result, typeof(T)) };
     }
 
-    private static Task<int> NoEngine() => throw new InvalidOperationException(
-        "Program run without the Pulumi engine available; re-run using the `pulumi` CLI (and this build has only a stand-in for its SDK)");
+    /// <summary>Returns the exit code; 32 tells the language host that the error was reported.</summary>
+    private static async Task<int> WithEngineAsync(Func<Stack> program)
+    {
+        static string Given(string name) => Environment.GetEnvironmentVariable($"PULUMI_{name}")
+            ?? throw new InvalidOperationException("Program run without the Pulumi engine available; re-run using the `pulumi` CLI");
+        using var engine = new EngineClient(Given("MONITOR"), Given("ENGINE"));
+        if (Environment.GetEnvironmentVariable("PULUMI_DEBUG_PROVIDERS") is null)
+        {
+            throw new InvalidOperationException("This build has only a stand-in for Pulumi's SDK: restore its packages to deploy");
+        }
+
+        var options = new TestOptions
+        {
+            ProjectName = Given("PROJECT"), StackName = Given("STACK"), OrganizationName = Given("ORGANIZATION"),
+            IsPreview = bool.Parse(Given("DRY_RUN")),
+        };
+        try
+        {
+            _ = await TestAsync(null, options, program, engine);
+            return 0;
+        }
+        catch (Exception e) when (e is RunException or AggregateException)
+        {
+            await engine.LogAsync(3, e.Message);
+            return 32;
+        }
+    }
 
     // Async, so that the AsyncLocal is visible only to the program and is reset afterwards.
-    private static async Task<ImmutableArray<Resource>> TestAsync(IMocks mocks, TestOptions? options, Func<Stack> program)
+    private static async Task<ImmutableArray<Resource>> TestAsync(
+        IMocks? mocks, TestOptions? options, Func<Stack> program, EngineClient? engine = null)
     {
-        var deployment = new Deployment(mocks, options ?? new TestOptions());
+        var deployment = new Deployment(mocks, options ?? new TestOptions()) { Engine = engine };
         Running.Value = deployment;
         IReadOnlyList<Exception> failures;
         try
@@ -203,6 +248,18 @@ public sealed class Deployment
         try
         {
             await Task.Yield(); // the resource's constructor ends first
+            if (Engine is not null)
+            {
+                var made = await Engine.RegisterAsync(resource, parent, args, options);
+                foreach (var (name, source) in outputs)
+                {
+                    var data = made.GetValueOrDefault(name);
+                    source.Resolve(data?.Value, data?.Known ?? !Own.IsDryRun, resource, data?.Secret == true);
+                }
+
+                return;
+            }
+
             var urn = await UrnOfAsync(resource, parent).ConfigureAwait(false);
             if (resource is Stack)
             {
@@ -212,7 +269,7 @@ public sealed class Deployment
 
             await DependenciesAsync(options).ConfigureAwait(false);
             var inputs = await args.SerializeAsync(whole: true).ConfigureAwait(false);
-            var (id, state) = await _mocks.NewResourceAsync(new MockResourceArgs
+            var (id, state) = await _mocks!.NewResourceAsync(new MockResourceArgs
             {
                 Type = resource.GetResourceType(),
                 Name = resource.GetResourceName(),
@@ -256,12 +313,13 @@ public sealed class Deployment
     {
         var urn = (string)(await ((IOutput)resource.Urn).Data.ConfigureAwait(false)).Value!;
         var given = (IDictionary<string, object?>)(await outputs.Data.ConfigureAwait(false)).Value!;
-        var values = ImmutableDictionary.CreateBuilder<string, Output<object?>>();
+        var values = new Dictionary<string, OutputData>();
         foreach (var (name, value) in given)
         {
-            values[name] = new Output<object?>(Task.FromResult(await Serializer.SerializeAsync(value).ConfigureAwait(false)));
+            values[name] = await Serializer.SerializeAsync(value).ConfigureAwait(false);
         }
 
-        await _mocks.RegisterResourceOutputs(new MockRegisterResourceOutputsRequest(urn, values.ToImmutable())).ConfigureAwait(false);
+        await (Engine?.RegisterOutputsAsync(urn, values) ?? _mocks!.RegisterResourceOutputs(new MockRegisterResourceOutputsRequest(
+            urn, values.ToImmutableDictionary(p => p.Key, p => new Output<object?>(Task.FromResult(p.Value)))))).ConfigureAwait(false);
     }
 }

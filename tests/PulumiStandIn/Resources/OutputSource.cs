@@ -41,10 +41,10 @@ internal sealed class OutputSource
         return sources;
     }
 
-    public void Resolve(object? value, bool known, Resource resource)
+    public void Resolve(object? value, bool known, Resource resource, bool secret = false)
     {
         var typed = known ? Converter.To(value, Type) : null;
-        _ = _data.TrySetResult(new OutputData(typed, known, Secret: false, ImmutableHashSet.Create(resource)));
+        _ = _data.TrySetResult(new OutputData(typed, known, secret, ImmutableHashSet.Create(resource)));
     }
 
     public void Fail(Exception exception) => _ = _data.TrySetException(exception);

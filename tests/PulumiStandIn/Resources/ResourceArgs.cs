@@ -9,8 +9,16 @@ public abstract class InputArgs
     /// <param name="whole">True for top-level arguments: errors then include the property's name, as in the SDK.</param>
     internal async Task<OutputData> SerializeAsync(bool whole = false)
     {
-        var all = OutputData.Plain(null);
-        var values = ImmutableDictionary.CreateBuilder<string, object>();
+        var each = await EachAsync(whole).ConfigureAwait(false);
+
+        // Omit unknown and null values, as the SDK does for mocks.
+        var values = each.Where(p => p.Value is { Known: true, Value: not null }).ToImmutableDictionary(p => p.Key, p => p.Value.Value!);
+        return each.Values.Aggregate(OutputData.Plain(values), (all, one) => all.With(one, values));
+    }
+
+    internal async Task<Dictionary<string, OutputData>> EachAsync(bool whole = true)
+    {
+        var values = new Dictionary<string, OutputData>();
         foreach (var (name, required, value) in Members())
         {
             if (required && value is null)
@@ -18,26 +26,17 @@ public abstract class InputArgs
                 throw new ArgumentNullException(name, $"[Input] {GetType().FullName}.{name} is required but was not given a value");
             }
 
-            OutputData data;
             try
             {
-                data = await Serializer.SerializeAsync(value).ConfigureAwait(false);
+                values[name] = await Serializer.SerializeAsync(value).ConfigureAwait(false);
             }
             catch (Exception e) when (whole)
             {
                 throw new InvalidOperationException($"error serializing property \"{name}\": {e.Message}", e);
             }
-
-            // Omit unknown and null values, as the SDK does for mocks.
-            if (data is { Known: true, Value: { } present })
-            {
-                values[name] = present;
-            }
-
-            all = all.With(data, null);
         }
 
-        return all with { Value = values.ToImmutable() };
+        return values;
     }
 
     private IEnumerable<(string Name, bool Required, object? Value)> Members()

@@ -13,7 +13,7 @@ public sealed class MinioTests(MinioServer server) : IClassFixture<MinioServer>,
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact(Skip = "needs tools/fetch-minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
+    [Fact(Skip = "needs tools/fetch-conda minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
     public async Task Deleted_objects_are_found_in_a_versioned_bucket_that_throttles()
     {
         await using var proxy = await S3Proxy.StartAsync(server.Address);
@@ -35,7 +35,7 @@ public sealed class MinioTests(MinioServer server) : IClassFixture<MinioServer>,
         Assert.InRange((await StoredObjects.CountAsync(vault, onAws: false, default, default)).OldVersionBytes ?? 0, 400, 2000);
     }
 
-    [Fact(Skip = "needs tools/fetch-minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
+    [Fact(Skip = "needs tools/fetch-conda minio", SkipUnless = nameof(Has.Minio), SkipType = typeof(Has))]
     public async Task A_service_that_refuses_the_checksum_header_gets_objects_without_it()
     {
         await using var proxy = await S3Proxy.StartAsync(server.Address);

@@ -46,7 +46,7 @@ internal sealed partial class Commands(Cloud cloud, string type) : IProvider
         {
             var stdout = type switch
             {
-                Types.LocalCommand => NewKeyPair(),
+                Types.LocalCommand => inputs["interpreter"] is null ? "" : NewKeyPair(),
                 Types.Copy => Connect(inputs).Node,
                 _ => RunOnMachine(Connect(inputs), command!, (string?)inputs["stdin"] ?? ""),
             };

@@ -14,7 +14,7 @@ internal static class Effects
                 Hosts = now.Hosts.Add(
                     part.Id,
                     new Host(
-                        part.Name.Split('-')[0], now.Parts[part.Text("keyName")!].Text("publicKey")!, false, "", null, null, null,
+                        part.Name.Split('-')[^2], now.Parts[part.Text("keyName")!].Text("publicKey")!, false, "", null, null, null,
                         ImmutableDictionary<string, string>.Empty)),
             },
             part.Id),

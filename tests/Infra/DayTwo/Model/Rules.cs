@@ -70,7 +70,7 @@ internal static class Rules
 
         foreach (var volume in before.Data.Keys.Where(id => before.Data[id] == cluster.Id && !now.Parts.ContainsKey(id)))
         {
-            var node = before.Parts[volume].Name.Split('-')[0];
+            var node = before.Parts[volume].Name.Split('-')[^2];
             if (cluster.Members.Contains(node))
             {
                 yield return $"the data of {node}, a member, was deleted";

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using MySqlHa.Infra.Census;
+using MySqlHa.Infra.Components;
+using MySqlHa.Infra.Plan;
+using Pulumi;
+using Aws = Pulumi.Aws;
+
+namespace MySqlHa.Infra.Survey;
+
+/// <summary>Checks the nodes that have a volume and no running machine.</summary>
+internal static class MissingMachines
+{
+    /// <summary>Returns one sentence for each node whose address something else has taken meanwhile.</summary>
+    public static async Task<IEnumerable<string>> CheckAsync(Settings settings, Found found, Questions questions)
+    {
+        var problems = new List<string>();
+        var isComponent = settings.ResourcePrefix.Length > 0;
+        foreach (var volume in isComponent || found.Given.Count > 0 ? found.Volumes : [])
+        {
+            if (isComponent && await IsMissingAsync(volume, "pending", "running"))
+            {
+                questions.Warn(
+                    $"{volume.Node} has no running machine: run `pulumi up --refresh`, unless Pulumi.yaml has `refresh: always`");
+            }
+
+            if (volume.Address is { } address && found.Given.FirstOrDefault(subnet => subnet.Zone == volume.Zone)?.Id is { } subnet
+                && await IsMissingAsync(volume, "pending", "running", "stopping", "stopped", "shutting-down")
+                && await questions.TryAsync($"who has {address}", () => GivenSubnets.HolderAsync(subnet, address, questions)) is { } holder)
+            {
+                problems.Add(
+                    $"subnetIds '{subnet}': {volume.Node} has no machine, and {holder} has its address {address}: free the address, "
+                    + $"or delete the tag {MadeVolumes.AddressTag} of {volume.Id} if the node has never run");
+            }
+        }
+
+        return problems;
+
+        Task<bool> IsMissingAsync(MadeVolume volume, params string[] states) =>
+            questions.TryAsync("which machines this stack has", async () =>
+            (await Aws.Ec2.GetInstances.InvokeAsync(new Aws.Ec2.GetInstancesArgs
+            {
+                InstanceStateNames = [.. states],
+                Filters =
+                {
+                    new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = $"tag:{Tags.Stack}", Values = { Tags.Owner(settings) } },
+                    new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = "tag:Name", Values = { volume.Name[..^"-data".Length] } },
+                },
+            }, questions.Options)).Ids.OrEmpty().IsEmpty);
+    }
+}

@@ -1,0 +1,120 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using MySqlHa.Infra;
+using MySqlHa.Infra.Census;
+using MySqlHa.Infra.Plan;
+using MySqlHa.Machines.Engine;
+using MySqlHa.Provisioning;
+using MySqlHa.Tests.Infra.DayTwo;
+using MySqlHa.Tests.Infra.DayTwo.Model;
+using MySqlHa.Tests.Infra.Stacks;
+using MySqlHa.Tests.Support;
+using Pulumi;
+using Pulumi.Testing;
+using Pulumi.Utilities;
+using Xunit;
+
+namespace MySqlHa.Tests.Infra.Cli;
+
+/// <summary>The program and the component under Pulumi's own engine, against the model of AWS and its machines.</summary>
+[Collection(PulumiCollection.Name)]
+public sealed class CliStoryTests
+{
+    private readonly Cloud _cloud = new(CloudState.Empty);
+
+    [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task The_commands_of_the_README_create_a_cluster_name_its_leader_and_destroy_it()
+    {
+        await using var pulumi = await StackAsync();
+        _ = await pulumi.RunAsync("preview");
+        Assert.Empty(_cloud.State.Parts);
+        _ = await pulumi.RunAsync("up --yes");
+        _ = await pulumi.RunAsync("up --yes --expect-no-changes");
+
+        var leader = _cloud.State.Hosts.Single(host => host.Value.Node == _cloud.State.Cluster!.Leader).Key;
+        Assert.Equal(Effects.PublicIp(_cloud.State, leader), await pulumi.RunAsync("stack output leaderIp"));
+        Assert.Empty(_cloud.Harm);
+        Assert.DoesNotContain("PRIVATE KEY-----", await pulumi.RunAsync("stack export"), StringComparison.Ordinal);
+
+        _ = await pulumi.RunAsync("destroy --yes");
+        Assert.All(_cloud.State.Parts.Values, part => Assert.Matches("^aws:(s3|secretsmanager)/", part.Type));
+    }
+
+    [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_failed_first_up_leaves_the_key_and_another_key_takes_one_up_and_another_region_is_refused()
+    {
+        await using var pulumi = await StackAsync();
+        _ = await pulumi.RunAsync("config set --path", $"mysqlSettings.{Rules.UnknownSetting}", "1");
+        _ = await pulumi.RefusedAsync("up --yes");
+        var stored = (await pulumi.StateAsync("--show-secrets"))["login-ssh-key"]["outputs"]!["stdout"]!["plaintext"];
+        var pair = JsonSerializer.Deserialize<string>($"{stored}")!.Split("ssh-ed25519");
+        _ = await pulumi.RunAsync("config rm mysqlSettings");
+        _ = await pulumi.RunAsync("up --yes");
+
+        // The model's machines accept every key text with the same id in it.
+        _ = await pulumi.RunAsync("config set --secret sshPrivateKey --", pair[0].Replace("x\n", "xy\n", StringComparison.Ordinal));
+        _ = await pulumi.RunAsync("config set --plaintext sshPublicKey", $"ssh-ed25519{pair[1]} again");
+        _ = await pulumi.RunAsync("up --yes");
+        Assert.Empty(await pulumi.StepsAsync());
+
+        _cloud.HidesResources = true;
+        _ = await pulumi.RunAsync("config set aws:region eu-central-2");
+        Assert.Contains("was created in eu-central-1", await pulumi.RefusedAsync("preview"), StringComparison.Ordinal);
+    }
+
+    [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_new_security_group_changes_one_firewall_and_a_protected_component_can_be_changed()
+    {
+        var (hasGroup, protect, change) = (false, true, new Action<MySqlClusterArgs>(_ => { }));
+        await using var pulumi = await StartAsync(() => Deployment.RunAsync(() =>
+        {
+            var args = new MySqlClusterArgs { AgentArchive = ProgramRun.Archive, Nodes = 1 };
+            if (hasGroup)
+            {
+                var vpc = new Pulumi.Aws.Ec2.Vpc("team", new() { CidrBlock = "10.9.0.0/16" });
+                var group = new Pulumi.Aws.Ec2.SecurityGroup("application", new() { VpcId = vpc.Id });
+                args.ClientsFrom.Add(group.Id.Apply(id => $"sg-{id.Split('-')[1]}"));
+            }
+
+            change(args);
+            _ = new MySqlCluster("orders", args, new Census(_cloud), new ComponentResourceOptions { Protect = protect });
+        }));
+        _ = await pulumi.RunAsync("up --yes");
+
+        hasGroup = true;
+        Assert.Equal(["create application", "create team", "update orders-firewall-nodes"], await pulumi.StepsAsync());
+        change = args => args.Nodes = args.ClientsFrom.Apply(all => all.Length);
+        Assert.Contains("nodes: not known", await pulumi.RefusedAsync("preview"), StringComparison.Ordinal);
+
+        change = args => args.Timing = "wan";
+        _ = await pulumi.RunAsync("up --yes");
+        var state = await pulumi.StateAsync();
+        Assert.All(
+            ["orders-node1-data", "orders-ring-key", "orders-login-ssh-key"], name => Assert.True((bool?)state[name]["protect"], name));
+        Assert.Contains("::application", $"{state["orders-firewall-nodes"]["dependencies"]}", StringComparison.Ordinal);
+        Assert.Contains("protected", await pulumi.RefusedAsync("destroy --yes"), StringComparison.Ordinal);
+
+        _cloud.ChangeExternally("the machine stops", now => Effects.Stopped(now, now.Hosts.Keys.Single()));
+        Assert.Contains("node1 has no running machine", await pulumi.RunAsync("preview --refresh=false"), StringComparison.Ordinal);
+        protect = false;
+        _ = await pulumi.RunAsync("up --yes");
+        _ = await pulumi.RunAsync("destroy --yes");
+        Assert.Empty(_cloud.Of(Types.SecurityGroup));
+    }
+
+    private async Task<PulumiCli> StackAsync()
+    {
+        var pulumi = await StartAsync(() => Deployment.RunAsync<ClusterStack>(
+            new ServiceCollection().AddTransient(_ => new ClusterStack(new Census(_cloud))).BuildServiceProvider()));
+        _ = await pulumi.RunAsync("config set agentArchive", ProgramRun.Archive);
+        return pulumi;
+    }
+
+    private Task<PulumiCli> StartAsync(Func<Task<int>> program) => PulumiCli.StartAsync(
+        new ProviderService(
+            LivingStack.Providers(_cloud), new StateFile(path: null), (token, given) => Lookups.Answer(_cloud, token, given)),
+        program);
+}
