@@ -24,6 +24,10 @@ config:
   # only grow. The data volume and its file system grow while mysqld runs.
   mysql-ha-stack:rootGb: 16
   mysql-ha-stack:dataGb: 100
+  # The data volumes grow by themselves up to this size; 0: they do not.
+  mysql-ha-stack:dataGbMax: 0
+  # An e-mail address, or the ARN of an SNS topic, that gets alarms; or none.
+  mysql-ha-stack:alarmsTo: none
   # The Ubuntu LTS release for new machines: 26.04 or later (24.04 has no MySQL 8.4). Existing machines keep their system. To use your own
   # image instead of Ubuntu's newest, set `image: ami-…` and its `loginUser` (root, or a user with sudo). The image must use Ubuntu or
   # Debian packages.

@@ -21,3 +21,9 @@ template:
     dataGb:
       description: The size of each data volume in GiB
       default: "100"
+    dataGbMax:
+      description: The size in GiB up to which the data volumes grow by themselves (0 for never)
+      default: "0"
+    alarmsTo:
+      description: An e-mail address or the ARN of an SNS topic for alarms, or none
+      default: none

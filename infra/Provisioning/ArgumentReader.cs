@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MySqlHa.Infra.Plan;
 using Pulumi;
 using Pulumi.Utilities;
 
@@ -14,7 +15,7 @@ namespace MySqlHa.Provisioning;
 internal sealed record ArgumentReader(
     IReadOnlyDictionary<string, string> Values, IReadOnlySet<string> Secret, IReadOnlyList<string> Unknown)
 {
-    private const string Later = "known-after-up";
+    private const string Later = SettingsReader.Placeholder;
     private const string Groups = """["sg-00000000"]""";
     private const string Key = "-----BEGIN PRIVATE KEY-----";
 
@@ -32,6 +33,7 @@ internal sealed record ArgumentReader(
         ["instanceProfile"] = Later,
         ["placementGroup"] = Later,
         ["namePrefix"] = Later,
+        ["alarmsTo"] = $"arn:aws:sns:{Later}:000000000000:{Later}",
         ["image"] = "ami-00000000",
         ["jumpHost"] = $"user@{Later}.invalid",
         ["jumpHostKey"] = "ssh-ed25519 AAAA",

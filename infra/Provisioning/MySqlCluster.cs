@@ -23,6 +23,8 @@ public sealed class MySqlCluster : ComponentResource
     internal MySqlCluster(string name, MySqlClusterArgs args, ICensus? census, ComponentResourceOptions? options = null)
         : base(Token, name, options)
     {
+        // An alias can rename the component. Its group, its tags and the names of its resources must stay.
+        name = FirstValue.Of($"{name}-name", name, this);
         var given = Blocking.Await(() => ArgumentReader.ReadAsync(args));
         if (string.Join(", ", given.Unknown.Except(ArgumentReader.Placeholders.Keys)) is { Length: > 0 } shaping)
         {

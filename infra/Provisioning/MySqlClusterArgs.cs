@@ -86,6 +86,14 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("dataGb")]
     public Input<int>? DataGb { get; set; }
 
+    /// <summary>The data volumes grow by themselves up to this size in GiB. By default they do not.</summary>
+    [Input("dataGbMax")]
+    public Input<int>? DataGbMax { get; set; }
+
+    /// <summary>An e-mail address, or the ARN of an SNS topic, that gets alarms. By default there are none.</summary>
+    [Input("alarmsTo")]
+    public Input<string>? AlarmsTo { get; set; }
+
     /// <summary>IOPS of the data volumes. By default 3000, which gp3 includes.</summary>
     [Input("iops")]
     public Input<int>? Iops { get; set; }

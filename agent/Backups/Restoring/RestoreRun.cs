@@ -162,8 +162,10 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
         }
         catch (RestoreFailedException e) when (!isVisited && log.LastErrors(2) is { Count: > 0 } errors)
         {
-            throw new RestoreFailedException(
-                $"{e.Message}. MySQL's log says: {string.Join(" | ", errors)}{advice}", e) { Missing = e.Missing };
+            throw new RestoreFailedException($"{e.Message}. MySQL's log says: {string.Join(" | ", errors)}{advice}", e)
+            {
+                Missing = e.Missing,
+            };
         }
     }
 

@@ -32,7 +32,9 @@ internal sealed class Cluster
         var login = new Login("login", plan, configuration, Below());
 
         var backups = plan.Settings.Backup is { IsOwn: true } ? new OwnBackups("backups", plan, Below()) : null;
-        var profile = plan.Settings.Existing.InstanceProfile.OrNothing() ?? backups?.Profile;
+        var watch = plan.Settings.Watch is not null || survey.WasWatched ? new ClusterWatch(plan, backups?.Role, Below()) : null;
+        var profile = (backups?.Role ?? watch?.Role) is { } role ? (Input<string>)role.Profile.Name
+            : plan.Settings.Existing.InstanceProfile.OrNothing();
 
         var machines = new List<NodeMachine>();
         foreach (var node in plan.Nodes)
@@ -79,6 +81,7 @@ internal sealed class Cluster
             installations.ForEach(installation => installation.UnmountScratch(rollout.Members));
         }
 
+        watch?.Install(machines, rollout.Members);
         var leader = Leader(census, plan, machines, rollout);
         LeaderIp = leader.Apply(node => node.Address);
         LeaderPrivateIp = leader.Apply(node => node.PrivateIp);
@@ -151,10 +154,7 @@ internal sealed class Cluster
     private static void RequireSameRegion(ClusterPlan plan, Resource? parent)
     {
         var region = plan.Settings.Region;
-        var note = new Pulumi.Command.Local.Command(
-            plan.Resource("region"), new Pulumi.Command.Local.CommandArgs { Stdin = region },
-            new CustomResourceOptions { Parent = parent, IgnoreChanges = { "stdin" } });
-        if (Blocking.Await(() => OutputUtilities.GetValueAsync(note.Stdin)) is { Length: > 0 } first && first != region)
+        if (FirstValue.Of(plan.Resource("region"), region, parent) is var first && first != region)
         {
             throw new RunException($"aws:region '{region}': this cluster was created in {first}, and cannot move: use {first}, or create "
                 + "another stack, or run `pulumi destroy` first if there is no data yet");

@@ -33,11 +33,12 @@ public sealed class NodeMachine : ComponentResource
             tags[key] = value;
         }
 
+        var (size, grown) = Watch.SizeOf(settings, node, "data", settings.DataGb);
         var volume = new Aws.Ebs.Volume(plan.Resource(data), new Aws.Ebs.VolumeArgs
         {
             AvailabilityZone = node.Zone,
             Type = "gp3",
-            Size = settings.DataGb,
+            Size = size,
             Iops = settings.Iops.OrNothing(),
             Throughput = settings.Throughput.OrNothing(),
             Encrypted = true,
@@ -51,7 +52,7 @@ public sealed class NodeMachine : ComponentResource
             // Wait for the zone's subnet, so that an unavailable zone leaves no volume behind.
             DependsOn = { network },
             // Changing the zone or key would replace the volume with an empty one. The plan never does that; this is a safeguard.
-            IgnoreChanges = { "availabilityZone", "kmsKeyId" },
+            IgnoreChanges = ["availabilityZone", "kmsKeyId", .. grown],
             // The final snapshot takes most of this time.
             CustomTimeouts = new CustomTimeouts { Delete = TimeSpan.FromHours(6) },
         });

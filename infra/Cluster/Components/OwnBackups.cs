@@ -29,7 +29,7 @@ internal sealed class OwnBackups : ComponentResource
             BucketName = id.Apply(text => $"mysql-{plan.Settings.Group}-backups-{Release.Hash(text)}"),
             Tags = Tags.Of(plan, name),
         }, Retained(unchanged: "bucket"));
-        Resource[] before = [.. Secured(), .. plan.Settings.Existing.InstanceProfile is null ? Role() : []];
+        Resource[] before = [.. Secured(), .. plan.Settings.Existing.InstanceProfile is null ? Rights() : []];
         Address = Output.All(before.OfType<CustomResource>().Select(resource => resource.Id).Append(_bucket.Id))
             .Apply(ids => $"s3://{ids[^1]}");
         _ = new Local.Command(plan.Resource($"{name}-kept"), new Local.CommandArgs
@@ -47,8 +47,8 @@ internal sealed class OwnBackups : ComponentResource
     /// <summary>The bucket's address. Resolves once the machines have access.</summary>
     public Output<string> Address { get; }
 
-    /// <summary>Instance profile for the machines; null: they use an existing one.</summary>
-    public Input<string>? Profile { get; private set; }
+    /// <summary>The role of the machines; null: they use an existing one.</summary>
+    public MachineRole? Role { get; private set; }
 
     /// <summary>Stores the key in Secrets Manager, because the stack's state is deleted with the stack.</summary>
     /// <param name="key">Secret.</param>
@@ -138,28 +138,9 @@ internal sealed class OwnBackups : ComponentResource
         }, Retained(after: versions));
     }
 
-    private IEnumerable<Resource> Role()
+    private IEnumerable<Resource> Rights()
     {
-        var child = new CustomResourceOptions { Parent = this };
-        var role = new Aws.Iam.Role(_plan.Resource($"{_name}-role"), new Aws.Iam.RoleArgs
-        {
-            Description = $"Machines of {_plan.ServiceGroup}: their backups, and nothing else",
-            AssumeRolePolicy = BackupRights.Machines,
-            Tags = Tags.Of(_plan, _name),
-        }, child);
-        var rights = new Aws.Iam.RolePolicy(
-            _plan.Resource($"{_name}-rights"),
-            new Aws.Iam.RolePolicyArgs
-            {
-                Role = role.Name,
-                Policy = _bucket.Arn.Apply(arn => BackupRights.OfRole(arn, _plan.Settings.Restore?.Bucket)),
-            },
-            child);
-        var profile = new Aws.Iam.InstanceProfile(
-            _plan.Resource($"{_name}-profile"),
-            new Aws.Iam.InstanceProfileArgs { Role = role.Name, Tags = Tags.Of(_plan, _name) },
-            child);
-        Profile = profile.Name;
-        return [rights, profile];
+        Role = new MachineRole(_plan, _name, "backups, alarms and volumes", this);
+        return [Role.Allow(_name, _bucket.Arn.Apply(arn => BackupRights.OfRole(arn, _plan.Settings.Restore?.Bucket)), this), Role.Profile];
     }
 }

@@ -13,12 +13,13 @@ internal sealed record ScratchVolume(Output<string> Id, Aws.Ec2.VolumeAttachment
     /// <summary>Null: the plan has none.</summary>
     public static ScratchVolume? Of(ClusterPlan plan, PlannedNode node, Aws.Ec2.Instance machine, Resource parent)
     {
-        if (plan.Settings.Backup?.ScratchGb is not { } size)
+        if (plan.Settings.Backup?.ScratchGb is not { } planned)
         {
             return null;
         }
 
         var part = $"{node.Name}-scratch";
+        var (size, grown) = Watch.SizeOf(plan.Settings, node, "scratch", planned);
         var volume = new Aws.Ebs.Volume(plan.Resource(part), new Aws.Ebs.VolumeArgs
         {
             AvailabilityZone = node.Zone,
@@ -27,7 +28,7 @@ internal sealed record ScratchVolume(Output<string> Id, Aws.Ec2.VolumeAttachment
             Encrypted = true,
             KmsKeyId = plan.Settings.Existing.KmsKeyId.OrNothing(),
             Tags = Tags.Of(plan, part),
-        }, new CustomResourceOptions { Parent = parent, IgnoreChanges = { "kmsKeyId" } });
+        }, new CustomResourceOptions { Parent = parent, IgnoreChanges = ["kmsKeyId", .. grown] });
         return new ScratchVolume(volume.Id, new Aws.Ec2.VolumeAttachment(
             plan.Resource($"{part}-attachment"),
             new Aws.Ec2.VolumeAttachmentArgs { DeviceName = "/dev/sdg", InstanceId = machine.Id, VolumeId = volume.Id },

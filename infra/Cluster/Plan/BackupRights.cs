@@ -73,6 +73,6 @@ public static class BackupRights
         },
     ];
 
-    private static string Policy(JsonObject[] statements) =>
+    internal static string Policy(JsonObject[] statements) =>
         new JsonObject { ["Version"] = "2012-10-17", ["Statement"] = new JsonArray([.. statements]) }.ToJsonString(Plain);
 }

@@ -36,6 +36,7 @@ public sealed partial record MadeVolume(string Id, string Name, int Gb)
 public static class MadeVolumes
 {
     public const string AddressTag = "mysqlha:address";
+    public const string WatchTag = "mysqlha:watched";
     private const string GroupTag = "mysqlha:group";
     public const string NetworkTag = "mysqlha:network";
     private const string ArchitectureTag = "mysqlha:architecture";
@@ -70,6 +71,11 @@ public static class MadeVolumes
             tags[KeyTag] = "configured";
         }
 
+        if (plan.Settings.Watch is not null)
+        {
+            tags[WatchTag] = "yes";
+        }
+
         if (plan.Settings.HasNewDefaults)
         {
             tags[DefaultsTag] = plan.Settings.HasScratchByDefault ? WithScratch : WithBackups;
@@ -88,9 +94,11 @@ public static class MadeVolumes
         var versions = made.Where(volume => !volume.IsScratch).Select(volume => volume.Tags.GetValueOrDefault(DefaultsTag));
         var version = versions.DefaultIfEmpty(WithScratch).Max(StringComparer.Ordinal);
         var backup = settings.Backup ?? (version is null ? null : settings.BackupByDefault);
-        var madeGb = made.Where(volume => volume.IsScratch).Select(volume => volume.Gb).DefaultIfEmpty().Max();
+        var madeGb =
+            made.Where(volume => volume.IsScratch && settings.Watch?.MaxGb is null).Select(volume => volume.Gb).DefaultIfEmpty().Max();
         return settings with
         {
+            Watch = settings.Watch is { } watch ? watch with { Volumes = made } : null,
             HasNewDefaults = version is not null,
             HasScratchByDefault = version == WithScratch,
             Backup = version == WithScratch ? backup?.WithDefaultScratch(settings.DataGb, madeGb) : backup,
@@ -121,7 +129,8 @@ public static class MadeVolumes
 
     /// <summary>The same check for scratch volumes.</summary>
     public static IEnumerable<string> CheckScratch(Settings settings, IEnumerable<MadeVolume> scratch) => scratch
-        .Where(volume => volume.Gb > settings.Backup?.ScratchGb).OrderByDescending(volume => volume.Gb).Take(1).Select(volume =>
+        .Where(volume => volume.Gb > settings.Backup?.ScratchGb && settings.Watch?.MaxGb is null).OrderByDescending(
+            volume => volume.Gb).Take(1).Select(volume =>
             $"backup.scratchGb '{settings.Backup!.ScratchGb}': {volume.Name} ({volume.Id}) has {volume.Gb} GiB, and an EBS volume can "
             + $"grow, not shrink: use a whole number from {volume.Gb} to {SettingsReader.MaxDataGb}, or first deploy with 0");
 
@@ -165,7 +174,7 @@ public static class MadeVolumes
     private static IEnumerable<string> CheckSizes(Settings settings, IReadOnlyList<MadeVolume> planned)
     {
         var largest = planned.MaxBy(volume => volume.Gb);
-        if (largest is not null && largest.Gb > settings.DataGb)
+        if (largest is not null && largest.Gb > settings.DataGb && settings.Watch?.MaxGb is null)
         {
             yield return $"dataGb '{settings.DataGb}': {largest.Name} ({largest.Id}) has {largest.Gb} GiB, and an EBS volume "
                 + $"can grow, not shrink: use a whole number from {largest.Gb} to {SettingsReader.MaxDataGb}";

@@ -20,6 +20,9 @@ internal static class MonthlyCost
 
     private const double Balancer = 0.0225;
 
+    /// <summary>Five metrics and six alarms for a month, and one request to CloudWatch.</summary>
+    private const double Alarms = (5 * 0.3) + (6 * 0.1), Report = 0.00001;
+
     /// <summary>Writes every 0.7 s with the agents' checks, and 9 base copies with 14 old versions at 0.023 USD a GiB.</summary>
     private const string Bucket = "; backups in S3 add up to 25 USD for requests and, by default, 0.53 USD for each compressed GiB of data";
 
@@ -46,6 +49,7 @@ internal static class MonthlyCost
             ($"{nodes} x {settings.InstanceType}", nodes * (machine ?? 0)),
             ("disks", nodes * (settings.RootGb + settings.DataGb) * Gigabyte),
             ("scratch disks for backups", nodes * (settings.Backup?.ScratchGb ?? 0) * Gigabyte),
+            ("alarms", settings.Watch?.AlarmsTo is null ? 0 : Alarms + (nodes * Hours * 60 * Report)),
             ("public addresses", addresses * Address * Hours),
         ];
         if (settings.HasLoadBalancer)
@@ -55,6 +59,11 @@ internal static class MonthlyCost
 
         var items = parts.Where(part => part.Price > 0).Select(part => $"{part.What} {Round(part.Price)}");
         var sum = $"about {Round(parts.Sum(part => part.Price))} USD ({string.Join(", ", items)})";
+        if (settings.Watch?.MaxGb - settings.DataGb is > 0 and var more)
+        {
+            sum += $", up to {Round(nodes * more * (settings.Backup?.ScratchGb is null ? 1 : 1.9) * Gigabyte)} more at dataGbMax";
+        }
+
         var unknown = machine is null ? $" and {nodes} x {settings.InstanceType}, whose price is not known here" : "";
         var elsewhere = settings.Region == Region ? "" : $", which are not those of {settings.Region}";
         return $"{sum}{unknown}; at list prices of {Region} in {Day}{elsewhere}; "

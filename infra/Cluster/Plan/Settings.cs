@@ -36,6 +36,9 @@ public sealed record Settings
     /// <summary>GiB, 10 to 16384. May grow, and never shrinks (<see cref="MadeVolumes"/>).</summary>
     public required int DataGb { get; init; }
 
+    /// <summary>Null: volumes do not grow by themselves, and there are no alarms.</summary>
+    internal Watch? Watch { get; init; }
+
     /// <summary>IOPS of the data volumes; null: the gp3 baseline.</summary>
     public int? Iops { get; init; }
 

@@ -12,8 +12,11 @@ public static partial class SettingsReader
         "group", "nodes", "zones", "network", "architecture", "instanceType", "rootGb", "dataGb", "sshFrom", "censusFrom", "ringFrom",
         "clientsFrom", "loadBalancer", "sshPublicKey", "sshPrivateKey", "timing", "durability", "mysqlSettings", "agent", "tags", "backup",
         "clientUser", "mysqlVersion", "ubuntu", "image", "loginUser", "protectData", "agentArchive", "waitSeconds", .. ExistingReader.Keys,
-        .. Restore.Keys,
+        .. Restore.Keys, "dataGbMax", "alarmsTo",
     ];
+
+    /// <summary>Stands in a preview for a value that is not known yet.</summary>
+    internal const string Placeholder = "known-after-up";
 
     /// <summary>The maximum size of a gp3 volume, in GiB.</summary>
     public const int MaxDataGb = 16384;
@@ -128,7 +131,7 @@ public static partial class SettingsReader
         };
         settings = ExistingReader.Read(read, settings);
         settings = BackupReader.Read(read, settings) with { MysqlSettings = WithBufferPool(settings), GroupsFrom = GroupsFrom(read) };
-        return settings with { Restore = Restore.Read(read, settings) };
+        return settings with { Restore = Restore.Read(read, settings), Watch = Watch.Read(read, settings) };
     }
 
     private static void CheckRelations(ValueReader read, Settings settings)

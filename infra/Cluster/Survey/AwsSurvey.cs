@@ -17,6 +17,9 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
     /// <summary>Whether AWS has scratch volumes of this stack, planned or not.</summary>
     public bool HasScratch { get; init; }
 
+    /// <summary>Whether the last run had a <see cref="Watch"/>.</summary>
+    public bool WasWatched { get; init; }
+
     /// <summary>See <see cref="Questions.Sources"/>.</summary>
     public IReadOnlyList<Resource> Sources { get; init; } = [];
 
@@ -72,8 +75,14 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         }
 
         await Balancers.CheckAsync(plan!, questions);
+        await LeftProfiles.CheckAsync(settings, found, questions);
         plan = found.Volumes.Count > 1 ? plan!.WithTypes(await MachineTypes.KeptAsync(settings, questions, census)) : plan;
-        return new AwsSurvey(plan!, made!, questions.Warnings) { HasScratch = scratch.Count > 0, Sources = questions.Sources };
+        return new AwsSurvey(plan!, made!, questions.Warnings)
+        {
+            HasScratch = scratch.Count > 0,
+            WasWatched = found.Volumes.Any(volume => volume.Tags.ContainsKey(MadeVolumes.WatchTag)),
+            Sources = questions.Sources,
+        };
     }
 
     /// <summary>Canonical's newest image, from its public SSM parameter.</summary>

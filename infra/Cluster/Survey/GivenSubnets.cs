@@ -58,8 +58,8 @@ internal static class GivenSubnets
     /// <param name="subnet">Null: new subnets, which get the network's main route table.</param>
     public static async Task<string?> EgressAsync(Settings settings, string? subnet, string vpc, Questions questions)
     {
-        for (var left = questions.Sources.Count > 0 ? 60
-            : 0; await CheckEgressAsync(settings, subnet, vpc, questions) is { } problem; left--)
+        var retries = questions.Sources.Count > 0 ? 60 : 0;
+        for (var left = retries; await CheckEgressAsync(settings, subnet, vpc, questions) is { } problem; left--)
         {
             if (left == 0)
             {

@@ -44,11 +44,14 @@ public sealed class GitAddressTests : IAsyncLifetime
     public async Task A_clone_serves_the_component_as_pulumi_starts_it()
     {
         _ = await MustAsync(Path.Combine(Clone, "tools", "packages"));
-        Assert.Equal("runtime: dotnet", (await File.ReadAllTextAsync(Path.Combine(Clone, "PulumiPlugin.yaml"))).Trim());
         // The language host builds the project beside that file, and runs it. The real SDK would need an engine; the stand-in names what
         // it would serve.
-        var served = await MustAsync("dotnet", "run", "--project", "MySqlHaStack.csproj", "--property:PulumiPackages=double");
-        Assert.Equal("mysqlha:index:MySqlCluster", served.Trim());
+        foreach (var folder in new[] { "infra/Plugin", "." })
+        {
+            Assert.Equal("runtime: dotnet", (await File.ReadAllTextAsync(Path.Combine(Clone, folder, "PulumiPlugin.yaml"))).Trim());
+            var served = await MustAsync("dotnet", "run", "--project", folder, "--property:PulumiPackages=double");
+            Assert.Equal("mysqlha:index:MySqlCluster", served.Trim());
+        }
     }
 
     private Task<string> SqlAsync(string sql) => SandboxAsync("mysql", "leader", "--", "-N", "-e", sql);

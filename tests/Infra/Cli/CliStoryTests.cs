@@ -59,6 +59,9 @@ public sealed class CliStoryTests
         _ = await pulumi.RunAsync("up --yes");
         Assert.Empty(await pulumi.StepsAsync());
 
+        _ = await pulumi.RunAsync("config set --path backup.to none");
+        Assert.Contains("an instance profile stays attached", await pulumi.RunAsync("preview"), StringComparison.Ordinal);
+
         _cloud.HidesResources = true;
         _ = await pulumi.RunAsync("config set aws:region eu-central-2");
         Assert.Contains("was created in eu-central-1", await pulumi.RefusedAsync("preview"), StringComparison.Ordinal);
@@ -69,7 +72,7 @@ public sealed class CliStoryTests
     public async Task A_new_security_group_changes_one_firewall_and_a_protected_component_can_be_changed()
     {
         var (hasGroup, protect, change) = (false, true, new Action<MySqlClusterArgs>(_ => { }));
-        await using var pulumi = await StartAsync(() => Deployment.RunAsync(() =>
+        await using var pulumi = await PulumiCli.StartAsync(Providers(), () => Deployment.RunAsync(() =>
         {
             var args = new MySqlClusterArgs { AgentArchive = ProgramRun.Archive, Nodes = 1 };
             if (hasGroup)
@@ -105,16 +108,29 @@ public sealed class CliStoryTests
         Assert.Empty(_cloud.Of(Types.SecurityGroup));
     }
 
-    private async Task<PulumiCli> StackAsync()
+    [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_component_uses_only_its_own_provider_and_an_alias_renames_and_moves_it_without_a_change()
     {
-        var pulumi = await StartAsync(() => Deployment.RunAsync<ClusterStack>(
-            new ServiceCollection().AddTransient(_ => new ClusterStack(new Census(_cloud))).BuildServiceProvider()));
-        _ = await pulumi.RunAsync("config set agentArchive", ProgramRun.Archive);
-        return pulumi;
+        var (name, isMoved) = ("orders", false);
+        await using var pulumi = await PulumiCli.StartAsync(Providers(), () => Deployment.RunAsync(() =>
+        {
+            var team = new ComponentResource("team:index:Team", "team");
+            var options = new ComponentResourceOptions { Providers = { new Pulumi.Aws.Provider("own") }, Parent = isMoved ? team : null };
+            options.Aliases.Add(new Alias { Name = "orders", NoParent = true });
+            _ = new MySqlCluster(name, new MySqlClusterArgs { AgentArchive = ProgramRun.Archive, Nodes = 1 }, new Census(_cloud), options);
+        }));
+        _ = await pulumi.RunAsync("config set --path pulumi:disable-default-providers[0] aws");
+        Assert.DoesNotContain("AWS does not report", await pulumi.RunAsync("up --yes --skip-preview"), StringComparison.Ordinal);
+
+        name = "shop";
+        Assert.Empty(await pulumi.StepsAsync());
+        isMoved = true;
+        Assert.Empty(await pulumi.StepsAsync());
     }
 
-    private Task<PulumiCli> StartAsync(Func<Task<int>> program) => PulumiCli.StartAsync(
-        new ProviderService(
-            LivingStack.Providers(_cloud), new StateFile(path: null), (token, given) => Lookups.Answer(_cloud, token, given)),
-        program);
+    private Task<PulumiCli> StackAsync() => PulumiCli.OfStackAsync(Providers(), new Census(_cloud), ProgramRun.Archive);
+
+    private ProviderService Providers() =>
+        new(LivingStack.Providers(_cloud), new StateFile(path: null), (token, given) => Lookups.Answer(_cloud, token, given));
 }

@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
+using MySqlHa.Infra;
+using MySqlHa.Infra.Census;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -20,7 +22,11 @@ internal sealed class PulumiCli : IAsyncDisposable
 
     private PulumiCli(WebApplication plugins) => _plugins = plugins;
 
-    public static async Task<PulumiCli> StartAsync(ProviderService providers, Func<Task<int>> program)
+    /// <summary>A folder for the PATH, with the command pulumi.</summary>
+    public string Bin => Directory.CreateDirectory(_home.File("bin")).FullName;
+
+    /// <param name="project">The folder of the project files; null: this repository.</param>
+    public static async Task<PulumiCli> StartAsync(ProviderService providers, Func<Task<int>> program, string? project = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         _ = builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0, l => l.Protocols = HttpProtocols.Http2));
@@ -30,14 +36,38 @@ internal sealed class PulumiCli : IAsyncDisposable
         _ = (cli._plugins.MapGrpcService<ProviderService>(), cli._plugins.MapGrpcService<LanguageService>());
         await cli._plugins.StartAsync();
         _ = Directory.CreateDirectory(cli._home.File("infra"));
-        Array.ForEach(["Pulumi.yaml", "Pulumi.dev.yaml"], name => File.Copy(Path.Combine(Repository.Root, name), cli._home.File(name)));
+        project ??= Repository.Root;
+        Array.ForEach(["Pulumi.yaml", "Pulumi.dev.yaml"], name => File.Copy(Path.Combine(project, name), cli._home.File(name)));
+        var plugins = new Uri(cli._plugins.Urls.Single());
+        cli.AddProgram("pulumi", $"""
+            cd '{cli._home.File("")}' || exit
+            export PULUMI_HOME="$PWD/home" PULUMI_BACKEND_URL="file://$PWD" PULUMI_CONFIG_PASSPHRASE=test PULUMI_SKIP_UPDATE_CHECK=true
+            export PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION=true PULUMI_DEBUG_PROVIDERS=aws:{plugins.Port},command:{plugins.Port}
+            case $1 in up | preview) set -- "$@" --client {plugins.Authority} ;; esac
+            exec '{Programs.Pulumi}' --non-interactive --color=never "$@"
+            """);
         _ = await cli.RunAsync("stack init dev");
+        return cli;
+    }
+
+    /// <summary>The same for this repository's program.</summary>
+    public static async Task<PulumiCli> OfStackAsync(ProviderService providers, ICensus? census, string archive)
+    {
+        var cli = await StartAsync(providers, () => Pulumi.Deployment.RunAsync<ClusterStack>(
+            new ServiceCollection().AddTransient(_ => new ClusterStack(census)).BuildServiceProvider()));
+        _ = await cli.RunAsync("config set agentArchive", archive);
         return cli;
     }
 
     /// <summary>Returns what the command printed.</summary>
     /// <param name="values">Last arguments, which may have spaces.</param>
     public Task<string> RunAsync(string command, params string[] values) => RunAsync(command, values, succeeds: true);
+
+    public void AddProgram(string name, string script)
+    {
+        File.WriteAllText(Path.Combine(Bin, name), $"#!/bin/sh\n{script}\n");
+        File.SetUnixFileMode(Path.Combine(Bin, name), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+    }
 
     public Task<string> RefusedAsync(string command) => RunAsync(command, [], succeeds: false);
 
@@ -62,20 +92,10 @@ internal sealed class PulumiCli : IAsyncDisposable
 
     private async Task<string> RunAsync(string command, string[] values, bool succeeds)
     {
-        var (words, plugins) = (command.Split(' '), new Uri(_plugins.Urls.Single()));
-        string[] host = words[0] is "up" or "preview" ? ["--client", plugins.Authority] : [];
-        var start = new ProcessStartInfo(Programs.Pulumi!, ["--non-interactive", "--color=never", .. words, .. host, .. values])
+        var start = new ProcessStartInfo(Path.Combine(Bin, "pulumi"), [.. command.Split(' '), .. values])
         {
-            WorkingDirectory = _home.File(""),
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment =
-            {
-                ["PULUMI_HOME"] = _home.File("home"), ["PULUMI_BACKEND_URL"] = $"file://{_home.File("")}",
-                ["PULUMI_CONFIG_PASSPHRASE"] = "test", ["PULUMI_SKIP_UPDATE_CHECK"] = "true",
-                ["PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION"] = "true",
-                ["PULUMI_DEBUG_PROVIDERS"] = $"aws:{plugins.Port},command:{plugins.Port}",
-            },
         };
         using var cli = Process.Start(start)!;
         var printed = await Task.WhenAll(cli.StandardOutput.ReadToEndAsync(), cli.StandardError.ReadToEndAsync());

@@ -37,6 +37,8 @@ internal static class Rows
         One("rootGb", "smaller", "8"),
         One("dataGb", "larger", "200") with { OneWay = true },
         One("dataGb", "smaller", "50"),
+        One("dataGbMax", "set", "500"),
+        One("alarmsTo", "an address", "oncall@example.com", ("backup", """{"to": "none"}""")),
         One("sshFrom", "narrower", Clients),
         One("censusFrom", "narrower", Clients),
         One("ringFrom", "others", Clients),

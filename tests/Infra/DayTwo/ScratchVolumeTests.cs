@@ -36,6 +36,24 @@ public sealed class ScratchVolumeTests
     }
 
     [Fact]
+    public async Task Volumes_that_have_grown_by_themselves_stay_and_a_new_node_gets_their_size()
+    {
+        var stack = await LivingStack.CreateAsync(new Dictionary<string, string?> { ["dataGbMax"] = "500" });
+        var rights = stack.Cloud.Of(Types.RolePolicy).Single(policy => policy.Name == "watch-rights").Text("policy");
+        Assert.All(stack.Cloud.Of(Types.Volume), volume => Assert.Contains($"volume/{volume.Id}", rights, StringComparison.Ordinal));
+        foreach (var volume in stack.Cloud.Of(Types.Volume).Where(v => v.Name.StartsWith("node2", StringComparison.Ordinal)))
+        {
+            stack.Cloud.ChangeExternally("it grows", now => now with { Parts = now.Parts.SetItem(volume.Id, volume.With("size", 150.0)) });
+        }
+
+        Assert.True(await stack.CheckedUpAsync(), stack.Log);
+        Assert.Equal(0, stack.Cloud.Operations);
+        Assert.True(await stack.CheckedUpAsync(new Dictionary<string, string?> { ["nodes"] = "4", ["dataGb"] = "120" }), stack.Log);
+        Assert.Equal(
+            [120, 113, 150, 150, 120, 113, 150, 150], stack.Cloud.Of(Types.Volume).OrderBy(v => v.Name).Select(v => v.Number("size")));
+    }
+
+    [Fact]
     public async Task Scratch_volumes_are_removed_with_their_nodes_and_when_backups_are_disabled()
     {
         var stack = await LivingStack.CreateAsync(new Dictionary<string, string?>(Sized(50)) { ["nodes"] = "5" });

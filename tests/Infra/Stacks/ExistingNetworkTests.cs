@@ -132,6 +132,9 @@ public sealed class ExistingNetworkTests
         Assert.All(run.Of("aws:ec2/subnet:Subnet"), subnet => Assert.Equal(FakeTeam.Vpc, subnet.Text("vpcId")));
         Assert.Empty(run.Of("aws:ec2/vpc:Vpc").Concat(run.Of("aws:ec2/internetGateway:InternetGateway")).Concat(run.Of("aws:ec2/eip:Eip")));
 
+        var closed = new FakeAws { Team = new FakeTeam { Subnets = [FakeTeam.Private[1] with { Way = "" }] } };
+        Assert.Contains("has no route to 0.0.0.0/0", await StackRun.RefusedAsync(settings, closed), StringComparison.Ordinal);
+
         settings["network"] = "10.7.0.0/20";
         var error = await StackRun.RefusedAsync(settings, new FakeAws());
         Assert.Contains(

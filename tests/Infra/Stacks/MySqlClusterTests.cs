@@ -106,7 +106,7 @@ public sealed class MySqlClusterTests
             census => leader = new MySqlCluster(
                 "shop", new MySqlClusterArgs { SubnetIds = OutputUtilities.CreateUnknown(ImmutableArray<string>.Empty) }, census).LeaderIp,
             preview: true);
-        Assert.Equal("mysqlha:index:MySqlCluster", Assert.Single(run.Resources).Type);
+        Assert.Equal("mysqlha:index:MySqlCluster", Assert.Single(run.Resources, made => made.Name != "shop-name").Type);
         Assert.False(await OutputUtilities.GetIsKnownAsync(leader!));
     }
 

@@ -75,7 +75,7 @@ public sealed partial class PreviewRightsTests
             select $"{token}: add its read action to Rights, and allow that action for the role in docs/aws.md");
     }
 
-    private static HashSet<string> Allowed()
+    internal static HashSet<string> Allowed()
     {
         var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "aws.md"));
         var policies = JsonPattern().Matches(page)

@@ -9,7 +9,7 @@ public static class GetKey
 
 public sealed class GetKeyArgs : InvokeArgs
 {
-    [Input("keyId")]
+    [Input("keyId", required: true)]
     public string? KeyId { get; set; }
 }
 

@@ -105,7 +105,7 @@ public sealed class Deployment
     internal void RegisterOutputs(Resource resource, Output<IDictionary<string, object?>> outputs) =>
         Add(RegisterOutputsAsync(resource, outputs));
 
-    internal async Task<OutputData> InvokeAsync<T>(string token, InvokeArgs args)
+    internal async Task<OutputData> InvokeAsync<T>(string token, InvokeArgs args, Resource? parent)
     {
         var given = await args.SerializeAsync(whole: true).ConfigureAwait(false);
         if (!given.Known)
@@ -114,7 +114,7 @@ public sealed class Deployment
         }
 
         var call = new MockCallArgs { Token = token, Args = (ImmutableDictionary<string, object>)given.Value!, Provider = "" };
-        var result = Engine is not null ? await Engine.InvokeAsync(token, await args.EachAsync())
+        var result = Engine is not null ? await Engine.InvokeAsync(token, await args.EachAsync(), parent)
             : State(await _mocks!.CallAsync(call).ConfigureAwait(false));
         return given with { Value = Converter.To(result, typeof(T)) };
     }

@@ -19,5 +19,5 @@ public sealed class DeploymentInstance
     public bool IsDryRun => _deployment.Options.IsPreview ?? true;
 
     public async Task<T> InvokeAsync<T>(string token, InvokeArgs args, InvokeOptions? options = null) =>
-        (T)(await _deployment.InvokeAsync<T>(token, args).ConfigureAwait(false)).Value!;
+        (T)(await _deployment.InvokeAsync<T>(token, args, options?.Parent).ConfigureAwait(false)).Value!;
 }

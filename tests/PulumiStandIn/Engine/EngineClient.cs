@@ -17,15 +17,16 @@ internal sealed class EngineClient(string monitor, string engine) : IDisposable
     public async Task LogAsync(int severity, string text) =>
         await new Engine.EngineClient(_engine).LogAsync(new Line { Severity = severity, Text = text });
 
-    public async Task<object?> InvokeAsync(string token, Dictionary<string, OutputData> arguments)
+    public async Task<object?> InvokeAsync(string token, Dictionary<string, OutputData> arguments, Resource? parent)
     {
-        var answer = await Monitor.InvokeAsync(new Question { Token = token, Arguments = WireValues.Of(arguments) });
+        var answer = await Monitor.InvokeAsync(
+            new Question { Token = token, Arguments = WireValues.Of(arguments), Provider = await ProviderAsync(token, parent) });
         return WireValues.Read(Value.ForStruct(answer.Result)).Value;
     }
 
     /// <summary>Returns the outputs, with "urn" and "id".</summary>
-    public async Task<Dictionary<string,
-        OutputData>> RegisterAsync(Resource resource, Resource? parent, ResourceArgs args, ResourceOptions options)
+    public async Task<Dictionary<string, OutputData>> RegisterAsync(
+        Resource resource, Resource? parent, ResourceArgs args, ResourceOptions options)
     {
         var (inputs, custom) = (await args.EachAsync(), options as CustomResourceOptions);
         var listed = await OutputUtilities.GetValueAsync(options.DependsOn.AsOutput());
@@ -34,6 +35,7 @@ internal sealed class EngineClient(string monitor, string engine) : IDisposable
             Type = resource.GetResourceType(),
             Name = resource.GetResourceName(),
             Parent = await TextAsync(parent?.Urn),
+            Provider = await ProviderAsync(resource.GetResourceType(), parent),
             Custom = custom is not null,
             Inputs = WireValues.Of(inputs),
             Protect = options.Protect == true,
@@ -71,6 +73,10 @@ internal sealed class EngineClient(string monitor, string engine) : IDisposable
     private static GrpcChannel Open(string address) => GrpcChannel.ForAddress($"http://{address}");
 
     private static async Task<string> TextAsync(Output<string>? text) => text is null ? "" : await OutputUtilities.GetValueAsync(text);
+
+    private static async Task<string> ProviderAsync(string token, Resource? parent) =>
+        parent?.Providers.FirstOrDefault(p => p.GetResourceType() == $"pulumi:providers:{token.Split(':')[0]}") is { } provider
+            ? $"{await TextAsync(provider.Urn)}::{await TextAsync(provider.Id)}" : "";
 
     /// <summary>A component stands for the resources in it.</summary>
     private static Task<string[]> UrnsAsync(IEnumerable<Resource> resources) =>

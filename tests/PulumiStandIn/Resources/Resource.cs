@@ -32,6 +32,7 @@ public abstract class Resource
 
         options.Protect ??= options.Parent?._protect;
         _protect = options.Protect;
+        Providers = [.. (options as ComponentResourceOptions)?.Providers ?? [], .. parent?.Providers ?? []];
         if (options.Parent is { } explicitParent)
         {
             lock (explicitParent.Children)
@@ -47,6 +48,8 @@ public abstract class Resource
     public Output<string> Urn { get; private protected set; } = null!;
 
     internal List<Resource> Children { get; } = [];
+
+    internal IReadOnlyList<ProviderResource> Providers { get; }
 
     public string GetResourceType() => _type;
 

@@ -61,7 +61,10 @@ public sealed class CustomResourceOptions : ResourceOptions
     }
 }
 
-public sealed class ComponentResourceOptions : ResourceOptions;
+public sealed class ComponentResourceOptions : ResourceOptions
+{
+    public List<ProviderResource> Providers { get; set; } = [];
+}
 
 /// <summary>How long the provider may take.</summary>
 public sealed class CustomTimeouts

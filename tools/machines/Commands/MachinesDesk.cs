@@ -39,6 +39,11 @@ public sealed class MachinesDesk(MachinePlace place, TextWriter writer)
     {
         using var only = place.Lock();
         var configuration = Configuration(request.Configuration);
+        if (configuration.GetValueOrDefault("alarmsTo", "none") != "none" || configuration.GetValueOrDefault("dataGbMax", "0") != "0")
+        {
+            throw new MachinesException("alarmsTo and dataGbMax need AWS: leave them out on local machines");
+        }
+
         var network = configuration.GetValueOrDefault("network", DefaultNetwork);
         if (!preview)
         {

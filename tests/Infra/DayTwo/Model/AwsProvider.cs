@@ -31,6 +31,9 @@ internal sealed class AwsProvider(Cloud cloud, string type) : IProvider
         [Types.Profile] = ["tags", "role"],
         [Types.Secret] = ["tags", "description"],
         [Types.SecretVersion] = [],
+        [Types.Topic] = ["tags"],
+        [Types.Subscription] = [],
+        [Types.Alarm] = ["tags", "alarmActions", "okActions"],
     };
 
     private static readonly string[] NeedAStop = ["instanceType", "userData", "ebsOptimized"];

@@ -74,6 +74,7 @@ internal static class Lookups
         {
             "status" => values.Contains(cloud.Of(Types.Attachment).Any(a => a.Text("volumeId") == part.Id) ? "in-use" : "available"),
             "volume-id" or "subnet-id" => values.Contains(part.Id),
+            "iam-instance-profile.arn" => part.Text("iamInstanceProfile") is not null,
             "instance-type" => values.Contains(part.Text("instanceType")!),
             _ when filter.StartsWith("tag:", StringComparison.Ordinal) => values.Contains(Tag(part, filter[4..])!),
             _ => throw new NotSupportedException($"the model has no filter {filter}"),

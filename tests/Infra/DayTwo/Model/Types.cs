@@ -31,6 +31,9 @@ internal static class Types
     public const string Profile = "aws:iam/instanceProfile:InstanceProfile";
     public const string Secret = "aws:secretsmanager/secret:Secret";
     public const string SecretVersion = "aws:secretsmanager/secretVersion:SecretVersion";
+    public const string Topic = "aws:sns/topic:Topic";
+    public const string Subscription = "aws:sns/topicSubscription:TopicSubscription";
+    public const string Alarm = "aws:cloudwatch/metricAlarm:MetricAlarm";
     public const string RemoteCommand = "command:remote:Command";
     public const string Copy = "command:remote:CopyToRemote";
     public const string LocalCommand = "command:local:Command";
@@ -39,6 +42,6 @@ internal static class Types
     [
         Vpc, Subnet, Gateway, RouteTable, RouteTableAssociation, SecurityGroup, KeyPair, Volume, Instance, InstanceState, Attachment,
         Address, AddressAssociation, Balancer, TargetGroup, Target, Listener, Bucket, Versioning, Encryption, AccessBlock, BucketPolicy,
-        LifeCycle, Role, RolePolicy, Profile, Secret, SecretVersion,
+        LifeCycle, Role, RolePolicy, Profile, Secret, SecretVersion, Topic, Subscription, Alarm,
     ];
 }

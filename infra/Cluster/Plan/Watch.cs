@@ -1,0 +1,42 @@
+using System.Text.RegularExpressions;
+
+namespace MySqlHa.Infra.Plan;
+
+/// <summary>What the machines do by themselves in AWS.</summary>
+/// <param name="MaxGb">The data volumes grow up to this size; null: they do not.</param>
+/// <param name="AlarmsTo">An e-mail address or the ARN of a topic; null: no alarms.</param>
+internal sealed partial record Watch(int? MaxGb, string? AlarmsTo)
+{
+    /// <summary>The stack's volumes as they are.</summary>
+    public IReadOnlyList<MadeVolume> Volumes { get; init; } = [];
+
+    public static Watch? Read(ValueReader read, Settings settings)
+    {
+        int? max = read.Raw("dataGbMax") is null or "0" ? null : read.Number("dataGbMax", settings.DataGb, SettingsReader.MaxDataGb, 0);
+        var to = read.Raw("alarmsTo") == "none" ? null
+            : read.Optional("alarmsTo", Receiver(), "an e-mail address, the ARN of an SNS topic, or none");
+        if (to?.Split(':') is [_, _, _, var region, ..] && region != settings.Region && region != SettingsReader.Placeholder)
+        {
+            read.Refuse("alarmsTo", $"'{to}'", $"the topic is in {region}: use one in {settings.Region}");
+        }
+
+        return max is null && to is null ? null : new Watch(max, to);
+    }
+
+    /// <summary>
+    /// Returns a volume's size, and the inputs to ignore. A volume that is large enough is left to its machine. A new one is as large as
+    /// the largest of its kind, because it gets the same data.
+    /// </summary>
+    /// <param name="kind">data or scratch.</param>
+    public static (int Gb, string[] Ignored) SizeOf(Settings settings, PlannedNode node, string kind, int planned)
+    {
+        var all = settings.Watch is { MaxGb: not null } watch ? watch.Volumes : [];
+        int? Largest(string ending) => all.Where(v => v.Name.EndsWith(ending, StringComparison.Ordinal)).Max(v => (int?)v.Gb);
+        var own = Largest($"-{node.Name}-{kind}");
+        return (Math.Max(planned, own ?? Largest($"-{kind}") ?? 0), own >= planned ? ["size"] : []);
+    }
+
+    [GeneratedRegex(
+        @"\A(arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]{1,256}|[^\s@:,;<>]{1,64}@[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+)\z")]
+    private static partial Regex Receiver();
+}

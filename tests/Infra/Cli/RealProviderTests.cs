@@ -1,0 +1,123 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using MySqlHa.Infra;
+using MySqlHa.Infra.Census;
+using MySqlHa.Infra.Plan;
+using MySqlHa.Machines.Engine;
+using MySqlHa.Provisioning;
+using MySqlHa.Tests.Infra.DayTwo;
+using MySqlHa.Tests.Infra.DayTwo.Model;
+using MySqlHa.Tests.Infra.Stacks;
+using MySqlHa.Tests.Support;
+using Pulumi;
+using Pulumi.Testing;
+using Pulumi.Utilities;
+using Xunit;
+using Ec2 = Pulumi.Aws.Ec2;
+
+namespace MySqlHa.Tests.Infra.Cli;
+
+/// <summary>Pulumi's own engine and the real AWS provider, against moto. No machine boots, so commands give prepared answers.</summary>
+[Collection(PulumiCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
+public sealed class RealProviderTests
+{
+    private static string Moto => Assert.IsType<string>(Programs.Tool("fetch-conda aws"));
+
+    private static ICensus Census => (ICensus)Unbooted.Census(typeof(ICensus));
+
+    [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    public async Task A_network_a_security_group_and_two_clusters_are_created_and_destroyed_in_one_program()
+    {
+        await using var aws = await MotoAws.StartAsync(Moto);
+        using var real = Provider(aws);
+        var state = new StateFile(path: null);
+        await using var pulumi = await PulumiCli.StartAsync(
+            new ProviderService(Unbooted.Providers(real.For), state, real.Answer), () => Pulumi.Deployment.RunAsync(TwoClusters));
+        _ = await pulumi.RunAsync("up --yes");
+
+        var machines = state.Resources.Where(r => r.Type == Types.Instance);
+        Assert.Equal(["10.9.0.253", "10.9.0.254"], machines.Select(r => $"{r.Inputs["privateIp"]}").Order(StringComparer.Ordinal));
+        Assert.Empty(await pulumi.StepsAsync());
+        _ = await pulumi.RunAsync("destroy --yes");
+        Assert.All(state.Resources, left => Assert.Matches("^aws:(s3|secretsmanager)/", left.Type));
+    }
+
+    [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    public async Task Every_resource_is_applied_and_a_preview_needs_only_the_documented_rights()
+    {
+        await using var aws = await MotoAws.StartAsync(Moto);
+        using var real = Provider(aws);
+        var state = new StateFile(path: null);
+        await using var pulumi =
+            await PulumiCli.OfStackAsync(new ProviderService(Unbooted.Providers(real.For), state, real.Answer), Census, ProgramRun.Archive);
+        _ = await pulumi.RunAsync("config set-all --path --plaintext nodes=1 --plaintext loadBalancer=internal --plaintext dataGbMax=120"
+            + " --plaintext clientsFrom[0]=10.9.0.0/16 --plaintext alarmsTo=oncall@example.com");
+
+        Assert.DoesNotContain("AWS does not report", await pulumi.RunAsync("up --yes"), StringComparison.Ordinal);
+        Assert.Equal([Types.AddressAssociation], Types.OfAws.Except(state.Resources.Select(r => r.Type)));
+        await WatchAsync(aws, state);
+
+        aws.Calls.Clear();
+        Assert.Empty(await pulumi.StepsAsync());
+        var allowed = PreviewRightsTests.Allowed();
+        Repository.None(aws.Calls.Distinct().Where(call => call.Split(' ') is ["s3:GET" or "s3:HEAD", var part]
+            ? !allowed.Any(right => right.StartsWith("s3:", StringComparison.Ordinal)
+                && right.Contains(part.Replace("-", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase))
+            : !allowed.Contains(call)));
+        _ = await pulumi.RunAsync("destroy --yes");
+    }
+
+    /// <summary>Runs the machine's own script with a disk of 100 GiB that is 70 % full, and reads the result from moto.</summary>
+    private static async Task WatchAsync(MotoAws aws, StateFile state)
+    {
+        using var folder = new TemporaryDirectory();
+        var script = DayTwo.Model.Commands.Variables($"{state.Resources.Single(r => r.Name == "node1-watch").Inputs["stdin"]}")["WATCH"];
+        aws.Calls.Clear();
+        var (code, output) = await LocalShell.RunAsync("-s", $$"""
+            {{script[..script.LastIndexOf("main", StringComparison.Ordinal)]}}
+            AWS_ENDPOINT_URL={{aws.Address}} AWS_EC2_METADATA_SERVICE_ENDPOINT={{aws.Address}} RUNTIME_DIRECTORY='{{folder.File("")}}'
+            percent() { echo 70; }; gib_of() { echo 100; }; fill() { :; }
+            census() { echo '[{"writable": true, "failoverPossible": false, "defect": null}, {"code": "backups"}]'; }
+            main; main
+            aws ec2 Action=DescribeVolumes Version=2016-11-15 "VolumeId.1=$VOLUME" | grep -o '<size>[0-9]*'
+            for name in Leader FailoverPossible Defect BackupProblem DiskPercent; do
+                aws monitoring Action=GetMetricStatistics Version=2010-08-01 Namespace=MySqlHa MetricName=$name Period=7200 \
+                    Dimensions.member.1.{Name=Cluster,"Value=$CLUSTER"} Statistics.member.1=Maximum \
+                    StartTime={{DateTime.UtcNow.AddHours(-1):s}}Z EndTime={{DateTime.UtcNow.AddHours(1):s}}Z | grep -o '<Maximum>[0-9]*'
+            done
+            """);
+
+        Assert.True(code == 0, output);
+        Assert.Equal(["120", "1", "0", "0", "1", "70"], output.Split('>').Skip(1).Select(rest => rest.Split('\n')[0]));
+        Assert.Single(aws.Calls, "ec2:ModifyVolume");
+    }
+
+    private static RealAwsProvider Provider(MotoAws aws)
+    {
+        _ = ThreadPool.SetMinThreads(64, 64); // look-ups block their threads
+        var program = Directory.GetFiles(Path.GetFullPath("../../plugins", Moto), "terraform-provider-aws*", SearchOption.AllDirectories);
+        return new RealAwsProvider(program.Single(), aws.Address);
+    }
+
+    private static void TwoClusters()
+    {
+        var vpc = new Ec2.Vpc("team", new() { CidrBlock = "10.9.0.0/16" });
+        var subnet = new Ec2.Subnet("team", new() { VpcId = vpc.Id, CidrBlock = "10.9.0.0/24", AvailabilityZone = "eu-central-1a" });
+        var group = new Ec2.SecurityGroup("application", new() { VpcId = vpc.Id });
+        // The route comes well after the subnet, as that of a NAT gateway does.
+        var late = subnet.Id.Apply(async id => await Task.Delay(TimeSpan.FromSeconds(10)).ContinueWith(_ => id, TaskScheduler.Default));
+        var gateway = new Ec2.InternetGateway("team", new() { VpcId = vpc.Id });
+        var route = new Ec2.Inputs.RouteTableRouteArgs { CidrBlock = "0.0.0.0/0", GatewayId = gateway.Id };
+        var routes = new Ec2.RouteTable("team", new() { VpcId = vpc.Id, Routes = { route } });
+        _ = new Ec2.RouteTableAssociation("team", new() { SubnetId = late, RouteTableId = routes.Id });
+        Array.ForEach(["orders", "stock"], name => _ = new MySqlCluster(name, new MySqlClusterArgs
+        {
+            AgentArchive = ProgramRun.Archive,
+            Nodes = 1,
+            SubnetIds = { subnet.Id },
+            ClientsFrom = { group.Id },
+            PublicAddresses = true,
+        }, Census));
+    }
+}

@@ -1,0 +1,82 @@
+using System.Reflection;
+using System.Runtime.Loader;
+using Moq;
+using MySqlHa.Infra;
+using MySqlHa.Machines.Engine;
+using MySqlHa.Tests.Infra.DayTwo.Model;
+using MySqlHa.Tests.Infra.Stacks;
+using MySqlHa.Tests.Support;
+using Pulumi;
+using Xunit;
+
+namespace MySqlHa.Tests.Infra.Cli;
+
+/// <summary>A release's own program creates a stack under Pulumi's engine, and today's program takes it over.</summary>
+[Collection(PulumiCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
+public sealed class ReleasedStackTests
+{
+    public static TheoryData<string> Commits =>
+        [.. Repository.Lines("tests/Clusters/Rolling/releases").Where(line => line is [not '#', ..]).Select(line => line.Split(' ')[1])];
+
+    [Theory(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    [MemberData(nameof(Commits))]
+    public async Task An_upgrade_replaces_nothing_in_AWS_and_no_key(string commit)
+    {
+        Assert.SkipUnless(Has.Git, "needs a git clone");
+        using var folder = new TemporaryDirectory();
+        var (cloud, stack) = (new Cloud(CloudState.Empty), await BuildAsync(commit, folder));
+        var providers = new ProviderService(
+            Unbooted.Providers(type => new AwsProvider(cloud, type)), new StateFile(path: null),
+            (token, given) => Lookups.Answer(cloud, token, given));
+        await using var pulumi = await PulumiCli.StartAsync(providers, () => RunAsync(stack), folder.File(""));
+        _ = await pulumi.RunAsync("config set agentArchive", ProgramRun.Archive);
+        _ = await pulumi.RunAsync("up --yes --skip-preview");
+        var before = await LastingAsync(pulumi);
+        Assert.Contains(before, line => line.StartsWith("login-ssh-key ", StringComparison.Ordinal));
+        Assert.Contains(before, line => line.StartsWith("node3-data ", StringComparison.Ordinal));
+
+        stack = typeof(ClusterStack);
+        _ = await pulumi.RunAsync("up --yes");
+        Repository.None(before.Except(await LastingAsync(pulumi)));
+        Assert.Empty(await pulumi.StepsAsync());
+    }
+
+    private static async Task<List<string>> LastingAsync(PulumiCli pulumi) =>
+    [
+        .. (await pulumi.StateAsync("--show-secrets"))
+            .Where(r => $"{r.Value["type"]}".StartsWith("aws:", StringComparison.Ordinal)
+                || r.Key is "login-ssh-key" or "ring-key" or "backup-key" || r.Key.EndsWith("host-key", StringComparison.Ordinal))
+            .Select(r => $"{r.Key} {r.Value["id"]} {r.Value["outputs"]!["stdout"]?["plaintext"]}"),
+    ];
+
+    private static Task<int> RunAsync(Type stack)
+    {
+        var (services, create) = (new Mock<IServiceProvider>(), stack.GetConstructors().Single(c => c.GetParameters().Length == 2));
+        _ = services.Setup(s => s.GetService(It.IsAny<Type>()))
+            .Returns(() => create.Invoke([Unbooted.Census(create.GetParameters()[0].ParameterType), null]));
+        return Deployment.RunAsync<Stack>(services.Object);
+    }
+
+    private static async Task<Type> BuildAsync(string commit, TemporaryDirectory folder)
+    {
+        var packages = typeof(Deployment).Assembly == typeof(Pulumi.Aws.Ec2.Vpc).Assembly ? "double" : "sdk";
+        // Two look-ups of 0.1.0 use calls that the double lacks, so their answers are filled in.
+        var (code, output) = await LocalShell.RunAsync("-s", $"""
+            cd '{folder.File("")}' && git -C '{Repository.Root}' archive {commit} | tar -x &&
+                sed -i 's/= Image(plan.Settings)/= Output.Create("ami-0123456789abcdef0")/
+                    s/= DataVolumes.Size(plan)/= Output.Create(plan.Settings.DataGb)/' infra/ClusterStack.cs &&
+                dotnet build infra/infra.csproj -o built -v q -nodeReuse:false -p:RunAnalyzers=false -p:PulumiPackages={packages}
+            """);
+        Assert.True(code == 0, output);
+        return new Released(folder.File("built")).LoadFromAssemblyName(new AssemblyName("infra")).GetType(typeof(ClusterStack).FullName!)!;
+    }
+
+    /// <summary>Loads a release's own assemblies. They share Pulumi's SDK with this process.</summary>
+    private sealed class Released(string folder) : AssemblyLoadContext
+    {
+        protected override Assembly? Load(AssemblyName assemblyName) =>
+            !assemblyName.Name!.StartsWith("Pulumi", StringComparison.Ordinal) && $"{folder}/{assemblyName.Name}.pdb" is var symbols
+            && File.Exists(symbols) ? LoadFromAssemblyPath(Path.ChangeExtension(symbols, "dll")) : null;
+    }
+}

@@ -1,0 +1,42 @@
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Moq;
+using MySqlHa.Infra.Census;
+using MySqlHa.Machines.Engine;
+using MySqlHa.Tests.Infra.DayTwo.Model;
+
+namespace MySqlHa.Tests.Infra.Cli;
+
+/// <summary>Answers for machines that never boot: each command succeeds, and the first node leads.</summary>
+public class Unbooted : DispatchProxy
+{
+    /// <param name="type">The interface ICensus of any release.</param>
+    internal static object Census(Type type)
+    {
+        var today = new Mock<ICensus>();
+        _ = today.Setup(c => c.LeaderAsync(It.IsAny<IReadOnlyList<CensusNode>>(), It.IsAny<TimeSpan>()))
+            .ReturnsAsync((IReadOnlyList<CensusNode> nodes, TimeSpan _) => nodes[0]);
+        // One kind of proxy cannot serve two assemblies of the same name.
+        return type == typeof(ICensus) ? today.Object : Create(type, typeof(Unbooted));
+    }
+
+    internal static Dictionary<string, IProvider> Providers(Func<string, IProvider> ofAws)
+    {
+        var commands = new Mock<IProvider>();
+        _ = commands.Setup(c => c.MustReplace("triggers", It.IsAny<ResourceState>(), It.IsAny<JsonObject>())).Returns(true);
+        _ = commands.Setup(c => c.CreateAsync(It.IsAny<string>(), It.IsAny<JsonObject>(), It.IsAny<StateFile>(), default))
+            .ReturnsAsync(() => ($"{Guid.NewGuid()}", Printed()));
+        _ = commands.Setup(c => c.UpdateAsync(It.IsAny<ResourceState>(), It.IsAny<JsonObject>(), default)).ReturnsAsync(Printed);
+        _ = commands.Setup(c => c.Foreseen(It.IsAny<ResourceState>())).Returns(() => []);
+        _ = commands.Setup(c => c.ReadAsync(It.IsAny<ResourceState>())).ReturnsAsync((ResourceState old) => old);
+        var all = Types.OfAws.ToDictionary(type => type, ofAws);
+        all[Types.LocalCommand] = new LocalCommandProvider(new EngineLog(TextWriter.Null));
+        all[Types.RemoteCommand] = all[Types.Copy] = commands.Object;
+        return all;
+
+        static JsonObject Printed() => new() { ["stdout"] = $"{Guid.NewGuid()}" };
+    }
+
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+        Task.FromResult((dynamic)((IEnumerable<object>)args![0]!).First());
+}
