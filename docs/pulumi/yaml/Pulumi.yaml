@@ -3,7 +3,7 @@ runtime: yaml
 options:
   refresh: always
 packages:
-  mysqlha: ../../.. # the path of your clone, relative to this file
+  mysqlha: ../../../infra/Plugin # in your clone, relative to this file
 resources:
   orders:
     type: mysqlha:MySqlCluster

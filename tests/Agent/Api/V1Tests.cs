@@ -18,6 +18,7 @@ public sealed class V1Tests
     [
         "install", "agent", "guard", "list", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
         "restore", "restore-schema", "adopt-check", // used before an agent runs
+        "undo", // reads the bucket, and writes through SQL
         "election", // queries MySQL: its API is SQL
     ];
     private static readonly string[] Methods = ["get", "post", "put", "delete", "patch"];

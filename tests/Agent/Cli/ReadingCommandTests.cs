@@ -71,14 +71,15 @@ public sealed class ReadingCommandTests
         var lines = run.Output.TrimEnd('\n').Split('\n');
         Assert.Equal("mysql.production: db1 at 127.0.61.1 leads (epoch 7)", lines[0]);
         Assert.StartsWith("#   NAME  ADDRESS", lines[1], StringComparison.Ordinal);
-        Assert.Equal(7, lines.Length);
+        Assert.Equal(8, lines.Length);
         Assert.StartsWith("verified: db1 ", lines[5], StringComparison.Ordinal);
         Assert.All(lines[2..5], line => Assert.Equal(lines[1].IndexOf("ROLE", StringComparison.Ordinal), IndexOfRole(line)));
         Assert.StartsWith("2*", lines[3], StringComparison.Ordinal);
         Assert.Contains("2.5 s", lines[4], StringComparison.Ordinal);
         Assert.Contains("  10  ", lines[4], StringComparison.Ordinal);
         Assert.Equal(
-            "clients: 10.0.0.1 port 6446 to write (3 connected), port 6447 to read (2 connected); the same ports on every node", lines[6]);
+            "clients: 10.0.0.1 port 6446 to write (3 connected), port 6447 to read (2 connected); the same ports on every node", lines[7]);
+        Assert.StartsWith("backups: base copy of 2026-03-08 02:00:00Z; proved", lines[6], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -94,6 +95,17 @@ public sealed class ReadingCommandTests
     }
 
     [Fact]
+    public async Task Status_says_that_there_are_no_backups_and_succeeds()
+    {
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByFollower with { Backups = null });
+
+        var run = await CommandLineRun.AgainstAsync(api, "status");
+
+        run.Expect(0);
+        Assert.Contains("\nbackups: none, so deleted data cannot be restored\n", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Control_characters_from_other_nodes_are_not_printed()
     {
         var view = SampleCluster.SeenByFollower.With(SampleCluster.Id3, m => m with { Name = "a\u001b[2Jb\nc" });
@@ -102,7 +114,7 @@ public sealed class ReadingCommandTests
         var run = await CommandLineRun.AgainstAsync(api, "status");
 
         Assert.DoesNotContain('\u001b', run.Output);
-        Assert.Equal(7, run.Output.TrimEnd('\n').Split('\n').Length);
+        Assert.Equal(8, run.Output.TrimEnd('\n').Split('\n').Length);
     }
 
     [Theory]
