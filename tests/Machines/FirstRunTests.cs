@@ -69,7 +69,7 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
         Assert.Matches("730th of this:.*USD", printed[1]);
         Assert.DoesNotContain("PRIVATE KEY", string.Concat(printed), StringComparison.Ordinal);
         Assert.Empty(room.Machines);
-        Assert.Equal("15", _grown.Trim());
+        Assert.True(_grown.StartsWith("15 GiB", StringComparison.Ordinal), _grown);
         Assert.Contains("1 1 0 0", _reports); // a leader, a possible failover, no defect, sound backups
     }
 
@@ -104,7 +104,7 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
         return app;
     }
 
-    /// <summary>Fills two thirds of a data volume, and returns the size of its file system once that has changed.</summary>
+    /// <summary>Fills two thirds of a data volume, and returns the size of its file system once that has changed, and the log.</summary>
     private async Task<string> FillAsync()
     {
         var connection = _state.Resources.Last(r => r.Name == "node1-watch").Inputs["connection"]!.AsObject();
@@ -113,7 +113,7 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
             cd /var/lib/mysqlha && fallocate -l 6300M filler
             size() { df -BG --output=size . | tail -n 1 | tr -dc 0-9; }
             for _ in {1..200}; do [ $(size) != 10 ] || sleep 1; done
-            rm filler; size
+            rm filler; echo "$(size) GiB"; journalctl -u mysqlha-watch
             """, null, default)).Out;
     }
 
@@ -131,7 +131,10 @@ public sealed class FirstRunTests(BackedUpStack stack, ITestOutputHelper output)
                 Assert.True((await ssh.RunAsync("sudo tee /etc/mysqlha/watch.env", null, local, null, cancellation)).Good);
             }
 
-            return await ssh.RunAsync(command, null, (string?)inputs["stdin"], onLine, cancellation);
+            const string Ext4 = "mkfs.ext4 -q -L mysqlha";
+            const string Xfs = "apt-get -q update; apt-get -q install -y --no-install-recommends xfsprogs; mkfs.xfs -q";
+            var script = ((string?)inputs["stdin"])?.Replace(Ext4, OneMachineTests.MayGrowExt4() ? Ext4 : Xfs, StringComparison.Ordinal);
+            return await ssh.RunAsync(command, null, script, onLine, cancellation);
         }
     }
 }

@@ -47,8 +47,7 @@ public static class Steps
             [
                 .. Common(plan, node), ("REGION", plan.Settings.Region), ("CLUSTER", watch.AlarmsTo is null ? "" : cluster),
                 ("MAX_GB", $"{watch.MaxGb}"), ("DATA", Paths.Data), ("VOLUME", volume), ("SCRATCH", Paths.Scratch),
-                    ("SCRATCH_VOLUME", scratch),
-                ("AGENT", $"{Paths.Current}/mysqlha"),
+                ("SCRATCH_VOLUME", scratch), ("AGENT", $"{Paths.Current}/mysqlha"),
             ]);
 
     /// <summary>A hash of all scripts that run on a node for a release, excluding the volume id.</summary>
