@@ -1,6 +1,4 @@
-using MySqlHa.Infra.Components;
 using MySqlHa.Infra.Plan;
-using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Infra.Survey;
 
@@ -14,17 +12,10 @@ internal static class LeftProfiles
             return;
         }
 
-        var asked = new Aws.Ec2.GetInstancesArgs
-        {
-            InstanceStateNames = ["running", "stopped"],
-            Filters =
-            {
-                new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = $"tag:{Tags.Stack}", Values = { Tags.Owner(settings) } },
-                new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = "iam-instance-profile.arn", Values = { "arn:*" } },
-            },
-        };
-        var left = await questions.TryAsync("the machines' profiles", () => Aws.Ec2.GetInstances.InvokeAsync(asked, questions.Options));
-        if (left?.Ids.OrEmpty() is [_, ..] ids)
+        var left = await questions.TryAsync(
+            "the machines' profiles",
+            () => questions.MachinesAsync(settings, ["running", "stopped"], ("iam-instance-profile.arn", "arn:*")));
+        if (left.OrEmpty() is [_, ..] ids)
         {
             questions.Warn($"an instance profile stays attached to {string.Join(", ", ids)}, with its rights: after this run, detach it "
                 + "with `aws ec2 disassociate-iam-instance-profile`, or name it in instanceProfile");

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using MySqlHa.Infra.Census;
-using MySqlHa.Infra.Components;
 using MySqlHa.Infra.Plan;
 using Pulumi;
 using Aws = Pulumi.Aws;
@@ -53,18 +52,6 @@ internal static class MachineTypes
     private static string NameOf(Aws.Ec2.GetInstanceResult machine) => machine.Tags.GetValueOrDefault("Name", machine.Id);
 
     /// <param name="type">Null: any type.</param>
-    private static async Task<ImmutableArray<string>> IdsAsync(Settings settings, Questions questions, string? type = null)
-    {
-        var arguments = new Aws.Ec2.GetInstancesArgs
-        {
-            InstanceStateNames = ["pending", "running", "stopping", "stopped"],
-            Filters = { new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = $"tag:{Tags.Stack}", Values = { Tags.Owner(settings) } } },
-        };
-        if (type is not null)
-        {
-            arguments.Filters.Add(new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = "instance-type", Values = { type } });
-        }
-
-        return (await Aws.Ec2.GetInstances.InvokeAsync(arguments, questions.Options)).Ids.OrEmpty();
-    }
+    private static Task<ImmutableArray<string>> IdsAsync(Settings settings, Questions questions, string? type = null) =>
+        questions.MachinesAsync(settings, ["pending", "running", "stopping", "stopped"], type is null ? [] : [("instance-type", type)]);
 }

@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
 using MySqlHa.Infra.Census;
-using MySqlHa.Infra.Components;
 using MySqlHa.Infra.Plan;
 using Pulumi;
-using Aws = Pulumi.Aws;
 
 namespace MySqlHa.Infra.Survey;
 
@@ -37,14 +35,6 @@ internal static class MissingMachines
 
         Task<bool> IsMissingAsync(MadeVolume volume, params string[] states) =>
             questions.TryAsync("which machines this stack has", async () =>
-            (await Aws.Ec2.GetInstances.InvokeAsync(new Aws.Ec2.GetInstancesArgs
-            {
-                InstanceStateNames = [.. states],
-                Filters =
-                {
-                    new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = $"tag:{Tags.Stack}", Values = { Tags.Owner(settings) } },
-                    new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = "tag:Name", Values = { volume.Name[..^"-data".Length] } },
-                },
-            }, questions.Options)).Ids.OrEmpty().IsEmpty);
+                (await questions.MachinesAsync(settings, states, ("tag:Name", volume.Name[..^"-data".Length]))).IsEmpty);
     }
 }

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using MySqlHa.Infra.Components;
+using MySqlHa.Infra.Plan;
 using Pulumi;
 using Aws = Pulumi.Aws;
 
@@ -73,6 +75,19 @@ internal sealed partial class Questions(Resource? parent)
                 .. tags.Select(tag => new Aws.Ebs.Inputs.GetEbsVolumesFilterArgs { Name = $"tag:{tag.Tag}", Values = [.. tag.Values] }),
                 // AWS still lists a deleted volume for a while.
                 new Aws.Ebs.Inputs.GetEbsVolumesFilterArgs { Name = "status", Values = { "creating", "available", "in-use" } },
+            ],
+        }, Options)).Ids.OrEmpty();
+
+    /// <summary>Returns the ids of this cluster's machines that are in one of the states and pass all filters.</summary>
+    public async Task<ImmutableArray<string>> MachinesAsync(
+        Settings settings, string[] states, params (string Name, string Value)[] filters) =>
+        (await Aws.Ec2.GetInstances.InvokeAsync(new Aws.Ec2.GetInstancesArgs
+        {
+            InstanceStateNames = [.. states],
+            Filters =
+            [
+                new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = $"tag:{Tags.Stack}", Values = { Tags.Owner(settings) } },
+                .. filters.Select(filter => new Aws.Ec2.Inputs.GetInstancesFilterArgs { Name = filter.Name, Values = { filter.Value } }),
             ],
         }, Options)).Ids.OrEmpty();
 
