@@ -134,15 +134,19 @@ public static class AgentOptionsFile
 
     private static ProxySettings? ProxyOf(OptionsReader read, string listen, NodePorts others, List<ConfigurationProblem> problems)
     {
-        const string Allowed = "false, or a mapping with optional keys listen, read-write, read-only, max-connections, threads, max-lag";
+        const string Allowed =
+            "false, or a mapping with optional keys listen, read-write, read-only, max-connections, threads, max-lag, sessions, wait";
         var standard = new ProxySettings(listen, 6446, 6447, 10_000, Math.Min(Environment.ProcessorCount, 4), TimeSpan.FromSeconds(10));
+        int[] taken = [others.Ring, others.Http, others.Mysql];
+        // A configuration of an earlier release may use the default port of sessions otherwise.
+        standard = taken.Contains(ProxySettings.SessionsPort) ? standard with { Sessions = null } : standard;
         if (read.Has("proxy") && !read.IsMapping("proxy"))
         {
             return read.Optional("proxy", ValueText.TrySwitch, Allowed, true) ? standard : null;
         }
 
         var before = problems.Count;
-        string[] keys = ["listen", "read-write", "read-only", "max-connections", "threads", "max-lag"];
+        string[] keys = ["listen", "read-write", "read-only", "max-connections", "threads", "max-lag", "sessions", "wait"];
         var proxy = read.Map("proxy", keys, Allowed) is not { } given
             ? standard
             : new ProxySettings(
@@ -151,8 +155,21 @@ public static class AgentOptionsFile
                 given.Optional("read-only", ValueText.TryPort, ValueText.Ports, standard.ReadOnly),
                 given.Optional("max-connections", ValueText.TryClientCount, ValueText.ClientCounts, standard.MaxConnections),
                 given.Optional("threads", ValueText.TryThreads, ValueText.Threads, standard.Threads),
-                given.Optional("max-lag", ValueText.TryLag, ValueText.Lags, standard.MaxLag));
-        int[] taken = [others.Ring, others.Http, others.Mysql];
+                given.Optional("max-lag", ValueText.TryLag, ValueText.Lags, standard.MaxLag))
+            {
+                Sessions = given.Optional("sessions", ValueText.TryPortOrOff, $"false, or {ValueText.Ports}", standard.Sessions),
+                Wait = given.Optional("wait", ValueText.TryLag, ValueText.Lags, standard.Wait),
+            };
+        if (proxy.Sessions is { } sessions && taken.Append(proxy.ReadWrite).Append(proxy.ReadOnly).Contains(sessions))
+        {
+            if (sessions != ProxySettings.SessionsPort)
+            {
+                read.Refuse("proxy", $"uses port {sessions} for sessions and for something else", "ports of its own");
+            }
+
+            proxy = proxy with { Sessions = null };
+        }
+
         if (problems.Count == before
             && (proxy.ReadWrite == proxy.ReadOnly || taken.Contains(proxy.ReadWrite) || taken.Contains(proxy.ReadOnly)))
         {

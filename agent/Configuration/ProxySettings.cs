@@ -9,4 +9,15 @@ namespace MySqlHa.Configuration;
 /// <param name="MaxConnections">Maximum number of clients at the same time, 1 to 100,000.</param>
 /// <param name="Threads">Number of threads that forward data, 1 to 64.</param>
 /// <param name="MaxLag">A follower that lags more gets no new readers; 0.1 s to an hour.</param>
-public sealed record ProxySettings(string Listen, int ReadWrite, int ReadOnly, int MaxConnections, int Threads, TimeSpan MaxLag);
+public sealed record ProxySettings(string Listen, int ReadWrite, int ReadOnly, int MaxConnections, int Threads, TimeSpan MaxLag)
+{
+    public const int SessionsPort = 6450;
+
+    public static readonly TimeSpan UsualWait = TimeSpan.FromSeconds(30);
+
+    /// <summary>The port of the session proxy; null: the node runs none.</summary>
+    public int? Sessions { get; init; } = SessionsPort;
+
+    /// <summary>How long a command of a session waits for a leader; 0.1 s to an hour.</summary>
+    public TimeSpan Wait { get; init; } = UsualWait;
+}

@@ -93,6 +93,12 @@ internal static partial class ValueText
     public static bool TryPort(string text, out int value) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out value) && value is >= 1 and <= 65535;
 
+    public static bool TryPortOrOff(string text, out int? value)
+    {
+        value = TryPort(text, out var port) ? port : null;
+        return value is not null || (TrySwitch(text, out var on) && !on);
+    }
+
     public static bool TryTopology(string text, out Topology value)
     {
         value = text == "standalone" ? Topology.Standalone : Topology.Leader;

@@ -43,6 +43,14 @@ public sealed record RoomNoted(DiskRoom Room, string Sentence, DiskSpace? Disk =
 /// <summary>The busy sessions of this node's clients, longest first.</summary>
 public sealed record ClientsNoted(ImmutableArray<ClientSession> Sessions) : CoreInput;
 
+/// <summary>What the session proxies that are connected to this agent report. Sent at each change.</summary>
+/// <param name="Round">The last step of a drain that all have done; null: none is connected.</param>
+/// <param name="Pinned">See <see cref="MemberReport.Pinned"/>.</param>
+public sealed record ProxiesNoted(long? Round, string? Pinned) : CoreInput
+{
+    public static readonly ProxiesNoted None = new(null, null);
+}
+
 /// <summary>How many bytes a clone of this node's data needs, and how many this node's disk has for a clone.</summary>
 public sealed record DataMeasured(long Data, long Room) : CoreInput;
 

@@ -50,6 +50,7 @@ internal sealed class NodeContext
         Clones = new CloneCoordination(this, restored.Mysqld);
         Applier = new ApplierUnblocker(this);
         Clients = new LeaderClients(this);
+        Drain = new ProxyDrain(this);
         Busy = new BusyClients(this);
         Settings = new SettingsReconciler(this);
         Binlogs = new BinlogPurger(this);
@@ -126,6 +127,7 @@ internal sealed class NodeContext
     public ReceiverFailures Receiver { get; }
     public ApplierUnblocker Applier { get; }
     public LeaderClients Clients { get; }
+    public ProxyDrain Drain { get; }
     public BusyClients Busy { get; }
     public SettingsReconciler Settings { get; }
     public BinlogPurger Binlogs { get; }

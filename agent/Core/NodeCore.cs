@@ -54,6 +54,12 @@ public sealed class NodeCore
     /// <summary>Where clients of this node's proxy go.</summary>
     public ClientRoutes Routes => _node.Routing.Routes;
 
+    /// <summary>What session proxies are told.</summary>
+    public SessionRoute SessionRoute => _node.Routing.ForSessions();
+
+    /// <summary>The last status of this node's mysqld; null: there is none.</summary>
+    public MysqldStatus? MysqldStatus => _node.Mysqld.Status;
+
     /// <summary>The node's mysqld may be writable, so an agent that cannot continue must not leave it running.</summary>
     public bool MysqldMayBeWritable =>
         _node.Mysqld.Role is MysqldRole.Leading or MysqldRole.Demoted || _node.Mysqld.Status is { Writable: true };
@@ -78,6 +84,7 @@ public sealed class NodeCore
             next = Instant.Earlier(next, _node.Busy.NextDeadline);
             next = Instant.Earlier(next, _node.Binlogs.NextDeadline);
             next = Instant.Earlier(next, _node.Switchover.NextDeadline);
+            next = Instant.Earlier(next, _node.Drain.NextDeadline);
             return Instant.Earlier(next, _node.Operators.NextDeadline);
         }
     }
@@ -142,6 +149,9 @@ public sealed class NodeCore
                 break;
             case ClientsNoted noted:
                 _node.Busy.Noted(noted);
+                break;
+            case ProxiesNoted noted:
+                _node.Drain.Noted(noted);
                 break;
             case DataMeasured measured:
                 _node.Host.Measured(measured);
@@ -325,6 +335,7 @@ public sealed class NodeCore
         _node.Probe.Advance();
         _node.Applier.Watch();
         _node.Clients.Watch();
+        _node.Drain.Advance();
         _node.Settings.Advance();
         _node.Binlogs.Advance();
         _node.Throttle.Advance();

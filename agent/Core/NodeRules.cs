@@ -149,6 +149,9 @@ public sealed record NodeRules
     /// <summary>If mysqld does not start with new settings, it is started with the last good ones.</summary>
     public bool FallBackToGoodSettings { get; init; } = true;
 
+    /// <summary>R20: a leader stops only when the session proxies hold their clients.</summary>
+    public bool WaitForProxies { get; init; } = true;
+
     /// <summary>Every node applies every command.</summary>
     public bool ApplyEveryCommand { get; init; } = true;
 }

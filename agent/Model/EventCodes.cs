@@ -16,7 +16,7 @@ public static class EventCodes
         "other-cluster", "paused", "phases", "placement-abandoned", "plan-dropped", "promised", "promoted", "reader-ended",
         "relay-log-lost", "removed", "repaired", "restart", "restart-pending", "resumed", "rewound", "rights-pending", "rights-renewed",
         "ring-key", "rolling-ended", "rolling-restart", "rolling-step", "rolling-stopped", "rows-archived", "session-ended",
-            "statement-ended",
+        "statement-ended", "drain-incomplete", "session-proxy",
         "suitability", "switchover-dropped", "switchover-planned", "switchover-started", "unguarded", "vote-wished", "voters",
         "voters-target");
 }

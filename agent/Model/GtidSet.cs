@@ -95,6 +95,14 @@ public sealed class GtidSet : IEquatable<GtidSet>
         return true;
     }
 
+    /// <summary>The last number of a source; 0: it has none. Null: there is a gap, which a later transaction would fill.</summary>
+    public long? UnbrokenEnd(string source) => IntervalsOf(source) switch
+    {
+        [] => 0,
+        [(1, var last)] => last,
+        _ => null,
+    };
+
     /// <summary>Whether one transaction is in the set. Fast enough to check many.</summary>
     public bool Contains(string source, long number)
     {

@@ -25,6 +25,12 @@ public sealed record ProxyView(string Host, ProxyPortView ReadWrite, ProxyPortVi
 
     /// <summary>Bytes forwarded in both directions.</summary>
     public long Bytes { get; init; }
+
+    /// <summary>The node's session proxy; null: it does not run, or the agent is older.</summary>
+    public SessionProxyView? Sessions { get; init; }
+
+    /// <summary>On the leader: the session proxies that run beside applications.</summary>
+    public IReadOnlyList<SessionProxyView> Sidecars { get => field ?? []; init; }
 }
 
 /// <param name="Clients">The clients that are connected now.</param>

@@ -16,6 +16,9 @@ public static partial class TokenText
     /// <param name="secret">32 random bytes from the system.</param>
     public static string Of(ReadOnlySpan<byte> secret) => Beginning + Convert.ToHexStringLower(secret);
 
+    /// <summary>The token of the nodes' session proxies. The ring's token cannot be derived from it.</summary>
+    public static string OfProxies(string ringToken) => Of(HMACSHA256.HashData(Encoding.UTF8.GetBytes(ringToken), "proxy"u8));
+
     /// <summary>The line for the token file. The token cannot be derived from it.</summary>
     public static string Line(string name, string role, string token) =>
         $"{name} {role} sha256:{Convert.ToHexStringLower(Digest(token))}";

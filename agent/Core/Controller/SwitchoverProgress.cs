@@ -93,6 +93,11 @@ internal sealed class SwitchoverProgress(NodeContext node)
         if (Current is not null && reports.GetValueOrDefault(node.State.Current!.Leader)?.ClearFor < Index)
         {
             _clientsInTheWayAt = node.Now;
+            if (reports[node.State.Current!.Leader].Draining)
+            {
+                _successor = null; // a hold was released, and new clients must not wait at the next leader until another one succeeds
+                return;
+            }
         }
 
         if (Current is not { Behind.IsEmpty: false })

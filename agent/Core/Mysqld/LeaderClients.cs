@@ -15,7 +15,7 @@ internal sealed class LeaderClients(NodeContext node)
     public ImmutableArray<ClientSession> Sessions => _watch.Sessions;
 
     /// <summary>See <see cref="MemberReport.ClearFor"/>.</summary>
-    public long ClearFor => Uncompared is not null ? 0
+    public long ClearFor => Uncompared is not null || node.Drain.IsPreparing ? 0
         : node.Options.ControllerRules.WaitForClients ? _watch.ClearFor : node.Switchover.Index;
 
     public bool InTheWay => node.Switchover.Current is not null && ClearFor != node.Switchover.Index;

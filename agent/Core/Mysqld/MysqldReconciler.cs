@@ -74,7 +74,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         EndedOtherwise = node.Errants.EndedOtherwise,
         SurplusPersists = _surplusSince is { } since && node.Now - since >= node.Timing.Lease,
         SuccessorIsKnown = node.Switchover.SuccessorIsKnown,
-        ClientsInTheWay = node.Clients.InTheWay,
+        ClientsInTheWay = node.Clients.InTheWay || node.Drain.IsDraining,
         HandedOverLately = node.Switchover.EndedLately,
         ReinitAsked = node.Local.ReinitAsked,
         RepairAnnounced = node.Repairs.IsAnnounced,

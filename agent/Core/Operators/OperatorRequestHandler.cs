@@ -80,7 +80,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                     return (Refused(refusals), null);
                 }
 
-                var clients = seen.Reports.GetValueOrDefault(seen.State.Current!.Leader)?.Clients ?? [];
+                var leading = seen.Reports.GetValueOrDefault(seen.State.Current!.Leader);
+                var clients = leading?.Clients ?? [];
                 if (request is SwitchoverCheckRequest && clients.Any(c => c.KeepsWritable))
                 {
                     return (Refused("clients-in-the-way", $"clients of the leader are busy: {Readers.Named(clients)}. A switchover"
@@ -93,7 +94,7 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                     var able = ControllerPolicy.SwitchoverTargets(seen).Where(n => target is null || n == target);
                     var names = string.Join(" or ", able.Select(n => Name(seen.State, n)));
                     return (Done("can-switch-over", $"nothing is in the way: {names} would lead epoch {epoch + 1}. Nothing was changed"
-                        + Readers.DescribeImpact(clients)), null);
+                        + Readers.DescribeImpact(clients) + (leading?.Pinned is { } pinned ? $". {pinned}" : "")), null);
                 }
 
                 var cause = request is StepDownRequest ? "an operator asked the leader to step down" : "an operator asked for a switchover";

@@ -45,6 +45,15 @@ internal sealed class ClientRouting(NodeContext node)
         }
     }
 
+    public SessionRoute ForSessions() => node.State.Current is not { } epoch
+        ? SessionRoute.None
+        : new SessionRoute(node.State.ClusterId, epoch.Number, epoch.Closed, epoch.Established, Routes.Writer)
+        {
+            Step = node.Drain.Step,
+            Round = node.Drain.Round,
+            Next = node.Switchover.Current?.Target is { } next ? Target(next) : null,
+        };
+
     private ClientRoutes RoutesBy(ImmutableSortedDictionary<NodeId, MemberReport> reports)
     {
         var open = node.State.Current is { Closed: false } current ? current : null;

@@ -126,6 +126,8 @@ internal sealed class StatusReporter(NodeContext node)
             Clients = node.Clients.Sessions,
             AtWork = node.Busy.AtWork,
             ClearFor = node.Clients.ClearFor,
+            Draining = node.Drain.IsDraining,
+            Pinned = node.Drain.Pinned,
             DiskFull = host.IsDiskFull,
             LastExecuted = node.Binlogs.LastExecuted,
             Unguarded = host.IsUnguarded,

@@ -23,6 +23,8 @@ internal static class SwitchoverPreparation
     /// <summary>If the next leader still lags by more seconds, the switchover is dropped. Otherwise writes stop for that time.</summary>
     private const double LongestPause = 2;
 
+    private const string Draining = "the switchover waits for the transactions of proxies' clients";
+
     /// <summary>The command that begins a switchover to the target; null: to the best follower.</summary>
     public static StartSwitchover Start(ControllerInput seen, EpochRecord open, NodeId? target, string reason)
     {
@@ -63,14 +65,20 @@ internal static class SwitchoverPreparation
         var missing = NotInPlace(seen, open, switchover, next).ToImmutableArray();
         if (seen.Reports.GetValueOrDefault(open.Leader) is { ClearFor: { } clear } leader && clear < seen.PreparationIndex)
         {
-            return ControllerDecision.Wait([new Reason("clients-in-the-way", leader.Clients.IsEmpty
-                ? "the leader checks what its clients are doing, and whether altered tables are compared"
-                : $"the switchover waits for {Readers.Named(leader.Clients)}"), .. missing]);
+            return ControllerDecision.Wait([new Reason("clients-in-the-way", !leader.Clients.IsEmpty
+                ? $"the switchover waits for {Readers.Named(leader.Clients)}"
+                : leader.Draining ? Draining
+                : "the leader checks what its clients are doing, and whether altered tables are compared"), .. missing]);
         }
 
         if (missing.IsEmpty && !seen.ClientsTold)
         {
             return ControllerDecision.Wait(new Reason("announcing", "clients begin to log in to the next leader"));
+        }
+
+        if (missing.IsEmpty && seen.Reports[open.Leader].Draining)
+        {
+            return ControllerDecision.Wait(new Reason("clients-in-the-way", Draining));
         }
 
         if (missing.IsEmpty)

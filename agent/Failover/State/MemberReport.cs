@@ -77,6 +77,12 @@ public sealed record MemberReport
     /// </summary>
     public long? ClearFor { get; init; }
 
+    /// <summary>On the leader: session proxies do not hold their clients yet (R20). False too if the agent is older.</summary>
+    public bool Draining { get; init; }
+
+    /// <summary>On the leader: names the sessions of proxies that a change of leader would close; null: none.</summary>
+    public string? Pinned { get; init; }
+
     /// <summary>
     /// The transactions of this node's mysqld, which led and is down. It is started when the next epoch is known. Null: it runs, or the
     /// agent is older.

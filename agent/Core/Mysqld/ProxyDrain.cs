@@ -1,0 +1,127 @@
+using MySqlHa.Model;
+using MySqlHa.Failover;
+
+namespace MySqlHa.Core;
+
+/// <summary>
+/// R20, on a leader: a switchover waits until the session proxies hold their clients between transactions. A hold that takes too long is
+/// released and tried again, for a limited time.
+/// </summary>
+internal sealed class ProxyDrain(NodeContext node)
+{
+    private static readonly TimeSpan FirstHold = TimeSpan.FromSeconds(0.25);
+    private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan BetweenHolds = TimeSpan.FromSeconds(0.5);
+
+    private ProxiesNoted _proxies = ProxiesNoted.None;
+    private Phase _phase;
+    private long _switchover;
+    private Instant _until = Instant.Never;
+    private TimeSpan _hold;
+
+    private enum Phase
+    {
+        Idle,
+        Preparing,
+        Prepared,
+        Holding,
+        Drained,
+        Released,
+        GivenUp,
+    }
+
+    public long Round { get; private set; }
+
+    public DrainStep Step => _phase switch
+    {
+        Phase.Preparing or Phase.Prepared or Phase.Released => DrainStep.Prepare,
+        Phase.Holding or Phase.Drained => DrainStep.Hold,
+        _ => DrainStep.None,
+    };
+
+    /// <summary>No hold can begin yet, so the next leader is not announced.</summary>
+    public bool IsPreparing => _phase is Phase.Preparing or Phase.Released;
+
+    /// <summary>See <see cref="MemberReport.Draining"/>.</summary>
+    public bool IsDraining => node.Options.Rules.WaitForProxies && (IsPreparing || _phase is Phase.Prepared or Phase.Holding);
+
+    /// <summary>See <see cref="MemberReport.Pinned"/>.</summary>
+    public string? Pinned => node.Mysqld.Role == MysqldRole.Leading ? _proxies.Pinned : null;
+
+    public Instant NextDeadline => (_phase == Phase.Prepared ? node.Switchover.ClientsToldAt : _until) is var due && due > node.Now
+        ? due
+        : Instant.Never;
+
+    private bool IsStepDone => _proxies.Round is null || _proxies.Round == Round;
+
+    public void Noted(ProxiesNoted noted) => _proxies = noted;
+
+    public void Advance()
+    {
+        if (_phase != Phase.Idle && node.Mysqld.Role == MysqldRole.Demoted && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch))
+        {
+            return; // the hold lasts until the epoch is closed, or this server is writable again
+        }
+
+        if (node.Switchover.Current is not { } switchover || node.State.Current!.Leader != node.Self)
+        {
+            Enter(Phase.Idle, Instant.Never);
+            return;
+        }
+
+        var giveUp = node.Switchover.Since + switchover.Clients.Timeout;
+        if (_switchover != node.Switchover.Index && _proxies.Round is not null)
+        {
+            (_switchover, _hold) = (node.Switchover.Index, FirstHold);
+            Enter(Phase.Preparing, giveUp);
+        }
+
+        Phase before;
+        do
+        {
+            before = _phase;
+            Proceed(switchover, giveUp);
+        }
+        while (_phase != before);
+    }
+
+    private void Proceed(Switchover switchover, Instant giveUp)
+    {
+        var (due, late) = (node.Now >= _until, node.Now >= giveUp);
+        switch (_phase)
+        {
+            case Phase.Preparing when IsStepDone || due:
+                Enter(Phase.Prepared, Instant.Never);
+                break;
+            case Phase.Prepared when !node.Clients.InTheWay && (switchover.Behind.IsEmpty || node.Switchover.ClientsTold):
+                Enter(Phase.Holding, node.Now + _hold);
+                break;
+            case Phase.Holding when IsStepDone || (due && late):
+                if (!IsStepDone)
+                {
+                    node.Out.Event("drain-incomplete", "the switchover no longer waits for the transactions of proxies' clients");
+                }
+
+                Enter(Phase.Drained, node.Now + LongestHold);
+                break;
+            case Phase.Holding or Phase.Drained when due:
+                _hold = _hold < LongestHold ? _hold * 2 : _hold;
+                Enter(late ? Phase.GivenUp : Phase.Released, node.Now + BetweenHolds);
+                break;
+            case Phase.Released when due:
+                Enter(Phase.Preparing, giveUp);
+                break;
+        }
+    }
+
+    private void Enter(Phase phase, Instant until)
+    {
+        if (phase != _phase)
+        {
+            node.Reporter.ReportSoon();
+        }
+
+        Round += phase is Phase.Preparing or Phase.Holding or Phase.Released ? 1 : 0;
+        (_phase, _until) = (phase, until);
+    }
+}

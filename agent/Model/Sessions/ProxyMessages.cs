@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace MySqlHa.Model;
+
+/// <summary>A message from a session proxy to an agent. It has a report or one question.</summary>
+public sealed record ProxyMessage
+{
+    public ProxyReport? Report { get; init; }
+
+    /// <summary>The number of the question, which its answer repeats.</summary>
+    public long Call { get; init; }
+
+    public AdmissionQuestion? Admission { get; init; }
+
+    public OutcomeQuestion? Outcome { get; init; }
+
+    /// <summary>Asks for <see cref="AgentMessage.Hidden"/>.</summary>
+    public bool Hidden { get; init; }
+}
+
+/// <summary>A message from an agent to a session proxy: a notice, or an answer. An empty answer means that the agent cannot tell.</summary>
+public sealed record AgentMessage
+{
+    public AgentNotice? Notice { get; init; }
+
+    public long Call { get; init; }
+
+    public Admission? Admission { get; init; }
+
+    public CommitOutcome? Outcome { get; init; }
+
+    public HiddenState? Hidden { get; init; }
+}
+
+/// <summary>Sent at each change of the route, and every second.</summary>
+/// <param name="Authority">The cluster's certificate authorities, as PEM.</param>
+/// <param name="OwnersCertificate">The SHA-256 of the certificate of this node's mysqld, if that is not the cluster's; else empty.</param>
+/// <param name="Newest">The number of the newest transaction that was committed with <paramref name="ServerUuid"/>.</param>
+public sealed record AgentNotice(
+    NodeId Node, SessionRoute Route, IReadOnlyList<NodeAddress> Members, string Authority, string OwnersCertificate, string ServerUuid,
+    long Newest);
+
+/// <summary>Sent when a step of a drain is done, and every second.</summary>
+/// <param name="Node">The id of the proxy's node; empty: it runs beside an application.</param>
+/// <param name="Round">The last step of the receiving agent that is done.</param>
+/// <param name="Pinned">Describes the first of the sessions that cannot move.</param>
+public sealed record ProxyReport(string Node, long Round, SessionProxyView View, IReadOnlyList<string> Pinned);
+
+/// <param name="Name">The node's name, or the host name and address of a proxy beside an application.</param>
+/// <param name="Pinned">How many sessions a change of leader would close now.</param>
+/// <param name="Closed">Sessions that the proxy closed, by reason.</param>
+/// <param name="Interrupted">Commands and transactions whose server was lost, by what became of them.</param>
+public sealed record SessionProxyView(
+    string Name, int Port, long Clients, long Pinned, long Moved, ImmutableSortedDictionary<string, long> Closed,
+    ImmutableSortedDictionary<string, long> Interrupted);
+
+/// <summary>Whether a login from the proxy's address stands for one from the client's.</summary>
+public sealed record AdmissionQuestion(string User, string Client, string Proxy);
+
+/// <param name="SameAccount">The server would choose the same account for both addresses.</param>
+public sealed record Admission(bool SameAccount, bool NeedsTls);
+
+/// <summary>R19: whether a lost connection has committed anything after its mark.</summary>
+/// <param name="Epoch">The epoch that the proxy knew when it read <paramref name="Executed"/>. The server's may have been later.</param>
+/// <param name="Executed">The server's transactions, read on this connection.</param>
+/// <param name="Mark">The number of a transaction of this server that was committed before the command was sent.</param>
+/// <param name="Age">The time since the connection was opened.</param>
+public sealed record OutcomeQuestion(long Epoch, string ServerUuid, GtidSet Executed, uint Connection, long Mark, TimeSpan Age);
+
+public enum CommitOutcome
+{
+    Unknown,
+    NotCommitted,
+    Committed,
+}
+
+/// <summary>The session state that a server does not report to its clients, by connection id.</summary>
+public sealed record HiddenState(string ServerUuid, HashSet<uint> Locks, Dictionary<uint, string[]> Variables);
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    Converters = [typeof(CamelCaseEnum<DrainStep>), typeof(CamelCaseEnum<CommitOutcome>)])]
+[JsonSerializable(typeof(ProxyMessage))]
+[JsonSerializable(typeof(AgentMessage))]
+public sealed partial class ProxyJson : JsonSerializerContext;

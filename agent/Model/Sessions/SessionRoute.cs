@@ -1,0 +1,30 @@
+namespace MySqlHa.Model;
+
+/// <summary>R20: what the leader asks of session proxies before a switchover.</summary>
+public enum DrainStep
+{
+    None,
+
+    /// <summary>Log in at the next leader, and report when every session has been between two transactions once.</summary>
+    Prepare,
+
+    /// <summary>Begin no transaction, and report when all have ended.</summary>
+    Hold,
+}
+
+/// <summary>What one agent knows of the leader, for session proxies.</summary>
+/// <param name="Epoch">The newest epoch, open or closed.</param>
+/// <param name="Writer">Its leader, while that is known to be writable.</param>
+public sealed record SessionRoute(string Cluster, long Epoch, bool Closed, bool Established, RouteTarget? Writer)
+{
+    public static readonly SessionRoute None = new("", 0, false, false, null);
+
+    /// <summary>Only the leader's agent asks for a step.</summary>
+    public DrainStep Step { get; init; }
+
+    /// <summary>Numbers the steps, so that a late report does not count for a later one.</summary>
+    public long Round { get; init; }
+
+    /// <summary>The target of the switchover; null: unknown.</summary>
+    public RouteTarget? Next { get; init; }
+}
