@@ -13,6 +13,9 @@ internal sealed class ProxyDrain(NodeContext node)
     private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BetweenHolds = TimeSpan.FromSeconds(0.5);
 
+    /// <summary>Longer than the controller waits for a next leader that lags.</summary>
+    private static readonly TimeSpan LongestPlacing = TimeSpan.FromSeconds(12);
+
     private ProxiesNoted _proxies = ProxiesNoted.None;
     private Phase _phase;
     private long _switchover;
@@ -48,9 +51,10 @@ internal sealed class ProxyDrain(NodeContext node)
     /// <summary>See <see cref="MemberReport.Pinned"/>.</summary>
     public string? Pinned => node.Mysqld.Role == MysqldRole.Leading ? _proxies.Pinned : null;
 
-    public Instant NextDeadline => (_phase == Phase.Prepared ? node.Switchover.ClientsToldAt : _until) is var due && due > node.Now
-        ? due
-        : Instant.Never;
+    public Instant NextDeadline => (_phase == Phase.Prepared ? HoldAt : _until) is var due && due > node.Now ? due : Instant.Never;
+
+    /// <summary>A leader that does not hear a follower never learns that it is in place, while the controller waits for the hold.</summary>
+    private Instant HoldAt => Instant.Earlier(node.Switchover.ClientsToldAt, node.Switchover.PreparingSince + LongestPlacing);
 
     private bool IsStepDone => _proxies.Round is null || _proxies.Round == Round;
 
@@ -58,7 +62,8 @@ internal sealed class ProxyDrain(NodeContext node)
 
     public void Advance()
     {
-        if (_phase != Phase.Idle && node.Mysqld.Role == MysqldRole.Demoted && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch))
+        var readOnly = node.Mysqld is { Role: MysqldRole.Demoted } or { UnderWay: DemoteServer or PromoteServer };
+        if (_phase == Phase.Drained && readOnly && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch))
         {
             return; // the hold lasts until the epoch is closed, or this server is writable again
         }
@@ -93,7 +98,7 @@ internal sealed class ProxyDrain(NodeContext node)
             case Phase.Preparing when IsStepDone || due:
                 Enter(Phase.Prepared, Instant.Never);
                 break;
-            case Phase.Prepared when !node.Clients.InTheWay && (switchover.Behind.IsEmpty || node.Switchover.ClientsTold):
+            case Phase.Prepared when !node.Clients.InTheWay && (switchover.Behind.IsEmpty || node.Now >= HoldAt):
                 Enter(Phase.Holding, node.Now + _hold);
                 break;
             case Phase.Holding when IsStepDone || (due && late):
