@@ -27,7 +27,9 @@ public sealed record OutcomeRule
         // If the server has led in between, it may have been restarted, and have given the connection's id to another client.
         var between = state.Epochs.Where(e => e.Number > question.Epoch && e.Number < current.Number).ToList();
         var idIsAmbiguous = between.Count < current.Number - question.Epoch - 1 || between.Any(e => e.ServerUuid == question.ServerUuid);
-        var mayStillRun = current.ServerUuid == question.ServerUuid && serverAge >= question.Age * (1 - (2 * timing.ClockDrift));
+        // A restart after the epoch was closed proves nothing: the command may have been committed in this very epoch.
+        var restarted = !current.Closed && serverAge < question.Age * (1 - (2 * timing.ClockDrift));
+        var mayStillRun = current.ServerUuid == question.ServerUuid && !restarted;
         var last = current.FirstSet.UnbrokenEnd(question.ServerUuid);
         if (idIsAmbiguous || (mayStillRun && RequireRestart) || current.FirstSetUnknown || !current.FirstSet.Contains(question.Executed)
             || question.Executed.UnbrokenEnd(question.ServerUuid) is null || !(question.Mark <= last))
