@@ -1,5 +1,6 @@
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Model;
 
 namespace MySqlHa.Tests.Simulator;
 
@@ -13,4 +14,9 @@ internal sealed record Mutation
     public NodeRules Core { get; init; } = NodeRules.All;
     public EffectFaults Effects { get; init; } = EffectFaults.None;
     public ArchiveFaults Archive { get; init; } = ArchiveFaults.None;
+    public OutcomeRule Outcome { get; init; } = OutcomeRule.Rules;
+    public LostCommand LostCommand { get; init; } = LostCommand.Rules;
+
+    /// <summary>The session proxy reads the server_uuid at each login, not once per node.</summary>
+    public bool ReadUuidAtLogin { get; init; } = true;
 }

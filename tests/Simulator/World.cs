@@ -79,6 +79,9 @@ internal sealed class World
 
     /// <summary>The log archive of this cluster's commits.</summary>
     public SimArchive Archive { get; }
+
+    /// <summary>The session proxy; null: this run has none.</summary>
+    public SimProxy? Proxy { get; set; }
     public IReadOnlyList<SimNode> Nodes => _nodes;
     public IReadOnlyList<SimWriter> Writers { get; }
     public Instant Now { get; private set; } = Instant.Zero;

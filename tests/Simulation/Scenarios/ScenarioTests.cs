@@ -134,7 +134,10 @@ public sealed partial class ScenarioTests(ITestOutputHelper output)
         select (mutants[row.Data.Item1], row.Data.Item2);
 
     private static IEnumerable<(string Name, bool On)> SwitchesOf(Mutation mutation) =>
-        from part in new object[] { mutation.Mysqld, mutation.Controller, mutation.Core, mutation.Effects }
+        from part in new object[]
+        {
+            mutation, mutation.Mysqld, mutation.Controller, mutation.Core, mutation.Effects, mutation.Outcome, mutation.LostCommand,
+        }
         from property in part.GetType().GetProperties()
         where property.PropertyType == typeof(bool)
         select ($"{part.GetType().Name}.{property.Name}",

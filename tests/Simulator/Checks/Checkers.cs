@@ -34,7 +34,7 @@ internal sealed partial class Checkers(World world)
         "NothingLost", "NothingAddedLate", "NothingReadIsUndone", "NothingSilent", "SameContent", "SameHistory",
         "NothingCommittedIsCut", "OneLeaderPerEpoch", "OneWriter", "OneServing", "NotInMinority", "Converges", "CountsOnVoters",
         "VoterIsReady", "KeepsWhatItHolds", "EndsHold", "RoutesToTheOpen", "NothingWhilePaused", "OwnGroupOnly", "TheHealthyLive",
-        "ArchivedAsCommitted", "NothingLeftBehind",
+        "ArchivedAsCommitted", "NothingLeftBehind", "AnswersAreTrue", "NothingRunsTwice", "NoSessionInterrupted",
 
         // Assertions of scenarios.
         "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Applicable", "Rewound", "Copied",
@@ -391,5 +391,6 @@ internal sealed partial class Checkers(World world)
 
         EndsHold();
         ArchivedAsCommitted();
+        members.ForEach(member => SessionCheckers.CompareAnswers(world, member));
     }
 }

@@ -51,6 +51,7 @@ internal sealed partial class SimMysqld
     {
         EndReaders();
         EndStatement();
+        Connections.EndAll();
         AccountGate.Interrupt();
     }
 

@@ -45,6 +45,7 @@ internal sealed partial class SimMysqld
         Schemas = [];
         LeftFolders.Clear();
         _known.Clear();
+        Connections.DeleteLogs();
         PurgeRelay();
         (Executed, Purged, Received) = (GtidSet.Empty, GtidSet.Empty, GtidSet.Empty);
         _ownNumber = 0;

@@ -218,6 +218,7 @@ internal sealed partial class SimMysqld
         }
 
         Relay.Add(transaction);
+        Connections.Keep(transaction, Source);
         _relayed[(transaction.Source, transaction.Number)] = transaction.Content;
         Received = Received.Union(transaction.Gtid);
         RelaySynced = world.Random.Next(50) == 0 ? Relay.Count : RelaySynced;

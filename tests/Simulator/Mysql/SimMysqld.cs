@@ -20,6 +20,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
 
     public SimNode Node => node;
     public SimBranches Branches => field ??= new SimBranches(this);
+    public SimConnections Connections { get; } = new(world, node);
 
     /// <summary>The server has attached to a leader or was cloned since this data directory was created.</summary>
     public bool EverFollowed { get; set; }
@@ -101,6 +102,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     public void Start()
     {
         (Running, ReadOnly, Offline, SemiSyncSource, EffectsLock, RunsEvents) = (true, true, true, false, 0, false);
+        Connections.Started();
         BeginLog();
         RotateDamagedLog();
         _life++;
@@ -225,6 +227,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         }
 
         Log(transaction);
+        Connections.Keep(transaction, node);
         if (SemiSyncSource)
         {
             _waiting.Add(new Commit(transaction, [], reply, Binlog.Count, account));

@@ -14,6 +14,9 @@ internal sealed record Transaction(string Source, long Number, long Content, int
 
     /// <summary>Null unless this is DDL. DDL has a content number like a row, so the checkers track it in the same way.</summary>
     public Ddl? Ddl { get; init; }
+
+    /// <summary>The id of the proxy's connection that committed it; 0: another client did.</summary>
+    public uint Connection { get; init; }
 }
 
 /// <param name="Commit">Null: XA PREPARE.</param>
