@@ -8,6 +8,8 @@ public sealed record ApiOptions(string Host, int Port)
     /// <summary>Default: no token is accepted, and there is no TLS.</summary>
     public AccessOptions Access { get; init; } = new();
 
+    public ProxyHandler ServeProxy { get; init; } = (_, _, _) => Task.CompletedTask;
+
     /// <summary>
     /// An event stream is closed if its client accepts no data for this time. If all stream slots are taken, a new stream replaces
     /// one that is at least this old. Above zero.

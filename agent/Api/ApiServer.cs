@@ -67,6 +67,7 @@ public sealed class ApiServer : IAsyncDisposable
         RaftEndpoint.Map(app, port);
         MetricsEndpoint.Map(app, port);
         OperatorEndpoint.Map(app, gateway);
+        ProxyEndpoint.Map(app, options.ServeProxy, access, limiter, stopping.Token);
         v1.Map(app);
         try
         {
@@ -113,6 +114,7 @@ public sealed class ApiServer : IAsyncDisposable
             kestrel.Limits.MaxRequestHeadersTotalSize = 16 * 1024;
             // Twice as many, because a connection that is closed to make room takes a moment to end.
             kestrel.Limits.MaxConcurrentConnections = 2 * MaxConnections;
+            kestrel.Limits.MaxConcurrentUpgradedConnections = ProxyEndpoint.MostProxies;
             kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
             kestrel.Listen(IPAddress.Parse(options.Host), options.Port, listen =>
             {

@@ -22,7 +22,7 @@ public static class MysqlhaCommand
     /// <summary>
     /// Commands that manage processes on this machine, which needs Linux. All others only talk to nodes, and run on any system.
     /// </summary>
-    private static readonly string[] OnLinux = ["agent", "guard", "stop", "restore", "restore-schema", SandboxCommand.Name];
+    private static readonly string[] OnLinux = ["agent", "guard", "proxy", "stop", "restore", "restore-schema", SandboxCommand.Name];
 
     /// <param name="runAgent">Runs the node until the token is cancelled; returns the exit code.</param>
     /// <param name="runGuard">
@@ -37,6 +37,7 @@ public static class MysqlhaCommand
     {
         AgentCommand.Build(runAgent),
         GuardCommand.Build(runGuard),
+        ProxyCommand.Build(),
         InstallCommand.Build(),
         AdoptCheckCommand.Build(),
         StatusCommand.Build(),

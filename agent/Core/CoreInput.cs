@@ -51,6 +51,9 @@ public sealed record ProxiesNoted(long? Round, string? Pinned) : CoreInput
     public static readonly ProxiesNoted None = new(null, null);
 }
 
+/// <summary>Says why the node's session proxy does not run; empty: it runs again. Sent at each change.</summary>
+public sealed record SessionProxyNoted(string Problem) : CoreInput;
+
 /// <summary>How many bytes a clone of this node's data needs, and how many this node's disk has for a clone.</summary>
 public sealed record DataMeasured(long Data, long Room) : CoreInput;
 

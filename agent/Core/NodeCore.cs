@@ -162,6 +162,9 @@ public sealed class NodeCore
             case AccessNoted noted:
                 _node.Host.Noted(noted);
                 break;
+            case SessionProxyNoted noted:
+                _node.Host.Noted(noted);
+                break;
             case BackupsNoted noted:
                 _node.Host.Noted(noted);
                 break;

@@ -35,6 +35,8 @@ public sealed class ClientProxy : IDisposable
 
     public int ReadOnlyPort => ((IPEndPoint)_readOnly.LocalEndPoint!).Port;
 
+    public IReadOnlyList<Socket> Listeners => [_readWrite, _readOnly];
+
     public ProxyCounters Counters { get; } = new();
 
     internal IReadOnlyList<int> ClientsByThread => _crew.Clients;
@@ -42,7 +44,8 @@ public sealed class ClientProxy : IDisposable
     /// <summary>
     /// Starts to listen. Clients wait until <see cref="Follow"/> is first called. Throws <see cref="ProxyListenException"/>.
     /// </summary>
-    public static ClientProxy Start(ProxyOptions options, ILogger logger)
+    /// <param name="kept">The <see cref="Listeners"/> of an earlier proxy with the same addresses.</param>
+    public static ClientProxy Start(ProxyOptions options, ILogger logger, IReadOnlyList<Socket>? kept = null)
     {
         var room = Math.Max(1, (options.MostFiles - Math.Min(FilesForOthers, options.MostFiles / 2)) / 2);
         if (room < options.MostConnections)
@@ -57,10 +60,11 @@ public sealed class ClientProxy : IDisposable
             };
         }
 
-        var readWrite = Listen(options.Host, options.ReadWritePort, "proxy.read-write");
+        var readWrite = kept is [var first, _] ? first : Listen(options.Host, options.ReadWritePort, "proxy.read-write");
         try
         {
-            var proxy = new ClientProxy(options, readWrite, Listen(options.Host, options.ReadOnlyPort, "proxy.read-only"), logger);
+            var readOnly = kept is [_, var second] ? second : Listen(options.Host, options.ReadOnlyPort, "proxy.read-only");
+            var proxy = new ClientProxy(options, readWrite, readOnly, logger);
             foreach (var thread in proxy._threads)
             {
                 thread.Start();

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
 using System.Reflection;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -13,6 +15,7 @@ using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Hooks;
 using MySqlHa.Proxy;
+using MySqlHa.Sessions;
 using MySqlHa.Transport;
 using MySqlHa.Storage;
 using MySqlHa.Supervision;
@@ -27,6 +30,7 @@ namespace MySqlHa.Runtime;
 public static class AgentRunner
 {
     private static readonly TimeSpan CertificatesEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RelayLogsEvery = TimeSpan.FromSeconds(0.2);
 
     public static string Version { get; } =
         typeof(AgentRunner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0";
@@ -92,6 +96,7 @@ public static class AgentRunner
                 + "Start the later version again on this node; nothing was changed");
         }
 
+        var kept = KeptListeners(options);
         var self = NodeIdentity.LoadOrMake(Path.Combine(options.StateDirectory, "node-id"));
         var localFile = Path.Combine(options.StateDirectory, "local.json");
         var local = LoadLocal(localFile);
@@ -107,7 +112,7 @@ public static class AgentRunner
         var certificate = new CertificateKeeper(options, keys, late.MembersNames);
         await using var effects = new EffectRunner(options, self, late, () => late.Local(local), guard, certificate, logger);
         var (state, pid) = effects.Find(local.ClusterId);
-        await StartPorts.RequireFreeAsync(options, mysqldRuns: state == MysqldState.Running, stopping);
+        await StartPorts.RequireFreeAsync(options, mysqldRuns: state == MysqldState.Running, hasProxyPorts: kept.Count > 0, stopping);
         if (state == MysqldState.Absent)
         {
             DiskWatch.RequireRoom(options.Data); // a node with data can make room by itself
@@ -132,9 +137,10 @@ public static class AgentRunner
         loop.Ring = ring;
         using var proxy = options.Proxy is { } settings
             ? ClientProxy.Start(
-                ProxyOptionsOf(settings) with { Self = self, MostFiles = files, LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero }, logger)
+                ProxyOptionsOf(settings) with { Self = self, MostFiles = files, LeaseRuns = () => loop.LeaseLeft > TimeSpan.Zero },
+                logger, kept)
             : null;
-        loop.Proxy = proxy;
+        (loop.Proxy, loop.Proxies) = (proxy, new ProxyHub(self, effects.ProxyAnswers, certificate, loop.PostOrWait));
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var living = RunLoopAsync(loop, logger, ends.Token);
         var watching = Task.WhenAll(
@@ -144,6 +150,8 @@ public static class AgentRunner
             SyncWatch.WatchAsync(Path.Combine(options.StateDirectory, "sync-probe"), loop.PostOrWait, logger, ends.Token),
             ErrorLogWatch.WatchAsync(effects.ErrorLog, effects.Upkeep.ReopenErrorLog, logger, ends.Token),
             Watching.UntilCancelledAsync("the system's certificates", CertificatesEvery, SystemCertificates.Refresh, logger, ends.Token),
+            Watching.UntilCancelledAsync(
+                "the relay logs", RelayLogsEvery, () => effects.ProxyAnswers.Evidence.Keep(always: false), logger, ends.Token),
             guard.WatchAsync(loop, ends.Token),
             effects.Upkeep.RunAsync(ends.Token),
             effects.Backups.RunAsync(ends.Token),
@@ -155,7 +163,11 @@ public static class AgentRunner
             await using var api = await ApiServer.StartAsync(
                 ApiOptionsOf(options, keys, loop), new NodeClusterPort(loop, options.Timing), logger, stopping);
             loop.Api = api;
-            watching = Task.WhenAll(watching, WatchKeysAsync(options, keys, ring, api, certificate, loop, logger, ends.Token));
+            watching = Task.WhenAll(
+                watching,
+                WatchKeysAsync(options, keys, ring, api, certificate, loop, logger, ends.Token),
+                loop.Proxies.RunAsync(ends.Token),
+                new ProxyKeeper(options, self, certificate, loop.PostOrWait).RunAsync(logger, ends.Token));
             await using var publisher = EventPublisher.Start(loop.Events, () => loop.View, WebhooksOf(options), TracesOf(options), logger);
             loop.Publisher = publisher;
             NodeLog.Started(logger, Version, options.Name, self.Hex, options.Listen, Environment.ProcessId, server);
@@ -172,7 +184,25 @@ public static class AgentRunner
             await ends.CancelAsync();
             _ = await living;
             await watching;
+            if (proxy is not null && stopping.IsCancellationRequested)
+            {
+                NodeProxy.ControlOf(options.Data).Deposit(proxy.Listeners);
+            }
         }
+    }
+
+    /// <summary>The listening sockets that the agent's last run left with the session proxy, if their addresses are still right.</summary>
+    private static List<Socket> KeptListeners(AgentOptions options)
+    {
+        var kept = NodeProxy.ControlOf(options.Data).Withdraw();
+        if (options.Proxy is { } proxy && IPAddress.Parse(proxy.Listen) is var ip
+            && kept.Select(s => s.LocalEndPoint).SequenceEqual([new IPEndPoint(ip, proxy.ReadWrite), new IPEndPoint(ip, proxy.ReadOnly)]))
+        {
+            return kept;
+        }
+
+        kept.ForEach(socket => socket.Dispose());
+        return [];
     }
 
     /// <summary>The loop has a thread of its own, so that work in the thread pool never delays it.</summary>
@@ -298,6 +328,7 @@ public static class AgentRunner
     private static ApiOptions ApiOptionsOf(
         AgentOptions options, RingKeys keys, NodeLoop loop) => new(options.HttpListen, options.Ports.Http)
         {
+            ServeProxy = loop.Proxies!.ServeAsync,
             Access = new AccessOptions
             {
                 RingTokens = [.. keys.All.Select(k => k.ApiToken)],

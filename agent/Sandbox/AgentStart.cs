@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.Supervision;
 
 namespace MySqlHa.Sandbox;
 
@@ -60,18 +61,11 @@ internal static class AgentStart
         start.ArgumentList.Add("log=$1; shift; exec setsid \"$@\" </dev/null >>\"$log\" 2>&1");
         start.ArgumentList.Add("sh");
         start.ArgumentList.Add(node.LogFile);
-        foreach (var word in OwnProgram().Concat(["agent", "--config", node.ConfigFile]))
+        foreach (var word in LinuxProcess.OwnProgram().Concat(["agent", "--config", node.ConfigFile]))
         {
             start.ArgumentList.Add(word);
         }
 
         using var process = Process.Start(start) ?? throw new SandboxException(SandboxExit.Error, "/bin/sh cannot be started");
-    }
-
-    /// <summary>Returns the command of this program: its own executable, or dotnet with its dll.</summary>
-    private static IEnumerable<string> OwnProgram()
-    {
-        var program = Environment.ProcessPath ?? throw new SandboxException(SandboxExit.Error, "the path of this program is unknown");
-        return Path.GetFileNameWithoutExtension(program) == "dotnet" ? [program, Environment.GetCommandLineArgs()[0]] : [program];
     }
 }

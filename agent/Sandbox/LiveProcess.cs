@@ -71,6 +71,8 @@ public sealed record LiveProcess(int Pid, long StartTime, bool Stopped, IReadOnl
     /// <summary>Whether this is a guard that an agent of this node started.</summary>
     public bool IsGuardOf(SandboxNode node) => Runs("guard", "--data", node.DataDirectory);
 
+    public bool IsProxyOf(string data) => Runs("proxy", "--data", data);
+
     /// <summary>
     /// Whether this is a mysqld, also one that another program runs, with a path in this node's data directory in its arguments.
     /// </summary>

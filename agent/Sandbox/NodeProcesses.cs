@@ -11,7 +11,10 @@ public sealed record NodeProcesses(
     /// <summary>0: none.</summary>
     public int MysqldPid => Mysqlds.Count > 0 ? Mysqlds[0].Pid : 0;
 
-    public IEnumerable<LiveProcess> All => Agents.Concat(Guards).Concat(Mysqlds);
+    /// <summary>The session proxy, and earlier ones that still have clients.</summary>
+    public IReadOnlyList<LiveProcess> Proxies { get; init; } = [];
+
+    public IEnumerable<LiveProcess> All => Agents.Concat(Guards).Concat(Proxies).Concat(Mysqlds);
 
     public static NodeProcesses Of(SandboxNode node) => Of([node])[node];
 
@@ -22,6 +25,9 @@ public sealed record NodeProcesses(
         return nodes.ToDictionary(
             node => node,
             node => new NodeProcesses(
-                [.. all.Where(p => p.IsAgentOf(node))], [.. all.Where(p => p.IsMysqldOf(node))], [.. all.Where(p => p.IsGuardOf(node))]));
+                [.. all.Where(p => p.IsAgentOf(node))], [.. all.Where(p => p.IsMysqldOf(node))], [.. all.Where(p => p.IsGuardOf(node))])
+            {
+                Proxies = [.. all.Where(p => p.IsProxyOf(node.DataDirectory))],
+            });
     }
 }

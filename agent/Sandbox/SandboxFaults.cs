@@ -27,6 +27,7 @@ internal sealed class SandboxFaults(SandboxPlace place, SandboxCensus census, Te
             var guards = what.Guard ? pass == 0 : what is { Agent: true, Mysqld: true, Freeze: false };
             var targets = (what.Agent ? processes.Agents : [])
                 .Concat(guards ? processes.Guards : [])
+                .Concat(what is { Agent: true, Mysqld: true } ? processes.Proxies : [])
                 .Concat(what.Mysqld && pass < (what.Agent ? 3 : 1) ? processes.Mysqlds : []);
             var signal = what.Freeze ? Signal.Stop : Signal.Kill;
             hit.AddRange(targets.Where(p => !hit.Contains(p.Pid) && Signal.Send(p, signal)).Select(p => p.Pid));

@@ -328,5 +328,14 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
                             (on every node, these ports lead to the leader and to a follower; a single node serves both)
                 """);
         }
+
+        if (view.Proxy?.Sessions is { } sessions)
+        {
+            await output.WriteLineAsync(
+                $"""
+                for apps:   {Client(follower, sessions.Port)}
+                            (leads to the leader too, and keeps the connection through switchovers and crashes)
+                """);
+        }
     }
 }

@@ -56,6 +56,16 @@ internal static partial class LinuxProcess
         }
     }
 
+    /// <summary>The command of this program: its own executable, or dotnet with its dll.</summary>
+    public static string[] OwnProgram()
+    {
+        var program = Environment.ProcessPath
+            ?? throw new SupervisionException(SupervisionError.SystemCall, "The agent cannot determine the path of its executable.");
+        return Path.GetFileNameWithoutExtension(program) == "dotnet"
+            ? [program, Path.Combine(AppContext.BaseDirectory, "mysqlha.dll")]
+            : [program];
+    }
+
     /// <summary>A handle on a live process, or -1 if no process has that id.</summary>
     public static int Open(int pid) => (int)syscall(PidfdOpen, pid, 0, 0, 0);
 

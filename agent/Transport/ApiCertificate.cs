@@ -11,10 +11,12 @@ public static class ApiCertificate
     /// <summary>A client that requests this server name (SNI) gets this certificate, even if the node has another one.</summary>
     public const string ServerName = "api.mysqlha-ring";
 
+    public const string Subject = "mysqlha api";
+
     /// <param name="hosts">Names and IP addresses by which clients reach the node.</param>
     public static X509Certificate2 Mint(RingKey key, IEnumerable<string> hosts)
     {
         var now = DateTimeOffset.UtcNow;
-        return HostCertificate.Mint(key, "mysqlha api", hosts, now.AddDays(-1), now.AddYears(10));
+        return HostCertificate.Mint(key, Subject, hosts, now.AddDays(-1), now.AddYears(10));
     }
 }

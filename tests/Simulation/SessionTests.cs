@@ -17,13 +17,13 @@ public sealed class SessionTests(ITestOutputHelper output)
     }).Play(1).Checkers.Violation);
 
     [Fact]
-    public void Seeds_1_to_3_give_true_answers() => Play(1, 3, Verdict.Undone);
+    public void Seeds_1_to_3_give_true_answers() => Play(1, 3, LostVerdict.Undone);
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public void Seeds_4_to_400_give_true_answers() => Play(4, 400, Enum.GetValues<Verdict>());
+    public void Seeds_4_to_400_give_true_answers() => Play(4, 400, Enum.GetValues<LostVerdict>());
 
-    private void Play(int first, int last, params Verdict[] reached)
+    private void Play(int first, int last, params LostVerdict[] reached)
     {
         var tally = new Tally();
         for (var seed = first; seed <= last; seed++)

@@ -184,6 +184,23 @@ internal static class Metrics
         Count("closed_by_serving", "Read connections closed because their server stopped serving reads.", proxy.ClosedByServing);
         Count("connect_failed", "Failed connection attempts to servers.", proxy.ConnectFailed);
         Count("bytes", "Bytes forwarded, both directions together.", proxy.Bytes);
+        text.Gauge("mysqlha_sessions_up", "1 if this node's session proxy runs.", proxy.Sessions is null ? 0 : 1);
+        Sessions(text, [.. proxy.Sidecars.Prepend(proxy.Sessions).OfType<SessionProxyView>()]);
+    }
+
+    private static void Sessions(MetricsText text, SessionProxyView[] proxies)
+    {
+        IEnumerable<((string, string)[], double?)> Each(Func<SessionProxyView, long> value) =>
+            proxies.Select(p => (new[] { ("proxy", p.Name) }, (double?)value(p)));
+        IEnumerable<((string, string)[], double?)> By(string label, Func<SessionProxyView, IReadOnlyDictionary<string, long>> counts) =>
+            proxies.SelectMany(p => counts(p).Select(c => (new[] { ("proxy", p.Name), (label, c.Key) }, (double?)c.Value)));
+
+        text.Gauges("mysqlha_sessions_clients", "Clients connected to a session proxy now.", Each(p => p.Clients));
+        text.Gauges("mysqlha_sessions_pinned", "Sessions that a change of leader would close now.", Each(p => p.Pinned));
+        text.Counters("mysqlha_sessions_moved_total", "Sessions that continued on another server.", Each(p => p.Moved));
+        text.Counters("mysqlha_sessions_closed_total", "Sessions that the proxy closed, by reason.", By("reason", p => p.Closed));
+        text.Counters(
+            "mysqlha_sessions_interrupted_total", "Commands whose server was lost, by outcome.", By("outcome", p => p.Interrupted));
     }
 
     private static void Members(MetricsText text, ClusterView view)

@@ -132,6 +132,11 @@ internal sealed class Access(AccessOptions options, ILogger logger)
         return new Caller(token.Name, token.Role, from);
     }
 
+    /// <summary>False: the request was refused, and the response was sent.</summary>
+    public async Task<bool> IsProxyAsync(HttpContext context) => await CallerAsync(context, changes: false) is { } caller
+        && (caller.Role is Caller.Proxy or Caller.Admin
+            || await RefuseAsync(context, 403, "role-missing", "this path is for session proxies: send a token of role proxy") is not null);
+
     /// <summary>Whether a running stream may continue: its token may have been removed since it began.</summary>
     public bool MayStillRead(HttpContext context) => context.Request.Headers.Authorization is { Count: > 0 } given
         ? Tokens.Find(TokenIn(given)) is not null

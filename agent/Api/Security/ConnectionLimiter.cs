@@ -79,6 +79,15 @@ internal sealed class ConnectionLimiter(int most)
         }
     }
 
+    /// <summary>Stops counting the caller's connection, which has a limit of its own.</summary>
+    public void Exempt(HttpContext context)
+    {
+        lock (_lock)
+        {
+            Forget(context.Connection.Id);
+        }
+    }
+
     private void Forget(string id)
     {
         if (_byId.Remove(id, out var node))

@@ -44,8 +44,8 @@ internal static partial class TokenFile
 
         var (name, role) = (found.Groups[1].Value, found.Groups[2].Value);
         return !TokenText.IsName(name) ? throw new FormatException($"line {number}: the name is not allowed; allowed: {TokenText.Names}")
-            : role is not (Caller.Admin or Caller.Reader)
-                ? throw new FormatException($"line {number}: the role is not allowed; allowed: {Caller.Admin} or {Caller.Reader}")
+            : role is not (Caller.Admin or Caller.Reader or Caller.Proxy)
+                ? throw new FormatException($"line {number}: the role is not allowed; allowed: admin, read or proxy")
             : new TokenEntry(name, role, Convert.FromHexString(found.Groups[3].Value));
     }
 

@@ -82,5 +82,11 @@ internal sealed class TokenStore(AccessOptions options)
     }
 
     private static ImmutableArray<TokenEntry> OfRing(IEnumerable<string> tokens) =>
-        [.. tokens.Select(t => new TokenEntry(Caller.Ring, Caller.Admin, TokenText.Digest(t)))];
+    [
+        .. tokens.SelectMany(token => new TokenEntry[]
+        {
+            new(Caller.Ring, Caller.Admin, TokenText.Digest(token)),
+            new(Caller.Ring, Caller.Proxy, TokenText.Digest(TokenText.OfProxies(token))),
+        }),
+    ];
 }

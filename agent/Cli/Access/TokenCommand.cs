@@ -16,10 +16,10 @@ internal static class TokenCommand
         var name = new Option<string>("--name") { Description = $"Owner, as shown in the audit: {TokenText.Names}", Required = true };
         var role = new Option<string>("--role")
         {
-            Description = "admin: may change the cluster; read: may read if reading needs a token",
+            Description = "admin: may change the cluster; read: may read if reading needs a token; proxy: for 'mysqlha proxy'",
             DefaultValueFactory = _ => Caller.Reader,
         };
-        role.TakeOneOf(Caller.Admin, Caller.Reader);
+        role.TakeOneOf(Caller.Admin, Caller.Reader, Caller.Proxy);
         name.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<string>() is { } given && !TokenText.IsName(given))

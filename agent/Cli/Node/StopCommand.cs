@@ -44,7 +44,7 @@ internal static class StopCommand
         var output = parse.InvocationConfiguration.Output;
         var (view, me) = await SelfAsync(client, cancellation);
         var agent = AgentOf(file, me);
-        if (agent is null && MysqldOf(data) is null)
+        if (agent is null && MysqldOf(data) is null && !LiveProcess.All().Any(p => p.IsProxyOf(data)))
         {
             await output.WriteLineAsync("the node is not running");
             return ExitCodes.Ok;
@@ -66,6 +66,12 @@ internal static class StopCommand
             {
                 _ = Signal.Send(mysqld, Signal.Kill); // a normal shutdown could acknowledge commits that no other node has
                 await WaitForExitAsync(mysqld, "mysqld", cancellation);
+            }
+
+            foreach (var proxy in LiveProcess.All().Where(p => p.IsProxyOf(data)))
+            {
+                _ = Signal.Send(proxy, Signal.Terminate);
+                await WaitForExitAsync(proxy, "the session proxy", cancellation);
             }
 
             // The guard exits by itself, but later, and until then the volume with the data cannot be unmounted.

@@ -90,6 +90,11 @@ internal static class StatusCommand
             output.WriteLine(
                 $"clients: {host} port {proxy.ReadWrite.Port} to write ({proxy.ReadWrite.Clients} connected), "
                 + $"port {proxy.ReadOnly.Port} to read ({proxy.ReadOnly.Clients} connected); the same ports on every node");
+            if (proxy.Sessions is { } sessions)
+            {
+                output.WriteLine($"sessions: {host} port {sessions.Port} keeps connections through changes of leader "
+                    + $"({sessions.Clients} connected, {sessions.Pinned} of them cannot move)");
+            }
         }
     }
 

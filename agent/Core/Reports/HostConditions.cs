@@ -13,6 +13,7 @@ internal sealed class HostConditions(NodeContext node)
     private string _disk = "";
     private string _guard = "";
     private string _api = "";
+    private string _sessionProxy = "";
     private BackupsNoted _backups = new("");
     private SuitabilityNoted _suitability = new("", null);
     private RingKeysNoted _ringKeys = new([], "");
@@ -54,7 +55,7 @@ internal sealed class HostConditions(NodeContext node)
         Reason[] problems =
         [
             new("disk-full", _disk), new("disk-low", node.Binlogs.IsShort && _disk.Length == 0 ? node.Binlogs.Problem : ""),
-            new("unguarded", _guard), new("unsuitable", _suitability.Problem), new("api-access", _api),
+            new("unguarded", _guard), new("unsuitable", _suitability.Problem), new("api-access", _api), new("session-proxy", _sessionProxy),
             new("backups", _backups.Problem), new("backup-gap", _backups.Gap),
         ];
         return problems.Where(p => p.Text.Length > 0);
@@ -86,6 +87,13 @@ internal sealed class HostConditions(NodeContext node)
             node.Out.Event("unguarded", _guard.Length > 0 ? _guard : "the guard is running again");
             node.Reporter.ReportSoon();
         }
+    }
+
+    public void Noted(SessionProxyNoted proxy)
+    {
+        _sessionProxy = proxy.Problem;
+        node.Out.Event("session-proxy", _sessionProxy.Length > 0 ? _sessionProxy : "the session proxy runs again");
+        node.Reporter.ReportSoon();
     }
 
     public void Noted(AccessNoted access)

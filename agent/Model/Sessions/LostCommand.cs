@@ -22,7 +22,7 @@ public enum CommandKind
 }
 
 /// <summary>What a session proxy does about a command whose server was lost.</summary>
-public enum Verdict
+public enum LostVerdict
 {
     /// <summary>Nothing was committed. Outside a transaction the command is sent again; a lost transaction gets error 1213.</summary>
     Undone,
@@ -58,15 +58,15 @@ public sealed record LostCommand
         ReadMarkAfterUnreportedCommits && (kind == CommandKind.Compound || (failed && MayCommit(kind, inTransaction)));
 
     /// <param name="markIsCurrent">The mark includes all earlier commits of this session.</param>
-    public Verdict Judge(CommandKind kind, bool inTransaction, bool markIsCurrent, CommitOutcome outcome) => outcome switch
+    public LostVerdict Judge(CommandKind kind, bool inTransaction, bool markIsCurrent, CommitOutcome outcome) => outcome switch
     {
-        CommitOutcome.NotCommitted => Verdict.Undone,
+        CommitOutcome.NotCommitted => LostVerdict.Undone,
         CommitOutcome.Committed when markIsCurrent => kind switch
         {
-            CommandKind.Commit => Verdict.Confirm,
-            _ when ClosePartlyDone && (kind == CommandKind.Compound || inTransaction) => Verdict.Close,
-            _ => Verdict.CommittedWithoutAnswer,
+            CommandKind.Commit => LostVerdict.Confirm,
+            _ when ClosePartlyDone && (kind == CommandKind.Compound || inTransaction) => LostVerdict.Close,
+            _ => LostVerdict.CommittedWithoutAnswer,
         },
-        _ => Verdict.Close,
+        _ => LostVerdict.Close,
     };
 }

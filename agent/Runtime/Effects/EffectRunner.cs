@@ -39,11 +39,14 @@ internal sealed class EffectRunner : IAsyncDisposable
         var node = new RunningNode(options, _setup, _host, loop, logger);
         (Backups, Verifier) = (new BackupKeeper(node, logger), new Verifier(node));
         _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
+        ProxyAnswers = new ProxyAnswers(options, self, _setup, _host);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
     }
 
     /// <summary>Regular work on the running server that the core does not request.</summary>
     public ServerUpkeep Upkeep { get; }
+
+    public ProxyAnswers ProxyAnswers { get; }
 
     public BackupKeeper Backups { get; }
 
@@ -157,6 +160,7 @@ internal sealed class EffectRunner : IAsyncDisposable
     {
         await Backups.DisposeAsync();
         await _host.DisposeAsync();
+        await ProxyAnswers.DisposeAsync();
     }
 
     private async Task<EffectResult> DoAsync(Effect effect, Task kept, CancellationToken life)
@@ -197,6 +201,12 @@ internal sealed class EffectRunner : IAsyncDisposable
         if (_host.Server is not { } server)
         {
             return EffectResults.Failed("mysqld-down", "mysqld does not run");
+        }
+
+        if (effect is PromoteServer)
+        {
+            // R19: the new leader deletes its relay logs after its first commit.
+            _ = Task.Run(() => ProxyAnswers.Evidence.Keep(always: true), CancellationToken.None);
         }
 
         var archived = effect is DropRelayLog drop ? await _data.ArchiveAsync(drop.Extra) : null;

@@ -62,6 +62,8 @@ internal sealed class NodeLoop : IRingReceiver
     /// <summary>Null: this node has no proxy.</summary>
     public ClientProxy? Proxy { get; set; }
 
+    public ProxyHub? Proxies { get; set; }
+
     /// <summary>Null: events are not sent anywhere.</summary>
     public EventPublisher? Publisher { get; set; }
 
@@ -241,6 +243,7 @@ internal sealed class NodeLoop : IRingReceiver
             Proxy?.Follow(routes);
         }
 
+        Proxies!.Follow(_core);
         foreach (var (host, port, message) in output.Datagrams)
         {
             Ring!.SendDatagram(host, port, GossipCodec.Encode(message));
@@ -323,7 +326,7 @@ internal sealed class NodeLoop : IRingReceiver
 
         _viewWanted = false;
         var now = BootClock.Now;
-        var view = _core.View(now) with { Counters = Counters(), Proxy = Proxy?.View() };
+        var view = _core.View(now) with { Counters = Counters(), Proxy = Proxies!.AddTo(Proxy?.View()) };
         lock (_viewGate)
         {
             (_view, _viewAt) = (view, now);

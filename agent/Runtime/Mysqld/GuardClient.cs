@@ -132,7 +132,7 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
     {
         try
         {
-            string[] words = [.. OwnProgram(), "guard", "--data", Path.GetDirectoryName(runDirectory)!, "--until-idle"];
+            string[] words = [.. LinuxProcess.OwnProgram(), "guard", "--data", Path.GetDirectoryName(runDirectory)!, "--until-idle"];
             _child = LinuxProcess.Spawn(words[0], words[1..], log, ours: true);
             GuardLog.Started(logger, _child);
         }
@@ -154,15 +154,5 @@ internal sealed class GuardClient(string runDirectory, string log, bool own, Tim
 
             LinuxProcess.Close(handle);
         }
-    }
-
-    /// <summary>The command of this program: its own executable, or dotnet with its dll.</summary>
-    private static IEnumerable<string> OwnProgram()
-    {
-        var program = Environment.ProcessPath
-            ?? throw new SupervisionException(SupervisionError.SystemCall, "The agent cannot determine the path of its executable.");
-        return Path.GetFileNameWithoutExtension(program) == "dotnet"
-            ? [program, Path.Combine(AppContext.BaseDirectory, "mysqlha.dll")]
-            : [program];
     }
 }

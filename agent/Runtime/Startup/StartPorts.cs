@@ -18,7 +18,7 @@ internal static class StartPorts
     /// visible, the port may become free, so it waits for up to five seconds.
     /// </summary>
     /// <param name="mysqldRuns">This node's own mysqld has its port already.</param>
-    public static async Task RequireFreeAsync(AgentOptions options, bool mysqldRuns, CancellationToken cancellation)
+    public static async Task RequireFreeAsync(AgentOptions options, bool mysqldRuns, bool hasProxyPorts, CancellationToken cancellation)
     {
         var ports = options.Ports;
         (string Host, int Port, ProtocolType Protocol, string Key)[] needed =
@@ -27,7 +27,7 @@ internal static class StartPorts
             (options.Listen, ports.Ring, ProtocolType.Udp, "ports.ring"),
             (options.HttpListen, ports.Http, ProtocolType.Tcp, "ports.http"),
             .. mysqldRuns ? [] : new[] { (options.Listen, ports.Mysql, ProtocolType.Tcp, "ports.mysql") },
-            .. options.Proxy is not { } proxy ? [] : new[]
+            .. hasProxyPorts || options.Proxy is not { } proxy ? [] : new[]
             {
                 (proxy.Listen, proxy.ReadWrite, ProtocolType.Tcp, "proxy.read-write"),
                 (proxy.Listen, proxy.ReadOnly, ProtocolType.Tcp, "proxy.read-only"),

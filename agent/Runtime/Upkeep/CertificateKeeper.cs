@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Configuration;
@@ -19,12 +21,28 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
     private RingKeys _keys = keys;
     private ImmutableArray<string> _named = [];
     private MysqldCertificate? _present; // as it was read last
+    private bool _isClusters;
 
     public ShownCertificate Files { get; } = new(
         Path.Combine(options.RunDirectory, "tls", "server.pem"), Path.Combine(options.RunDirectory, "tls", "ca.pem"));
 
     /// <summary>Says what is wrong with the file of additional names; empty: nothing.</summary>
     public string Problem { get; private set; } = "";
+
+    public RingKeys Keys => Volatile.Read(ref _keys);
+
+    /// <summary>The certificate of mysqld, if it is not the cluster's.</summary>
+    public OwnersCertificate? Owners { get; private set; }
+
+    /// <summary>The certificate that mysqld shows, with its key; null: not known yet.</summary>
+    public string? Shown => Owners?.Pem ?? (_isClusters ? _present?.Pem : null);
+
+    /// <param name="owners">The owner's certificate and key, which mysqld has loaded; null: it has the cluster's.</param>
+    public void Loaded(string? owners)
+    {
+        using var read = owners is null ? null : X509Certificate2.CreateFromPem(owners);
+        (Owners, _isClusters) = (read is null ? null : new(owners!, read.GetCertHashString(HashAlgorithmName.SHA256)), owners is null);
+    }
 
     /// <summary>Sets the present ring keys.</summary>
     public void Use(RingKeys keys) => Volatile.Write(ref _keys, keys);
@@ -35,7 +53,7 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
     {
         lock (_gate)
         {
-            var (now, ring) = (DateTimeOffset.UtcNow, Volatile.Read(ref _keys));
+            var (now, ring) = (DateTimeOffset.UtcNow, Keys);
             string[] hosts = [.. Own(), .. members(), .. Named()];
             var text = DurableFile.Read(Files.CertificateFile) is { } bytes ? Encoding.UTF8.GetString(bytes) : "";
             var current = _present?.Pem == text ? _present : MysqldCertificate.Parse(text);
@@ -52,7 +70,7 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
                 Write(Files.CertificateFile, current.Pem);
             }
 
-            _present = current;
+            (_present, _isClusters) = (current, _isClusters || !ShownCertificate.IsOwners(server));
             return authorities + current.Pem;
         }
     }
@@ -76,7 +94,8 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
         return _named;
     }
 
-    private static void Write(string path, string text)
+    /// <summary>Writes a private file if its text differs.</summary>
+    public static void Write(string path, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         if (DurableFile.Read(path) is not { } current || !current.AsSpan().SequenceEqual(bytes))
@@ -85,3 +104,5 @@ internal sealed class CertificateKeeper(AgentOptions options, RingKeys keys, Fun
         }
     }
 }
+
+internal sealed record OwnersCertificate(string Pem, string Hash);

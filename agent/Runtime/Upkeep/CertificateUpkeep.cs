@@ -23,9 +23,7 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
 
     public async Task<string> CheckAsync()
     {
-        var text = certificate.Refresh(setup.Options)
-            + string.Concat(
-                _ownersFiles.Select(f => Path.Combine(setup.Options.DataDirectory, f)).Where(File.Exists).Select(File.ReadAllText));
+        var text = certificate.Refresh(setup.Options) + OwnersText();
         if (DateTimeOffset.UtcNow < _refused.Until && text == _refused.Text)
         {
             return _refused.Why;
@@ -41,6 +39,7 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
         {
             (_shown, _on, _ownersFiles) = (text, running, loaded.Files);
             loop.PostOrWait(new CertificateNoted(loaded.IsClusters ? MemberView.OfCluster : MemberView.OfOwner, loaded.Expires));
+            certificate.Loaded(loaded.IsClusters ? null : OwnersText());
         }
         else if (outcome is Outcome<LoadedCertificate>.Failed or Outcome<LoadedCertificate>.Refused)
         {
@@ -51,6 +50,9 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
 
         return certificate.Problem;
     }
+
+    private string OwnersText() => string.Join(
+        '\n', _ownersFiles.Distinct().Select(f => Path.Combine(setup.Options.DataDirectory, f)).Where(File.Exists).Select(File.ReadAllText));
 
     /// <summary>The mysqld of an older agent still has the certificate that MySQL created; the cluster's replaces it.</summary>
     private Task<Outcome<LoadedCertificate>> LoadAsync()

@@ -37,6 +37,13 @@ internal static class BinlogGtids
         }) is > 0 and var time ? time : null;
     }
 
+    /// <summary>Whether this GTID event without a tag was written where a client committed. A follower's has two commit times.</summary>
+    public static bool IsFirstHand(BinlogReader log)
+    {
+        const int EndOfTime = 1 + UuidLength + 8 + 1 + 8 + 8 + 7;
+        return log.Body(EndOfTime) is { Length: EndOfTime } body && body[^1] < 0x80;
+    }
+
     /// <summary>
     /// The number that the event at the beginning of these bytes gives its transaction, from 1 on in each binary log. 0: unknown, because
     /// the GTID has a tag.

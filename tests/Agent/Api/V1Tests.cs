@@ -16,7 +16,7 @@ public sealed class V1Tests
     // Commands that act on the local machine or only process data that they read.
     private static readonly string[] CliOnly =
     [
-        "install", "agent", "guard", "list", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
+        "install", "agent", "guard", "proxy", "list", "stop", "ring", "token", "sandbox", "version", "completion", "dsn", "wait", "top",
         "restore", "restore-schema", "adopt-check", // used before an agent runs
         "undo", // reads the bucket, and writes through SQL
         "election", // queries MySQL: its API is SQL

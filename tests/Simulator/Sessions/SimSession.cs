@@ -113,13 +113,13 @@ internal sealed class SimSession(World world, SimProxy proxy)
         world.Tally.Count($"lost commands: {verdict}");
         world.Log(Connection!.Node, $"the proxy lost a {request.Kind} of connection {Connection.Id}: {outcome}, {verdict}");
         (Connection, _phase) = (null, Phase.Between);
-        if (verdict != Verdict.Undone || request.InTransaction)
+        if (verdict != LostVerdict.Undone || request.InTransaction)
         {
             Finish(request, verdict switch
             {
-                Verdict.Undone => SimAnswer.RolledBack,
-                Verdict.Confirm => SimAnswer.Complete,
-                Verdict.CommittedWithoutAnswer => SimAnswer.WasCommitted,
+                LostVerdict.Undone => SimAnswer.RolledBack,
+                LostVerdict.Confirm => SimAnswer.Complete,
+                LostVerdict.CommittedWithoutAnswer => SimAnswer.WasCommitted,
                 _ => SimAnswer.Closed,
             });
         }

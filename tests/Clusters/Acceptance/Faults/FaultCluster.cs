@@ -160,7 +160,8 @@ public sealed class FaultCluster : SandboxCluster
     {
         var processes = Processes(node);
         foreach (var process in (IEnumerable<LiveProcess>)[
-            .. agent ? processes.Agents : [], .. guard ? processes.Guards : [], .. mysqld ? processes.Mysqlds : []])
+            .. agent ? processes.Agents : [], .. guard ? processes.Guards : [], .. mysqld ? processes.Mysqlds : [],
+            .. agent && mysqld ? processes.Proxies : []])
         {
             _ = Signal.Send(process, signal);
         }

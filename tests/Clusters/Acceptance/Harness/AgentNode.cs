@@ -234,7 +234,7 @@ internal sealed class AgentNode : IAsyncDisposable
         }
 
         var ours = LiveProcess.All().Where(p => p.Arguments.Any(a => a.StartsWith($"--datadir={MysqlDirectory}", StringComparison.Ordinal))
-            || (p.Arguments.Contains("guard") && p.Arguments.Contains(Data))).ToList();
+            || (p.Arguments.Contains("guard") && p.Arguments.Contains(Data)) || p.IsProxyOf(Data)).ToList();
         foreach (var process in ours)
         {
             _ = Signal.Send(process, Signal.Kill);

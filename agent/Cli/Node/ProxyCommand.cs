@@ -1,0 +1,160 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Text;
+using MySqlHa.ApiClient;
+using MySqlHa.Configuration;
+using MySqlHa.Model;
+using MySqlHa.Sessions;
+
+namespace MySqlHa.Cli;
+
+/// <summary><c>mysqlha proxy</c>: the session proxy, beside an application or on a node.</summary>
+internal static class ProxyCommand
+{
+    private const int LongestSocketPath = 107;
+
+    private static readonly Option<string> Listen = new("--listen")
+    {
+        Description = "IP address and port for clients",
+        HelpName = "IP[:PORT]",
+        DefaultValueFactory = _ => $"127.0.0.1:{ProxySettings.SessionsPort}",
+    };
+
+    private static readonly Option<string?> Socket = new("--socket") { Description = "Also listen on this Unix socket", HelpName = "PATH" };
+
+    private static readonly Option<string?> Certificate = new("--certificate")
+    {
+        Description = "PEM file with the certificate for clients and its private key. Default: a self-signed one",
+        HelpName = "FILE",
+    };
+
+    private static readonly Option<string> Wait = new("--wait")
+    {
+        Description = "How long a command waits for a leader",
+        HelpName = "TIME",
+        DefaultValueFactory = _ => $"{ProxySettings.UsualWait.TotalSeconds}s",
+    };
+
+    private static readonly Option<string> MostClients = new("--max-connections")
+    {
+        Description = "The most clients at the same time",
+        HelpName = "N",
+        DefaultValueFactory = _ => "10000",
+    };
+
+    private static readonly Option<bool> Replace = new("--replace")
+    {
+        Description = "Take new clients in place of the proxy that runs at this address. That one exits when its clients have left",
+    };
+
+    private static readonly Option<string?> Data = new("--data")
+    {
+        Description = "Run as the proxy of the node with this data directory (agents do this by themselves)",
+        HelpName = "DIR",
+    };
+
+    public static Command Build()
+    {
+        var command = new Command("proxy", "Runs a proxy whose clients keep their connections through switchovers and crashes")
+        {
+            ClientOptions.Address, ClientOptions.Authority, ClientOptions.TokenFile, Listen, Socket, Certificate, Wait, MostClients, Replace, Data,
+        };
+        command.SetAction(async (parse, stopping) =>
+        {
+            try
+            {
+                await RunAsync(parse, stopping);
+                return ExitCodes.Ok;
+            }
+            catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+            {
+                return ExitCodes.Ok;
+            }
+            catch (Exception e) when (e is ClientException or IOException or CryptographicException)
+            {
+                await parse.InvocationConfiguration.Error.WriteLineAsync($"mysqlha: {PlainText.OneLine(e.Message)}");
+                return (e as ClientException)?.ExitCode ?? ExitCodes.Error;
+            }
+        });
+        return command;
+    }
+
+    private static Task RunAsync(ParseResult parse, CancellationToken stopping)
+    {
+        if (parse.GetValue(Data) is { } data)
+        {
+            ProxyProcess.Prepare();
+            return NodeProxy.RunAsync(data, text => Log(parse, text), stopping);
+        }
+
+        var options = OptionsOf(parse);
+        ProxyProcess.Prepare();
+        var control = new ProxyControl($"{options.Listen}");
+        return parse.GetValue(Replace) || control.Identify() is null
+            ? ProxyProcess.RunAsync(options, control, options.Name, () => true, stopping)
+            : throw new IOException($"a proxy runs at {options.Listen} already; pass --replace to take its place, or another --listen");
+    }
+
+    private static SessionProxyOptions OptionsOf(ParseResult parse)
+    {
+        ClientException Invalid<T>(Option<T> option, string allowed) =>
+            new(ExitCodes.Usage, $"{option.Name} '{parse.GetValue(option)}' is not valid; allowed: {allowed}");
+
+        var listen = PeerAddress.TryParse(parse.GetRequiredValue(Listen), ProxySettings.SessionsPort, out var at)
+            && ValueText.TryHttpAddress(at!.Host, out var ip)
+                ? new IPEndPoint(IPAddress.Parse(ip), at.Port)
+                : throw Invalid(Listen, "an IP address of this machine with an optional port, like 127.0.0.1:6450");
+        var (addresses, certificate) = (NodeAddresses.Of(parse.GetValue(ClientOptions.Address) ?? []), CertificateIn(parse.GetValue(Certificate)));
+        var options = new SessionProxyOptions
+        {
+            Name = $"{Environment.MachineName}/{listen}",
+            Listen = listen,
+            Socket = parse.GetValue(Socket) is not { } socket ? null
+                : socket.Length > 0 && Path.GetFullPath(socket) is var path && Encoding.UTF8.GetByteCount(path) <= LongestSocketPath ? path
+                : throw Invalid(Socket, $"a path of at most {LongestSocketPath} bytes"),
+            Agents = [.. addresses.Select(a => new DnsEndPoint(a.Host, a.Port))],
+            Access = () => Credentials.Find(parse.GetValue(ClientOptions.TokenFile), parse.GetValue(ClientOptions.Authority), null, false, addresses)
+                is { Token: { } token } access
+                ? new AgentAccess(token, access.ServerName, access.Tls())
+                : throw new ClientException(
+                    ExitCodes.Usage, "a proxy needs a token; make one with 'mysqlha token new --role proxy', and pass --token-file"),
+            Certificate = () => certificate,
+            Wait = ValueText.TryLag(parse.GetRequiredValue(Wait), out var wait) ? wait : throw Invalid(Wait, ValueText.Lags),
+            MostClients = ValueText.TryClientCount(parse.GetRequiredValue(MostClients), out var most)
+                ? most
+                : throw Invalid(MostClients, ValueText.ClientCounts),
+            Log = text => Log(parse, text),
+        };
+        _ = options.Access();
+        return options;
+    }
+
+    private static SslStreamCertificateContext CertificateIn(string? file)
+    {
+        try
+        {
+            return file is null ? ProxyCertificate.SelfSigned() : ProxyCertificate.Of(File.ReadAllText(file));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            throw new ClientException(
+                ExitCodes.Usage, $"--certificate '{file}' cannot be used: {e.Message} Pass a PEM file with a certificate and its key");
+        }
+    }
+
+    private static void Log(ParseResult parse, string text)
+    {
+        try
+        {
+            parse.InvocationConfiguration.Output.WriteLine(string.Create(
+                CultureInfo.InvariantCulture, $"{DateTimeOffset.Now:yyyy-MM-dd'T'HH:mm:ss.fffzzz} proxy {Environment.ProcessId}: {text}"));
+        }
+        catch (IOException)
+        {
+            // A full disk must not end sessions.
+        }
+    }
+}

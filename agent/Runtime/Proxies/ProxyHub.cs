@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using System.Net.WebSockets;
+using MySqlHa.Core;
+using MySqlHa.Failover;
+using MySqlHa.Model;
+using MySqlHa.Sessions;
+using Peer = MySqlHa.Sessions.MessageSocket<MySqlHa.Model.ProxyMessage, MySqlHa.Model.AgentMessage>;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>The session proxies that are connected to this agent: tells them the route, and passes their reports to the core.</summary>
+internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKeeper certificate, Action<CoreInput> post)
+{
+    private const int MostNamed = 5;
+    private const int LongestText = 200;
+    private readonly Lock _lock = new();
+    private readonly Lock _posting = new();
+    private readonly Dictionary<Peer, ProxyReport?> _proxies = [];
+    private ProxiesNoted _noted = ProxiesNoted.None;
+    private SessionRoute _route = SessionRoute.None;
+    private volatile ClusterState _state = ClusterState.Empty;
+    private volatile MysqldStatus? _status;
+    private bool _mayReconnect = true;
+
+    /// <summary>Called by the loop after each step.</summary>
+    public void Follow(NodeCore core)
+    {
+        (_state, _status) = (core.State, core.MysqldStatus);
+        if (core.SessionRoute is var route && route != _route)
+        {
+            lock (_lock)
+            {
+                _route = route;
+                Notify(_proxies.Keys);
+            }
+        }
+    }
+
+    public ProxyView? AddTo(ProxyView? view)
+    {
+        var reports = Reports();
+        return view is null ? null : view with
+        {
+            Sessions = Summed(reports.Where(r => r.Node == self.Hex)).FirstOrDefault(),
+            Sidecars = _state.Current?.Leader == self ? [.. Summed(reports.Where(r => r.Node.Length == 0))] : [],
+        };
+    }
+
+    /// <summary>Call it when the API listens. For one heartbeat, a switchover waits for the proxies of the agent's last run.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        while (!stopping.IsCancellationRequested)
+        {
+            Tell();
+            await Task.Delay(SessionProxy.Heartbeat, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            lock (_lock)
+            {
+                _mayReconnect = false;
+                Notify(_proxies.Keys);
+            }
+        }
+    }
+
+    public async Task ServeAsync(WebSocket socket, Func<bool> isAllowed, CancellationToken stopping)
+    {
+        var peer = new Peer(socket, ProxyJson.Default.ProxyMessage, ProxyJson.Default.AgentMessage);
+        lock (_lock)
+        {
+            _proxies[peer] = null;
+            Notify([peer]);
+        }
+
+        try
+        {
+            Tell();
+            await peer.RunAsync(message => Receive(peer, isAllowed() ? message : throw new IOException("the token was removed")), stopping);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _ = _proxies.Remove(peer);
+            }
+
+            Tell();
+        }
+    }
+
+    /// <summary>An old and a new version of one proxy may run at the same time.</summary>
+    private static IEnumerable<SessionProxyView> Summed(IEnumerable<ProxyReport> reports)
+    {
+        static ImmutableSortedDictionary<string, long> Sum(IEnumerable<KeyValuePair<string, long>> counts) =>
+            counts.GroupBy(c => c.Key, c => c.Value).ToImmutableSortedDictionary(g => g.Key, g => g.Aggregate((a, b) => a + b));
+
+        return reports.GroupBy(r => r.View.Name, r => r.View).Select(same => same.Aggregate((a, b) => new SessionProxyView(
+            a.Name, b.Port, a.Clients + b.Clients, a.Pinned + b.Pinned, a.Moved + b.Moved, Sum(a.Closed.Concat(b.Closed)),
+            Sum(a.Interrupted.Concat(b.Interrupted)))));
+    }
+
+    private void Receive(Peer peer, ProxyMessage message)
+    {
+        if (message.Report is not { } report)
+        {
+            _ = Task.Run(async () => peer.Send(await answers.AnswerAsync(message, _state, _route) with { Call = message.Call }));
+            return;
+        }
+
+        lock (_lock)
+        {
+            _proxies[peer] = report;
+        }
+
+        Tell();
+    }
+
+    /// <summary>A proxy that knows this agent by two addresses reports twice.</summary>
+    private List<ProxyReport> Reports()
+    {
+        lock (_lock)
+        {
+            return [.. _proxies.Values.OfType<ProxyReport>().DistinctBy(r => r.Run)];
+        }
+    }
+
+    private void Notify(IEnumerable<Peer> peers)
+    {
+        var (uuid, executed) = _status is { Writable: true } status ? (status.ServerUuid, status.Executed) : ("", GtidSet.Empty);
+        var notice = new AgentNotice(
+            self, _route, [.. _state.Members.Values.Select(m => m.Address)], certificate.Keys.AuthorityPem, certificate.Owners?.Hash ?? "",
+            uuid, executed.UnbrokenEnd(uuid) ?? 0);
+        foreach (var peer in peers)
+        {
+            peer.Send(new AgentMessage { Notice = notice });
+        }
+    }
+
+    /// <summary>The loop takes the first lock, so nothing may wait for its inbox with that one.</summary>
+    private void Tell()
+    {
+        lock (_posting)
+        {
+            long? round;
+            lock (_lock)
+            {
+                round = _mayReconnect ? 0 : _proxies.Values.Min(r => (long?)(r?.Round ?? 0));
+            }
+
+            var reports = Reports().FindAll(r => r.Pinned.Count > 0);
+            var named = reports.SelectMany(r => r.Pinned).Where(text => text?.Length <= LongestText).Take(MostNamed).ToList();
+            var more = reports.Sum(r => (double)r.View.Pinned) - named.Count;
+            var noted = new ProxiesNoted(round, named.Count == 0 ? null : PlainText.OneLine(
+                $"Proxies would close these, whose state cannot move: {string.Join("; ", named)}{(more > 0 ? $"; {more} more" : "")}"));
+            if (noted != _noted)
+            {
+                post(_noted = noted);
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.Net;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using MySqlHa.Configuration;
+using MySqlHa.Core;
+using MySqlHa.Guard;
+using MySqlHa.Model;
+using MySqlHa.Sessions;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>Keeps a session proxy of this version and configuration running on the node. It outlives the agent, as mysqld does.</summary>
+internal sealed class ProxyKeeper(AgentOptions options, NodeId self, CertificateKeeper certificate, Action<CoreInput> post)
+{
+    private static readonly TimeSpan Every = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(5);
+    private readonly ProxyControl _control = NodeProxy.ControlOf(options.Data);
+    private readonly string _log = Path.Combine(options.Data, "proxy.log");
+
+    // A build from changed sources may have the same version.
+    private readonly string _build = $"{AgentRunner.Version} {File.GetLastWriteTimeUtc(LinuxProcess.OwnProgram()[^1]).Ticks}";
+    private ProcessName _child = ProcessName.None;
+    private Instant _nextStart = Instant.Zero;
+    private string _problem = "";
+
+    public Task RunAsync(ILogger logger, CancellationToken stopping) =>
+        Task.Run(() => Watching.UntilCancelledAsync("the session proxy", Every, Check, logger, stopping), CancellationToken.None);
+
+    private void Check()
+    {
+        var path = NodeProxy.FileIn(options.Data);
+        if (options.Proxy is not { Sessions: { } port } settings)
+        {
+            if (File.Exists(path))
+            {
+                File.Delete(path); // a running proxy then accepts no more clients
+            }
+
+            return;
+        }
+
+        if (certificate.Shown is not { } shown)
+        {
+            return;
+        }
+
+        var http = IPAddress.Parse(options.HttpListen is "0.0.0.0" or "::" ? options.Listen : options.HttpListen);
+        var (listen, agent) = ($"{new IPEndPoint(IPAddress.Parse(settings.Listen), port)}", $"{new IPEndPoint(http, options.Ports.Http)}");
+        var file = new NodeProxyFile(
+            $"{_build} {self} {options.Name} {listen} {agent} {settings.Wait} {settings.MaxConnections}", self.Hex, options.Name, listen,
+            agent, settings.Wait, settings.MaxConnections, TokenText.OfProxies(certificate.Keys.First.ApiToken), certificate.Keys.AuthorityPem,
+            shown);
+        SecretFile.CreateDirectory(Path.GetDirectoryName(path)!);
+        CertificateKeeper.Write(path, JsonSerializer.Serialize(file, NodeProxyJson.Default.NodeProxyFile));
+        Supervise(file.Identity);
+    }
+
+    private void Supervise(string identity)
+    {
+        if (!_child.IsNone && !_child.IsAlive)
+        {
+            if (LinuxProcess.Reap(_child.Pid) is not ((0, _) or (_, 9)))
+            {
+                _nextStart = BootClock.Now + AfterFailure;
+                Report($"the session proxy has failed: {Quoted.Of(File.ReadLines(_log).LastOrDefault() ?? "")}; see {_log} and proxy.sessions");
+            }
+
+            _child = ProcessName.None;
+        }
+
+        if ((!_child.IsNone && _problem.Length == 0) || _control.Identify() == identity)
+        {
+            Report("");
+        }
+        else if (_child.IsNone && BootClock.Now >= _nextStart)
+        {
+            string[] words = [.. LinuxProcess.OwnProgram(), "proxy", "--data", options.Data];
+            var pid = LinuxProcess.Spawn(words[0], words[1..], _log, ours: true);
+            _child = ProcessName.Of(pid) with { Pid = pid };
+        }
+    }
+
+    private void Report(string problem)
+    {
+        if (problem != _problem)
+        {
+            post(new SessionProxyNoted(_problem = problem));
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using System.Net.WebSockets;
+using System.Security.Authentication;
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>How a proxy authenticates to agents, and verifies them.</summary>
+/// <param name="ServerName">The name to request in the TLS handshake; null: that of the address.</param>
+internal sealed record AgentAccess(string Token, string? ServerName, SslClientAuthenticationOptions Tls);
+
+/// <summary>The connection to one agent, which is opened again whenever it ends.</summary>
+internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options, Action<AgentLink> changed)
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(0.2);
+    private static readonly TimeSpan RetryRefused = TimeSpan.FromSeconds(2);
+    private readonly ConcurrentDictionary<long, TaskCompletionSource<AgentMessage?>> _calls = new();
+    private volatile MessageSocket<AgentMessage, ProxyMessage>? _socket;
+    private long _lastCall;
+
+    /// <summary>Null: not connected.</summary>
+    public AgentNotice? Notice { get; private set; }
+
+    /// <summary>Why the agent does not accept this proxy, or the reverse; null: nothing is known against it.</summary>
+    public string? Refusal { get; private set; }
+
+    /// <summary>The last step of this agent's drains that is done.</summary>
+    public long Round { get; set; }
+
+    /// <summary>The node has left the cluster.</summary>
+    public bool IsDismissed { get; set; }
+
+    public void Report(ProxyReport report) => _socket?.Send(new ProxyMessage { Report = report with { Round = Round } });
+
+    /// <summary>Null: no answer came.</summary>
+    public async Task<AgentMessage?> AskAsync(ProxyMessage question)
+    {
+        var call = Interlocked.Increment(ref _lastCall);
+        var answer = _calls[call] = new TaskCompletionSource<AgentMessage?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            var socket = _socket;
+            socket?.Send(question with { Call = call });
+            return socket is null ? null : await answer.Task.WaitAsync(AnswerTimeout);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+        finally
+        {
+            _ = _calls.TryRemove(call, out _);
+        }
+    }
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        var logged = "";
+        while (!stopping.IsCancellationRequested && !IsDismissed)
+        {
+            using var socket = new ClientWebSocket();
+            try
+            {
+                await ConnectAsync(socket, stopping);
+                (Refusal, Round, logged) = (null, 0, "");
+                _socket = new(socket, ProxyJson.Default.AgentMessage, ProxyJson.Default.ProxyMessage);
+                await _socket.RunAsync(Receive, stopping);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                Refusal = RefusalIn(e, socket.HttpStatusCode) is { } why ? $"the agent at {address.Host}:{address.Port} {why}" : null;
+                var problem = Refusal ?? $"the agent at {address.Host}:{address.Port} does not answer: {e.GetBaseException().Message}";
+                if (problem != logged && !stopping.IsCancellationRequested)
+                {
+                    options.Log(logged = problem);
+                }
+            }
+
+            (_socket, Notice) = (null, null);
+            _calls.Values.ToList().ForEach(call => call.TrySetResult(null));
+            changed(this);
+            await Task.Delay(Refusal is null ? Retry : RetryRefused, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static string? RefusalIn(Exception e, HttpStatusCode status) => status switch
+    {
+        HttpStatusCode.Unauthorized => "does not know the token; add its line to the api.tokens file, or upgrade the agent",
+        HttpStatusCode.Forbidden => "refuses the token's role; make a token with 'mysqlha token new --role proxy'",
+        HttpStatusCode.NotFound => "is too old for session proxies; upgrade it",
+        _ => e.InnerException?.InnerException is AuthenticationException
+            ? "shows a certificate that cannot be verified; pass the cluster's CA with --ca, and the node's own address with --address"
+            : null,
+    };
+
+    private async Task ConnectAsync(ClientWebSocket socket, CancellationToken stopping)
+    {
+        var access = options.Access();
+        using var http = new HttpMessageInvoker(
+            new SocketsHttpHandler { SslOptions = access.Tls, UseProxy = false, AllowAutoRedirect = false });
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        timeout.CancelAfter(AnswerTimeout);
+        socket.Options.CollectHttpResponseDetails = true;
+        socket.Options.SetRequestHeader("Authorization", $"Bearer {access.Token}");
+        if (access.ServerName is { } name)
+        {
+            socket.Options.SetRequestHeader("Host", name);
+        }
+
+        await socket.ConnectAsync(new UriBuilder("wss", address.Host, address.Port, "proxy").Uri, http, timeout.Token);
+    }
+
+    private void Receive(AgentMessage message)
+    {
+        if (message.Notice is { } notice)
+        {
+            Notice = notice;
+            changed(this);
+        }
+        else
+        {
+            _ = _calls.GetValueOrDefault(message.Call)?.TrySetResult(message);
+        }
+    }
+}

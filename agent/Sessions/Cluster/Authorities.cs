@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>The cluster's certificate authorities. Thread-safe.</summary>
+internal sealed class Authorities(string pem)
+{
+    // Each login would build the chain again.
+    private readonly ConcurrentDictionary<string, bool> _issued = new();
+
+    public string Pem => pem;
+
+    public static SslClientAuthenticationOptions Verifying(string serverName, Func<X509Certificate2, bool> isTrusted) => new()
+    {
+        TargetHost = serverName,
+        CertificateChainPolicy = Policy(),
+        RemoteCertificateValidationCallback = (_, shown, _, _) => shown is X509Certificate2 certificate && isTrusted(certificate),
+    };
+
+    public bool Issued(X509Certificate2 shown, string subject)
+    {
+        var key = shown.GetCertHashString(HashAlgorithmName.SHA256) + subject;
+        if (_issued.ContainsKey(key))
+        {
+            return true;
+        }
+
+        using var chain = new X509Chain { ChainPolicy = Policy() };
+        chain.ChainPolicy.CustomTrustStore.ImportFromPem(pem);
+        return shown.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == subject && chain.Build(shown) && (_issued[key] = true);
+    }
+
+    /// <summary>As between nodes, a wrong clock does not make a certificate invalid.</summary>
+    private static X509ChainPolicy Policy() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+        VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
+    };
+}

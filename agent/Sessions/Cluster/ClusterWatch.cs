@@ -1,0 +1,179 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using MySqlHa.Model;
+using MySqlHa.Transport;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>Listens to all agents, joins their notices into one <see cref="Gate"/>, and asks them questions. Thread-safe.</summary>
+/// <param name="changed">Gets the gate before and after a change.</param>
+internal sealed class ClusterWatch(SessionProxyOptions options, Action<Gate, Gate> changed, CancellationToken stopping) : IDisposable
+{
+    private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<DnsEndPoint, AgentLink> _links = new();
+    private readonly ConcurrentDictionary<string, KnownServer> _servers = new();
+    private readonly ConcurrentDictionary<NodeId, string> _ownersCertificates = new();
+    private CancellationTokenSource _closing = new();
+    private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile Authorities _authorities = new("");
+    private volatile Gate _gate = new("", 0, null, null, CancellationToken.None);
+
+    public Gate Gate => _gate;
+
+    public ICollection<AgentLink> Links => _links.Values;
+
+    /// <summary>When an agent was last heard.</summary>
+    public Instant HeardAt { get; private set; } = Instant.Zero;
+
+    /// <summary>Completes at the next notice.</summary>
+    public Task News => _news.Task;
+
+    public void Start() => Connect(options.Agents);
+
+    public KnownServer Server(string uuid) => _servers.GetOrAdd(uuid, static known => new KnownServer(known));
+
+    /// <summary>Passwords go only to a server with a certificate of the cluster, or with the one that its agent has named.</summary>
+    public SslClientAuthenticationOptions TlsFor(RouteTarget target) => Authorities.Verifying(
+        $"{target.Node.Hex}.mysqlha",
+        shown => _authorities.Issued(shown, MysqldCertificate.Subject)
+            || shown.GetCertHashString(HashAlgorithmName.SHA256) == _ownersCertificates.GetValueOrDefault(target.Node));
+
+    /// <summary>While the leader's agent is away, a follower's answers. Null: none can tell now.</summary>
+    public async Task<Admission?> AdmitAsync(AdmissionQuestion question)
+    {
+        var gate = Gate;
+        foreach (var link in Links.Where(l => l.Notice?.Route.Epoch == gate.Epoch).OrderBy(l => l.Notice?.Node != gate.Leader?.Node))
+        {
+            if (await link.AskAsync(new ProxyMessage { Admission = question }) is { Admission: { } admission })
+            {
+                return admission;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>R19: waits for the leader of a later, established epoch, and asks it about a lost connection.</summary>
+    public async Task<CommitOutcome> OutcomeAsync(ServerLink lost, long mark, Instant deadline)
+    {
+        while (Clock.Now < deadline)
+        {
+            var news = News;
+            var question = new OutcomeQuestion(
+                lost.Epoch, lost.Server.Uuid, lost.Executed, lost.Greeting.Connection, mark, Clock.Now - lost.OpenedAt);
+            if (LinkOf(Gate.Leader) is { Notice.Route: { Established: true } route } leader && route.Epoch > lost.Epoch
+                && await leader.AskAsync(new ProxyMessage { Outcome = question }) is { Outcome: { } outcome })
+            {
+                return outcome;
+            }
+
+            await news.WaitAsync(SessionProxy.Heartbeat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return CommitOutcome.Unknown;
+    }
+
+    /// <summary>False: the leader's agent did not answer.</summary>
+    public async Task<bool> ListHiddenAsync()
+    {
+        var asked = Clock.Now;
+        if (LinkOf(Gate.Leader) is not { } leader || await leader.AskAsync(new ProxyMessage { Hidden = true }) is not { Hidden: { } hidden })
+        {
+            return false;
+        }
+
+        Server(hidden.ServerUuid).Listed(hidden, asked);
+        return true;
+    }
+
+    public void Dispose() => _closing.Dispose();
+
+    private AgentLink? LinkOf(RouteTarget? node) => node is null ? null
+        : _gate.Drain?.Agent is { } draining && draining.Notice?.Node == node.Node ? draining
+        : Links.FirstOrDefault(link => link.Notice?.Node == node.Node);
+
+    private void Connect(IEnumerable<DnsEndPoint> addresses)
+    {
+        foreach (var address in addresses.Where(a => !_links.ContainsKey(a)))
+        {
+            var link = new AgentLink(address, options, Heard);
+            if (_links.TryAdd(address, link))
+            {
+                _ = Task.Run(() => link.RunAsync(stopping), CancellationToken.None);
+            }
+        }
+    }
+
+    private void Heard(AgentLink from)
+    {
+        lock (_lock)
+        {
+            var (before, gate) = (_gate, _gate);
+            var wasOpen = before.IsOpen;
+            HeardAt = from.Notice is null ? HeardAt : Clock.Now;
+            if (from.Notice is { Route.Cluster.Length: > 0 } notice && !stopping.IsCancellationRequested
+                && (notice.Route.Cluster == gate.Cluster || gate.Cluster == "" || Links.All(l => l.Notice?.Route.Cluster != gate.Cluster)))
+            {
+                gate = Follow(gate.Cluster == notice.Route.Cluster ? gate : Replace(notice.Route.Cluster, 0, null), notice);
+            }
+
+            // A hold ends with the connection to the agent that asked for it.
+            var drain = LinkOf(gate.Leader) is { Notice.Route: { Step: not DrainStep.None } route } leader && route.Epoch == gate.Epoch
+                ? new Drain(leader, route.Round, route.Step, route.Next)
+                : null;
+            _gate = gate = drain == gate.Drain ? gate : gate with { Drain = drain };
+            if (gate != before || gate.IsOpen != wasOpen)
+            {
+                changed(before, gate);
+            }
+
+            Interlocked.Exchange(ref _news, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        }
+    }
+
+    private Gate Follow(Gate gate, AgentNotice notice)
+    {
+        var route = notice.Route;
+        if (route.Epoch > gate.Epoch && route.Writer is not null)
+        {
+            gate = Replace(route.Cluster, route.Epoch, route.Writer);
+        }
+        else if (route.Epoch > gate.Epoch || (route.Epoch == gate.Epoch && route.Closed))
+        {
+            _ = _closing.CancelAsync();
+        }
+
+        if (notice.OwnersCertificate.Length > 0)
+        {
+            _ownersCertificates[notice.Node] = notice.OwnersCertificate;
+        }
+
+        var members = notice.Members.Select(m => new DnsEndPoint(m.Host, m.HttpPort)).ToList();
+        if (notice.Node == gate.Leader?.Node)
+        {
+            Server(notice.ServerUuid).Committed(notice.Newest);
+            foreach (var gone in _links.Keys.Except(members).Except(options.Agents))
+            {
+                _links[gone].IsDismissed = true;
+                _ = _links.TryRemove(gone, out _);
+            }
+        }
+
+        if (notice.Node == gate.Leader?.Node || LinkOf(gate.Leader) is null || gate.Closing.IsCancellationRequested)
+        {
+            _authorities = notice.Authority == _authorities.Pem ? _authorities : new Authorities(notice.Authority);
+            Connect(members);
+        }
+
+        return gate;
+    }
+
+    private Gate Replace(string cluster, long epoch, RouteTarget? leader)
+    {
+        _ = _closing.CancelAsync();
+        _closing = new CancellationTokenSource();
+        return new Gate(cluster, epoch, leader, null, _closing.Token);
+    }
+}

@@ -1,0 +1,138 @@
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>
+/// The local socket of a running proxy, for processes of the same user. Its successor takes the listening sockets there, and a restarting
+/// agent leaves its own.
+/// </summary>
+/// <param name="name">Tells the proxies of one machine apart.</param>
+internal sealed class ProxyControl(string name)
+{
+    /// <summary>An agent of an earlier release waits this long for a port that no process shows as its own.</summary>
+    private static readonly TimeSpan KeepTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    public UnixDomainSocketEndPoint Address { get; } =
+        new($"\0mysqlha-proxy-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..32]}");
+
+    // The agent's sockets stay unread in its connection, so they belong to no process meanwhile.
+    private Socket? _deposit;
+
+    private enum Request : byte
+    {
+        Identify = 1,
+        Succeed,
+        Deposit,
+        Withdraw,
+    }
+
+    /// <summary>What the running proxy was started with; null: none answers.</summary>
+    public string? Identify() => Ask(Request.Identify, peer =>
+    {
+        using var reader = new StreamReader(new NetworkStream(peer));
+        return reader.ReadToEnd();
+    });
+
+    /// <summary>Takes the listening sockets of the running proxy, which accepts no more clients.</summary>
+    public List<Socket> Succeed() => Ask(Request.Succeed, peer => SocketPassing.Receive(peer, 5 * Timeout)) ?? [];
+
+    /// <summary>Keeps listening sockets open for a few seconds after this process has closed them.</summary>
+    public void Deposit(IReadOnlyList<Socket> listeners) => Ask(Request.Deposit, peer =>
+    {
+        // A frozen proxy would keep the ports for ever.
+        SocketPassing.Send(peer, peer.Receive(new byte[1]) == 1 ? listeners : []);
+        return listeners;
+    });
+
+    public List<Socket> Withdraw() => Ask(Request.Withdraw, peer => SocketPassing.Receive(peer, Timeout)) ?? [];
+
+    /// <summary>Returns when a successor has the sockets, or when cancelled.</summary>
+    /// <param name="listeners">The first is that of <see cref="Address"/>.</param>
+    public async Task ServeAsync(IReadOnlyList<Socket> listeners, string identity, CancellationToken stopping)
+    {
+        while (!stopping.IsCancellationRequested)
+        {
+            try
+            {
+                var peer = await listeners[0].AcceptAsync(stopping);
+                if (await Task.Run(() => Answer(peer, listeners, identity), CancellationToken.None) == Request.Succeed)
+                {
+                    return;
+                }
+            }
+            catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+            {
+                await Task.Delay(10, CancellationToken.None);
+            }
+        }
+    }
+
+    private Request Answer(Socket peer, IReadOnlyList<Socket> listeners, string identity)
+    {
+        var request = new byte[1];
+        try
+        {
+            peer.ReceiveTimeout = (int)Timeout.TotalMilliseconds;
+            switch (SocketPassing.IsOfThisUser(peer) && peer.Receive(request) == 1 ? (Request)request[0] : default)
+            {
+                case Request.Identify:
+                    _ = peer.Send(Encoding.UTF8.GetBytes(identity));
+                    break;
+                case Request.Succeed:
+                    SocketPassing.Send(peer, listeners);
+                    break;
+                case Request.Deposit:
+                    _ = peer.Send(request);
+                    Interlocked.Exchange(ref _deposit, peer)?.Dispose();
+                    _ = Task.Delay(KeepTime).ContinueWith(
+                        _ => (Interlocked.CompareExchange(ref _deposit, null, peer) == peer ? peer : null)?.Dispose(), TaskScheduler.Default);
+                    break;
+                case Request.Withdraw:
+                    HandBack(peer);
+                    break;
+            }
+
+            return (Request)request[0];
+        }
+        finally
+        {
+            if (peer != _deposit)
+            {
+                peer.Dispose();
+            }
+        }
+    }
+
+    private void HandBack(Socket agent)
+    {
+        using var deposit = Interlocked.Exchange(ref _deposit, null);
+        var kept = deposit is null ? [] : SocketPassing.Receive(deposit, Timeout);
+        try
+        {
+            SocketPassing.Send(agent, kept);
+        }
+        finally
+        {
+            kept.ForEach(socket => socket.Dispose());
+        }
+    }
+
+    private T? Ask<T>(Request request, Func<Socket, T> talk)
+        where T : class
+    {
+        using var peer = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            peer.ReceiveTimeout = peer.SendTimeout = (int)Timeout.TotalMilliseconds;
+            peer.Connect(Address);
+            return SocketPassing.IsOfThisUser(peer) && peer.Send([(byte)request]) == 1 ? talk(peer) : null;
+        }
+        catch (Exception e) when (e is SocketException or IOException)
+        {
+            return null;
+        }
+    }
+}

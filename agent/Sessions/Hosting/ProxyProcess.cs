@@ -1,0 +1,151 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>The life of <c>mysqlha proxy</c>: takes or opens its sockets, serves, and ends when its clients have left.</summary>
+internal static partial class ProxyProcess
+{
+    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstContact = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Abandoned = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Call it before the process uses any socket.</summary>
+    public static void Prepare()
+    {
+        const int SetDumpable = 4;
+        // The process holds passwords. This keeps them out of core dumps, and from other processes of the same user.
+        _ = prctl(SetDumpable, 0, 0, 0, 0);
+        // Handing each message to another thread would cost more than passing it on.
+        Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
+    }
+
+    /// <summary>Throws <see cref="IOException"/> if it cannot begin.</summary>
+    /// <param name="identity">See <see cref="ProxyControl.Identify"/>.</param>
+    /// <param name="isWanted">Asked regularly. If not, the proxy accepts no more clients.</param>
+    public static async Task RunAsync(
+        SessionProxyOptions options, ProxyControl control, string identity, Func<bool> isWanted, CancellationToken stopping)
+    {
+        using var proxy = new SessionProxy(options);
+        await using var heartbeat = new Timer(_ => proxy.Beat(), null, SessionProxy.Heartbeat, SessionProxy.Heartbeat);
+        // A proxy that cannot work must not replace one that can.
+        await UntilAsync(() => proxy.Cluster.Links.Any(l => l.Notice is not null) || Refusal(proxy) is not null, FirstContact, stopping);
+        if (Refusal(proxy) is { } refusal)
+        {
+            throw new IOException(refusal);
+        }
+
+        if (proxy.Cluster.Links.All(l => l.Notice is null) && control.Identify() is not null)
+        {
+            throw new IOException("no agent answers, so the running proxy stays; check the addresses");
+        }
+
+        var listeners = Listen(options, control);
+        options.Log($"listening on {string.Join(" and ", listeners.Skip(1).Select(l => l.LocalEndPoint))}");
+        proxy.Beat();
+        using var retires = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        Task[] serving =
+            [control.ServeAsync(listeners, identity, retires.Token), .. listeners.Skip(1).Select(l => proxy.AcceptAsync(l, retires.Token))];
+        bool IsAbandoned() => options.Node.Length > 0 && proxy.Clients == 0 && Clock.Now - proxy.Cluster.HeardAt > Abandoned;
+        while (await Task.WhenAny(serving[0], Task.Delay(SessionProxy.Heartbeat, CancellationToken.None)) != serving[0]
+            && isWanted() && !IsAbandoned())
+        {
+        }
+
+        await retires.CancelAsync();
+        await Task.WhenAll(serving).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        listeners.ForEach(listener => listener.Dispose());
+        options.Log($"accepting no more clients; {proxy.Clients} are still connected");
+        while (proxy.Clients > 0 && !stopping.IsCancellationRequested)
+        {
+            await Task.Delay(SessionProxy.Heartbeat, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _ = isWanted(); // this also picks up new keys
+        }
+
+        proxy.Stop();
+        await UntilAsync(() => proxy.Clients == 0, StopTime, CancellationToken.None);
+    }
+
+    private static string? Refusal(SessionProxy proxy) =>
+        proxy.Cluster.Links.All(l => l.Refusal is not null) ? proxy.Cluster.Links.First().Refusal : null;
+
+    private static async Task UntilAsync(Func<bool> condition, TimeSpan limit, CancellationToken stopping)
+    {
+        for (var until = Clock.Now + limit; !condition() && Clock.Now < until;)
+        {
+            await Task.Delay(Moment, stopping);
+        }
+    }
+
+    private static List<Socket> Listen(SessionProxyOptions options, ProxyControl control)
+    {
+        var inherited = control.Succeed();
+        EndPoint[] addresses = [control.Address, options.Listen, .. options.Socket is { } path ? [new UnixDomainSocketEndPoint(path)] : (EndPoint[])[]];
+        var kept = Array.ConvertAll(addresses, address => inherited.Find(s => $"{s.LocalEndPoint}" == $"{address}"));
+        inherited.Except(kept).ToList().ForEach(unused => unused?.Dispose());
+        return [.. addresses.Select((address, i) => kept[i] ?? Open(address))];
+    }
+
+    private static Socket Open(EndPoint address)
+    {
+        var file = address is UnixDomainSocketEndPoint && $"{address}" is [not '@', ..] path ? path : null;
+        var listener = new Socket(address.AddressFamily, SocketType.Stream, address is IPEndPoint ? ProtocolType.Tcp : default);
+        try
+        {
+            if (file is not null && IsLeftOver(file))
+            {
+                File.Delete(file);
+            }
+
+            listener.Bind(address);
+            listener.Listen(4096);
+            if (file is null)
+            {
+                return listener;
+            }
+
+            // Like mysqld's, it is open to all users. The socket that made the file would delete it at its end, also under a successor.
+            File.SetUnixFileMode(file, (UnixFileMode)0b110_110_110);
+            var handle = listener.SafeHandle.DangerousGetHandle();
+            listener.SafeHandle.SetHandleAsInvalid();
+#pragma warning disable CA1816
+            GC.SuppressFinalize(listener);
+#pragma warning restore CA1816
+            return new Socket(new SafeSocketHandle(handle, ownsHandle: true));
+        }
+        catch (Exception e) when (e is SocketException or UnauthorizedAccessException)
+        {
+            listener.Dispose();
+            throw new IOException($"cannot listen on {address}: {e.Message}; free that address, or choose another one", e);
+        }
+    }
+
+    /// <summary>Whether the file is a socket on which nobody listens.</summary>
+    private static bool IsLeftOver(string file)
+    {
+        const int NoSuchDevice = 6;
+        using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, default);
+        try
+        {
+            try
+            {
+                File.OpenHandle(file).Dispose();
+            }
+            catch (IOException e) when (e.HResult == NoSuchDevice)
+            {
+                probe.Connect(new UnixDomainSocketEndPoint(file));
+            }
+
+            return false;
+        }
+        catch (Exception e) when (e is IOException or SocketException)
+        {
+            return e is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+        }
+    }
+
+    [LibraryImport("libc")]
+    private static partial int prctl(int option, nuint second, nuint third, nuint fourth, nuint fifth);
+}

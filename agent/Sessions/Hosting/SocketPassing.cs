@@ -1,0 +1,86 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>Passes sockets to another process over a Unix socket (SCM_RIGHTS), on 64-bit Linux.</summary>
+internal static unsafe partial class SocketPassing
+{
+    private const int SocketLevel = 1, Rights = 1, PeerCredentials = 17;
+    private const int NoSignal = 0x4000, CloseOnExec = 0x40000000;
+    private const int ControlHeader = 16;
+    private const int Most = 4;
+
+    public static bool IsOfThisUser(Socket peer)
+    {
+        Span<byte> credentials = stackalloc byte[12]; // process, user, group
+        _ = peer.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
+        return BitConverter.ToUInt32(credentials[4..]) == geteuid();
+    }
+
+    public static void Send(Socket peer, IReadOnlyList<Socket> sockets)
+    {
+        var control = new Control { Length = (nuint)(ControlHeader + (sockets.Count * sizeof(int))), Level = SocketLevel, Type = Rights };
+        for (var i = 0; i < sockets.Count; i++)
+        {
+            control.Descriptors[i] = (int)sockets[i].SafeHandle.DangerousGetHandle();
+        }
+
+        byte one = 0;
+        var data = stackalloc nint[] { (nint)(&one), 1 };
+        var message = new Message { Data = data, DataCount = 1, Control = &control, ControlLength = control.Length };
+        if (sendmsg(peer.SafeHandle, &message, NoSignal) < 0)
+        {
+            throw new IOException($"sockets cannot be passed on: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+    }
+
+    /// <summary>Empty: none came in time.</summary>
+    public static List<Socket> Receive(Socket peer, TimeSpan timeout)
+    {
+        Control control = default;
+        byte one;
+        var data = stackalloc nint[] { (nint)(&one), 1 };
+        var message = new Message { Data = data, DataCount = 1, Control = &control, ControlLength = (nuint)sizeof(Control) };
+        var sockets = new List<Socket>();
+        if (peer.Poll(timeout, SelectMode.SelectRead) && recvmsg(peer.SafeHandle, &message, CloseOnExec) > 0 && control.Type == Rights)
+        {
+            for (var i = 0; i < ((int)control.Length - ControlHeader) / sizeof(int); i++)
+            {
+                sockets.Add(new Socket(new SafeSocketHandle(control.Descriptors[i], ownsHandle: true)));
+            }
+        }
+
+        return sockets;
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint sendmsg(SafeSocketHandle socket, Message* message, int flags);
+
+    [LibraryImport("libc")]
+    private static partial nint recvmsg(SafeSocketHandle socket, Message* message, int flags);
+
+    [LibraryImport("libc")]
+    private static partial uint geteuid();
+
+    [StructLayout(LayoutKind.Sequential)]
+    private struct Message
+    {
+        public nint Name;
+        public uint NameLength;
+        public nint* Data;
+        public nuint DataCount;
+        public Control* Control;
+        public nuint ControlLength;
+        public int Flags;
+    }
+
+    [StructLayout(LayoutKind.Sequential)]
+    private struct Control
+    {
+        public nuint Length;
+        public int Level;
+        public int Type;
+        public fixed int Descriptors[Most];
+    }
+}

@@ -1,0 +1,227 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>All sessions of one proxy: accepts them, drains them when the leader asks (R20), and reports on them.</summary>
+internal sealed class SessionProxy : IDisposable
+{
+    public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(1);
+    private const int MostNamed = 5;
+    private static readonly TimeSpan DrainCheck = TimeSpan.FromMilliseconds(20);
+    private readonly ConcurrentDictionary<uint, ProxySession> _sessions = new();
+    private readonly CancellationTokenSource _ends = new();
+    private readonly Guid _run = Guid.NewGuid();
+    private volatile ProxyReport _report;
+    private volatile bool _wasActive;
+    private int _clients;
+
+    public SessionProxy(SessionProxyOptions options)
+    {
+        (Options, Cluster) = (options, new ClusterWatch(options, GateChanged, _ends.Token));
+        _report = Report();
+        Cluster.Start();
+    }
+
+    public SessionProxyOptions Options { get; }
+
+    public ClusterWatch Cluster { get; }
+
+    public SessionCounters Counters { get; } = new();
+
+    /// <summary>Limits the logins before a switchover, which would otherwise take the processors from running transactions.</summary>
+    public SemaphoreSlim EarlyLogins { get; } = new(4);
+
+    /// <summary>Set by a session that has done its part of a drain.</summary>
+    public Wakeup Settled { get; private set; } = new();
+
+    /// <summary>The leader's last greeting, from which clients learn its version.</summary>
+    public Greeting? Greeting { get; set; }
+
+    public bool IsStopping { get; private set; }
+
+    public int Clients => Volatile.Read(ref _clients);
+
+    private IEnumerable<Attachment> Attachments => _sessions.Select(s => s.Value.Attachment).OfType<Attachment>();
+
+    public ProxySession? Find(uint id) => _sessions.GetValueOrDefault(id);
+
+    public void NoteActivity()
+    {
+        if (!_wasActive)
+        {
+            _wasActive = true;
+        }
+    }
+
+    public SessionClosedException NoLeader(string problem) => new(CloseReasons.NoLeader, SqlError.Of(
+        SqlError.Shutdown, null,
+        $"No leader has served for {Options.Wait.TotalSeconds:0.#} s{(problem.Length > 0 ? $" ({problem})" : "")}; see 'mysqlha status'"));
+
+    public async ValueTask<Greeting> GreetingAsync()
+    {
+        var (deadline, problem) = (Clock.Now + Options.Wait, "");
+        while (Greeting is null)
+        {
+            var news = Clock.Now < deadline ? Cluster.News : throw NoLeader(problem);
+            try
+            {
+                using var timeout = new CancellationTokenSource(3 * Heartbeat);
+                using var link = Cluster.Gate.Leader is { } leader ? await ServerLink.ConnectAsync(leader, timeout.Token) : null;
+                Greeting ??= link?.Greeting;
+            }
+            catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
+            {
+                problem = e.Message;
+            }
+
+            await (Greeting is null ? news.WaitAsync(Heartbeat) : Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return Greeting;
+    }
+
+    public async Task AcceptAsync(Socket listener, CancellationToken stopping)
+    {
+        while (!stopping.IsCancellationRequested)
+        {
+            try
+            {
+                var client = await listener.AcceptAsync(stopping);
+                var isTooMany = Interlocked.Increment(ref _clients) > Options.MostClients;
+                _ = Task.Run(() => ServeAsync(client, isTooMany), CancellationToken.None);
+            }
+            catch (Exception e) when (e is SocketException or OperationCanceledException)
+            {
+                await Task.Delay(DrainCheck, CancellationToken.None); // the process may be out of files
+            }
+        }
+    }
+
+    /// <summary>Call it once in each <see cref="Heartbeat"/>.</summary>
+    public void Beat()
+    {
+        _report = Report();
+        Cluster.Links.ToList().ForEach(link => link.Report(_report));
+        Wake(Attachments.Where(a => a.Link is null || !Cluster.Gate.IsOpen));
+        if (_wasActive)
+        {
+            _wasActive = false;
+            _ = Task.Run(async () => _wasActive = !await Cluster.ListHiddenAsync() || _wasActive);
+        }
+    }
+
+    /// <summary>Closes each session at the end of its transaction.</summary>
+    public void Stop()
+    {
+        IsStopping = true;
+        Wake(Attachments);
+    }
+
+    public void Dispose()
+    {
+        _ends.Cancel();
+        _ends.Dispose();
+        Cluster.Dispose();
+    }
+
+    private static void Wake(IEnumerable<Attachment> attachments)
+    {
+        foreach (var attachment in attachments)
+        {
+            attachment.Wake();
+        }
+    }
+
+    private ProxyReport Report()
+    {
+        var pinned = _sessions.Select(s => (Session: s.Value, s.Value.Attachment?.Obstacle)).Where(s => s.Obstacle is not null).ToList();
+        var view = Counters.View(Options.Name, Options.Listen.Port, Clients, pinned.Count);
+        return new ProxyReport(_run, Options.Node, 0, view, [.. pinned.Take(MostNamed).Select(s => $"{s.Session} ({s.Obstacle})")]);
+    }
+
+    private async Task ServeAsync(Socket socket, bool isTooMany)
+    {
+        var id = 0U;
+        try
+        {
+            using var client = new Wire(socket);
+            if (isTooMany)
+            {
+                var text = $"The proxy has its maximum of {Options.MostClients} clients already; raise its max-connections";
+                client.Output.Whole(SqlError.Of(SqlError.TooManyConnections, null, text).Payload);
+                await client.FlushAsync();
+                return;
+            }
+
+            do
+            {
+                id = (uint)RandomNumberGenerator.GetInt32(ProxySession.FirstId, int.MaxValue);
+            }
+            while (!_sessions.TryAdd(id, new ProxySession(this, client, id)));
+            await _sessions[id].RunAsync();
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            if (e is not (SocketException or IOException))
+            {
+                Options.Log($"a session failed: {e}");
+            }
+        }
+        finally
+        {
+            socket.Dispose();
+            _ = _sessions.TryRemove(id, out _);
+            _ = Interlocked.Decrement(ref _clients);
+            Settled.Set();
+        }
+    }
+
+    private void GateChanged(Gate before, Gate gate)
+    {
+        if (gate.Drain is { } drain && drain != before.Drain)
+        {
+            var settled = Settled = new Wakeup();
+            _ = Task.Run(() => DrainAsync(drain, settled));
+            return;
+        }
+
+        _ = Task.Run(() =>
+        {
+            Wake(Attachments);
+            if (gate.Epoch != before.Epoch && gate.Leader is { } leader)
+            {
+                Options.Log($"{leader.Name} leads epoch {gate.Epoch}");
+            }
+        });
+    }
+
+    private async Task DrainAsync(Drain drain, Wakeup settled)
+    {
+        // Before the hold, the list tells sessions which variables to save. After it, the list is final.
+        _ = drain.Step == DrainStep.Prepare && Clients > 0 && await Cluster.ListHiddenAsync();
+        await using var timer = new Timer(
+            _ =>
+            {
+                Wake(Attachments.Where(a => !a.HasDone(drain)));
+                settled.Set();
+            },
+            null, TimeSpan.Zero, DrainCheck);
+        foreach (var (id, session) in _sessions.ToArray())
+        {
+            while (Cluster.Gate.Drain == drain && _sessions.ContainsKey(id) && session.Attachment?.HasDone(drain) == false)
+            {
+                await settled.WaitAsync();
+            }
+        }
+
+        _ = drain.Step == DrainStep.Hold && Clients > 0 && await Cluster.ListHiddenAsync();
+        foreach (var link in Cluster.Links.Where(l => Cluster.Gate.Drain == drain && l.Notice?.Node == drain.Agent.Notice?.Node))
+        {
+            link.Round = drain.Round;
+            link.Report(_report);
+        }
+    }
+}

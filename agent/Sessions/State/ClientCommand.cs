@@ -1,0 +1,17 @@
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>A client's command. Its payload is valid until the next one is read.</summary>
+internal sealed record ClientCommand(CommandCode Code, Memory<byte> Payload, SqlFacts Facts, PreparedStatement? Statement = null)
+{
+    public CommandKind Kind { get; init; } = Facts.Kind;
+
+    /// <summary>The command has a meaning only on this connection's server; null: on any.</summary>
+    public ServerLink? OnlyOn { get; init; }
+
+    public bool RunsSql => Code is CommandCode.Query or CommandCode.Execute;
+
+    /// <summary>A copy that can be sent again later.</summary>
+    public ClientCommand Keep() => this with { Payload = Statement?.WithTypes(Payload.Span) ?? Payload.ToArray() };
+}

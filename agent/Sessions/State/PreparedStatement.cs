@@ -1,0 +1,90 @@
+using System.Buffers.Binary;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>A client's prepared statement. It is prepared again at its first use on another server.</summary>
+/// <param name="prepare">The payload of its COM_STMT_PREPARE.</param>
+/// <param name="settings">The session's settings at that time.</param>
+internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionSettings settings, int parameters)
+{
+    private byte[] _types = [];
+    private ServerLink? _link;
+    private uint _serverId;
+    private bool _serverKnowsTypes;
+
+    public SqlFacts Facts => facts;
+
+    /// <summary>The client has closed it. Only a repeated read can still use it.</summary>
+    public bool IsClosed { get; set; }
+
+    /// <summary>In COM_STMT_EXECUTE, the byte that says whether types follow: after code, id, flags, count and NULL bits.</summary>
+    private int TypesFlag => 1 + 4 + 1 + 4 + ((parameters + 7) / 8);
+
+    public bool IsOn(ServerLink link) => _link == link;
+
+    public void Prepared(ServerLink link, uint serverId) => (_link, _serverId, _serverKnowsTypes) = (link, serverId, false);
+
+    /// <summary>Returns the server's error, or null.</summary>
+    public async Task<SqlError?> PrepareAsync(ServerLink link, SessionState state)
+    {
+        var differs = !settings.ParsesLike(state.Settings);
+        if (differs)
+        {
+            _ = await settings.ForParsing().AddTo(link).RunAsync();
+        }
+
+        var answer = new Answer(CommandCode.Prepare, state, Capabilities.Offered, new PacketWriter());
+        link.Wire.Output.Sequence = 0;
+        await link.Wire.SendAsync(prepare);
+        await AnswerRelay.RunAsync(link.Wire, answer, client: null, reads: null);
+        state.ExpectChange();
+        if (answer.Prepared is var (id, _))
+        {
+            Prepared(link, id);
+        }
+
+        if (differs)
+        {
+            _ = await state.Settings.ForParsing().AddTo(link).RunAsync();
+        }
+
+        return answer.Error;
+    }
+
+    /// <summary>Adds COM_STMT_CLOSE, which has no answer, to the connection's output.</summary>
+    public void CloseOn(ServerLink link)
+    {
+        link.Wire.Output.Sequence = 0;
+        link.Wire.Output.Begin().Byte((byte)CommandCode.CloseStatement).Fixed(_serverId, 4).End();
+        _link = null;
+    }
+
+    /// <summary>Clients send the parameters' types once, also with a command that never reaches a server.</summary>
+    public void NoteTypes(ReadOnlySpan<byte> execute)
+    {
+        if (parameters > 0 && execute.Length > TypesFlag + (2 * parameters) && execute[TypesFlag] != 0
+            && execute.Slice(TypesFlag + 1, 2 * parameters) is var types && !types.SequenceEqual(_types))
+        {
+            (_types, _serverKnowsTypes) = (types.ToArray(), false);
+        }
+    }
+
+    /// <summary>Null: the command has its types, or needs none.</summary>
+    public byte[]? WithTypes(ReadOnlySpan<byte> execute) => _types.Length > 0 && execute.Length > TypesFlag && execute[TypesFlag] == 0
+        ? [.. execute[..TypesFlag], 1, .. _types, .. execute[(TypesFlag + 1)..]]
+        : null;
+
+    /// <param name="isRepeated">The command is an earlier one, whose types may not be the newest.</param>
+    public Memory<byte> ForServer(ClientCommand command, bool isRepeated)
+    {
+        var payload = command.Payload;
+        if (command.Code == CommandCode.Execute)
+        {
+            payload = !_serverKnowsTypes && WithTypes(payload.Span) is { } typed ? typed : payload;
+            _serverKnowsTypes = !isRepeated;
+        }
+
+        BinaryPrimitives.WriteUInt32LittleEndian(payload.Span[1..], _serverId);
+        return payload;
+    }
+}
