@@ -4,7 +4,9 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>One client, from its greeting to its end. It takes one command at a time, also from drivers that send several at once.</summary>
+/// <summary>
+/// One client, from its greeting to its end. It takes one command at a time, also from drivers that send several at once.
+/// </summary>
 /// <param name="id">The connection id that the client knows, which stays the same on all servers.</param>
 internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
 {
@@ -141,9 +143,11 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
                 return Of(SqlFacts.Of(argument.Rest, state.Dialect, state.Settings.Schema));
             case CommandCode.ProcessKill:
                 return Query($"KILL {argument.Fixed(4)}");
-            case CommandCode.Execute or CommandCode.LongData or CommandCode.CloseStatement or CommandCode.ResetStatement or CommandCode.Fetch:
+            case CommandCode.Execute or CommandCode.LongData or CommandCode.CloseStatement or CommandCode.ResetStatement
+                or CommandCode.Fetch:
                 var number = (uint)argument.Fixed(4);
-                if (code == CommandCode.CloseStatement ? state.Statements.Remove(number, out var known) : state.Statements.TryGetValue(number, out known))
+                if (code == CommandCode.CloseStatement ? state.Statements.Remove(number, out var known)
+                    : state.Statements.TryGetValue(number, out known))
                 {
                     known!.NoteTypes(code == CommandCode.Execute ? payload.Span : []);
                     return Of(code == CommandCode.Execute ? known.Facts : SqlFacts.None, known);
@@ -151,7 +155,8 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
 
                 if (code is not (CommandCode.LongData or CommandCode.CloseStatement))
                 {
-                    client.Output.Whole(SqlError.Of(1243, "HY000", $"Unknown prepared statement handler ({number}); prepare it again").Payload);
+                    client.Output.Whole(
+                        SqlError.Of(1243, "HY000", $"Unknown prepared statement handler ({number}); prepare it again").Payload);
                 }
 
                 return null;
@@ -176,7 +181,6 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         if (attachment.Link is { } link && statement.IsOn(link))
         {
             statement.CloseOn(link);
-            attachment.State.ExpectChange();
             await link.Wire.FlushAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the next command notices a loss
         }
     }

@@ -77,7 +77,8 @@ internal sealed class SessionProxy : IDisposable
                 problem = e.Message;
             }
 
-            await (Greeting is null ? news.WaitAsync(Heartbeat) : Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (Greeting is null ? news.WaitAsync(Heartbeat) : Task.CompletedTask)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return Greeting;

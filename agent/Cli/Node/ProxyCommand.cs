@@ -60,7 +60,8 @@ internal static class ProxyCommand
     {
         var command = new Command("proxy", "Runs a proxy whose clients keep their connections through switchovers and crashes")
         {
-            ClientOptions.Address, ClientOptions.Authority, ClientOptions.TokenFile, Listen, Socket, Certificate, Wait, MostClients, Replace, Data,
+            ClientOptions.Address, ClientOptions.Authority, ClientOptions.TokenFile, Listen, Socket, Certificate, Wait, MostClients,
+            Replace, Data,
         };
         command.SetAction(async (parse, stopping) =>
         {
@@ -107,7 +108,8 @@ internal static class ProxyCommand
             && ValueText.TryHttpAddress(at!.Host, out var ip)
                 ? new IPEndPoint(IPAddress.Parse(ip), at.Port)
                 : throw Invalid(Listen, "an IP address of this machine with an optional port, like 127.0.0.1:6450");
-        var (addresses, certificate) = (NodeAddresses.Of(parse.GetValue(ClientOptions.Address) ?? []), CertificateIn(parse.GetValue(Certificate)));
+        var (addresses, certificate) =
+            (NodeAddresses.Of(parse.GetValue(ClientOptions.Address) ?? []), CertificateIn(parse.GetValue(Certificate)));
         var options = new SessionProxyOptions
         {
             Name = $"{Environment.MachineName}/{listen}",
@@ -116,7 +118,8 @@ internal static class ProxyCommand
                 : socket.Length > 0 && Path.GetFullPath(socket) is var path && Encoding.UTF8.GetByteCount(path) <= LongestSocketPath ? path
                 : throw Invalid(Socket, $"a path of at most {LongestSocketPath} bytes"),
             Agents = [.. addresses.Select(a => new DnsEndPoint(a.Host, a.Port))],
-            Access = () => Credentials.Find(parse.GetValue(ClientOptions.TokenFile), parse.GetValue(ClientOptions.Authority), null, false, addresses)
+            Access = () =>
+                Credentials.Find(parse.GetValue(ClientOptions.TokenFile), parse.GetValue(ClientOptions.Authority), null, false, addresses)
                 is { Token: { } token } access
                 ? new AgentAccess(token, access.ServerName, access.Tls())
                 : throw new ClientException(

@@ -24,15 +24,18 @@ internal static class ProxyQueries
         var users = Ascii.IsValid(question.User) ? $"User = {Sql.Quoted(question.User)}" : "LENGTH(User) <> CHAR_LENGTH(User)";
         var answers = await connection.QueryAllAsync("SELECT @@require_secure_transport AS secure, @@skip_name_resolve AS numeric_only;"
             + $" SELECT Host AS host, ssl_type AS tls FROM mysql.user WHERE User = '' OR {users}");
-        if (!IPAddress.TryParse(question.Client, out var client) || !IPAddress.TryParse(question.Proxy, out var proxy) || !IsPlain(question.User))
+        if (!IPAddress.TryParse(question.Client, out var client) || !IPAddress.TryParse(question.Proxy, out var proxy)
+            || !IsPlain(question.User))
         {
             return new Admission(SameAccount: false, NeedsTls: true);
         }
 
-        bool? Matches(Row account, IPAddress address) => AccountHost.Matches(account.Text("host"), address, !answers[0][0].Flag("numeric_only"));
+        bool? Matches(Row account, IPAddress address) =>
+            AccountHost.Matches(account.Text("host"), address, !answers[0][0].Flag("numeric_only"));
         var candidates = answers[1].Where(a => Matches(a, client) != false || Matches(a, proxy) != false).ToList();
         return new Admission(
-            client.Equals(proxy) || candidates.All(a => Matches(a, client) == true && Matches(a, proxy) == true && a.Text("tls") is "" or "ANY"),
+            client.Equals(proxy)
+                || candidates.All(a => Matches(a, client) == true && Matches(a, proxy) == true && a.Text("tls") is "" or "ANY"),
             answers[0][0].Flag("secure") || candidates.Any(a => a.Text("tls").Length > 0));
     }
 

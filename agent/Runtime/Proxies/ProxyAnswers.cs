@@ -26,7 +26,8 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
         _ when host.Server is null || state.Current is null => new(),
         { Admission: { } login } => new()
         {
-            Admission = await QueryAsync(_admissions, connection => ProxyQueries.AdmitAsync(connection, login, state.Current.Leader == self)),
+            Admission =
+                await QueryAsync(_admissions, connection => ProxyQueries.AdmitAsync(connection, login, state.Current.Leader == self)),
         },
         { Outcome: { } lost } when route.Writer?.Node == self && route.Epoch == state.Current.Number =>
             new() { Outcome = await OutcomeAsync(lost, state) },
@@ -62,7 +63,8 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
 
         var age = BootClock.Now - new Instant(running.StartTime * MicrosPerTick);
         var connections = await reading;
-        return OutcomeRule.Rules.Answer(state, self, options.Timing, age, question, n => connections.TryGetValue(n, out var id) ? id : null);
+        return OutcomeRule.Rules.Answer(state, self, options.Timing, age, question, n =>
+            connections.TryGetValue(n, out var id) ? id : null);
     }
 
     /// <summary>A list has to be newer than its question. All who ask during one query share the next.</summary>

@@ -49,7 +49,8 @@ internal sealed class ProxyKeeper(AgentOptions options, NodeId self, Certificate
         var (listen, agent) = ($"{new IPEndPoint(IPAddress.Parse(settings.Listen), port)}", $"{new IPEndPoint(http, options.Ports.Http)}");
         var file = new NodeProxyFile(
             $"{_build} {self} {options.Name} {listen} {agent} {settings.Wait} {settings.MaxConnections}", self.Hex, options.Name, listen,
-            agent, settings.Wait, settings.MaxConnections, TokenText.OfProxies(certificate.Keys.First.ApiToken), certificate.Keys.AuthorityPem,
+            agent, settings.Wait, settings.MaxConnections, TokenText.OfProxies(certificate.Keys.First.ApiToken),
+            certificate.Keys.AuthorityPem,
             shown);
         SecretFile.CreateDirectory(Path.GetDirectoryName(path)!);
         CertificateKeeper.Write(path, JsonSerializer.Serialize(file, NodeProxyJson.Default.NodeProxyFile));

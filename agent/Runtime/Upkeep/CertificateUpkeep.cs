@@ -52,7 +52,8 @@ internal sealed class CertificateUpkeep(MysqldSetup setup, MysqldHost host, Cert
     }
 
     private string OwnersText() => string.Join(
-        '\n', _ownersFiles.Distinct().Select(f => Path.Combine(setup.Options.DataDirectory, f)).Where(File.Exists).Select(File.ReadAllText));
+        '\n', _ownersFiles.Distinct().Select(f => Path.Combine(setup.Options.DataDirectory, f)).Where(File.Exists)
+            .Select(File.ReadAllText));
 
     /// <summary>The mysqld of an older agent still has the certificate that MySQL created; the cluster's replaces it.</summary>
     private Task<Outcome<LoadedCertificate>> LoadAsync()

@@ -79,7 +79,8 @@ internal sealed class ClusterWatch(SessionProxyOptions options, Action<Gate, Gat
     public async Task<bool> ListHiddenAsync()
     {
         var asked = Clock.Now;
-        if (LinkOf(Gate.Leader) is not { } leader || await leader.AskAsync(new ProxyMessage { Hidden = true }) is not { Hidden: { } hidden })
+        if (LinkOf(Gate.Leader) is not { } leader
+            || await leader.AskAsync(new ProxyMessage { Hidden = true }) is not { Hidden: { } hidden })
         {
             return false;
         }

@@ -88,7 +88,8 @@ internal sealed class ProxyControl(string name)
                     _ = peer.Send(request);
                     Interlocked.Exchange(ref _deposit, peer)?.Dispose();
                     _ = Task.Delay(KeepTime).ContinueWith(
-                        _ => (Interlocked.CompareExchange(ref _deposit, null, peer) == peer ? peer : null)?.Dispose(), TaskScheduler.Default);
+                        _ => (Interlocked.CompareExchange(ref _deposit, null, peer) == peer ? peer : null)?.Dispose(),
+                        TaskScheduler.Default);
                     break;
                 case Request.Withdraw:
                     HandBack(peer);

@@ -82,7 +82,8 @@ internal static partial class ProxyProcess
     private static List<Socket> Listen(SessionProxyOptions options, ProxyControl control)
     {
         var inherited = control.Succeed();
-        EndPoint[] addresses = [control.Address, options.Listen, .. options.Socket is { } path ? [new UnixDomainSocketEndPoint(path)] : (EndPoint[])[]];
+        EndPoint[] addresses =
+            [control.Address, options.Listen, .. options.Socket is { } path ? [new UnixDomainSocketEndPoint(path)] : (EndPoint[])[]];
         var kept = Array.ConvertAll(addresses, address => inherited.Find(s => $"{s.LocalEndPoint}" == $"{address}"));
         inherited.Except(kept).ToList().ForEach(unused => unused?.Dispose());
         return [.. addresses.Select((address, i) => kept[i] ?? Open(address))];

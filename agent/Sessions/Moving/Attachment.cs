@@ -66,7 +66,8 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
     {
         using var before = State;
         var settings = SessionSettings.Defaults with { Schema = before.Settings.Schema };
-        State = new() { Settings = settings, Role = before.Role, Chains = before.Chains, IsUntracked = before.IsUntracked, Status = status };
+        State = new() { Settings = settings, Role = before.Role, Chains = before.Chains, IsUntracked = before.IsUntracked, Status =
+            status };
         (_cleanAt, _lockedAt, _mayHoldLock) = (Clock.Now, Instant.Zero, false);
     }
 
@@ -95,6 +96,12 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
             return true;
         }
 
+        if (link is not null && gate.IsOpen && link.Epoch != gate.Epoch)
+        {
+            await AttachAsync(gate, null);
+            return true;
+        }
+
         if (gate is { Drain: null, IsOpen: true })
         {
             login.KeepSpareFor(link is null && (commandWaits || Clock.Now - _activeAt < 10 * Patience) ? gate.Leader!.Node : null);
@@ -106,7 +113,8 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
     }
 
     /// <summary>The connection has ended. Throws <see cref="SessionClosedException"/> unless the session can move.</summary>
-    public async Task LoseAsync()
+    /// <param name="lastWord">The error with which the server ended the connection.</param>
+    public async Task LoseAsync(SqlError? lastWord = null)
     {
         var (link, gate) = (_link!, proxy.Cluster.Gate);
         if (link.Wire.Buffered is [_, _, _, _, Packet.Error, _, _, ..] unasked
@@ -119,7 +127,7 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
         // If the same leader still serves, the session was ended on purpose, and must not come back.
         _brokeIn = link.Epoch;
         using var probe = gate.Epoch == link.Epoch && !gate.Closing.IsCancellationRequested ? await login.AttachAsync(gate, null) : null;
-        Detach(link, probe is null ? null : CloseReasons.EndedByServer);
+        Detach(probe is null ? link : throw new SessionClosedException(CloseReasons.EndedByServer, lastWord));
     }
 
     /// <summary>Leaves a server that has become read-only without a drain. False: it is writable.</summary>
@@ -139,7 +147,7 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
             // It has begun to follow the next leader.
         }
 
-        Detach(link, null);
+        Detach(link);
         return true;
     }
 
@@ -158,7 +166,6 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
         if (read.Statement is { IsClosed: true } closed)
         {
             closed.CloseOn(link);
-            State.ExpectChange();
         }
 
         return answer.Error is null && !State.HasWritten;
@@ -220,7 +227,8 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
                 return;
             }
 
-            if (State.InTransaction && command is { Kind: CommandKind.Commit or CommandKind.Rollback } or { Code: CommandCode.ResetConnection })
+            if (State.InTransaction
+                && command is { Kind: CommandKind.Commit or CommandKind.Rollback } or { Code: CommandCode.ResetConnection })
             {
                 State.EndTransaction(); // it has only read, so its end changes nothing
             }
@@ -308,14 +316,15 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
 
     /// <summary>Only a list that is newer than the last GET_LOCK shows that the lock is released.</summary>
     private string? ObstacleOn(ServerLink link) => State.Obstacle
-        ?? (link.Server.HiddenSince(Instant.Later(_cleanAt, _lockedAt))?.Locks.Contains(link.Greeting.Connection) ?? _lockedAt > Instant.Zero
+        ?? (link.Server.HiddenSince(Instant.Later(_cleanAt, _lockedAt))?.Locks.Contains(link.Greeting.Connection)
+            ?? _lockedAt > Instant.Zero
             ? CloseReasons.UserLock
             : null);
 
-    private void Detach(ServerLink link, string? reason)
+    private void Detach(ServerLink link)
     {
         AddHiddenVariables(link);
-        if ((reason ?? ObstacleOn(link) ?? (State.Values.VariablesChanged ? CloseReasons.UserVariable : null)) is { } closes)
+        if ((ObstacleOn(link) ?? (State.Values.VariablesChanged ? CloseReasons.UserVariable : null)) is { } closes)
         {
             throw new SessionClosedException(closes);
         }

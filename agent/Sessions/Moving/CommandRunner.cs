@@ -3,7 +3,9 @@ using MySqlHa.Model;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>Runs a client's commands on the leader, at most once each, and answers truthfully for a server that is lost meanwhile.</summary>
+/// <summary>
+/// Runs a client's commands on the leader, at most once each, and answers truthfully for a server that is lost meanwhile.
+/// </summary>
 internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment attachment)
 {
     private uint _lastStatement;
@@ -53,7 +55,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 // A statement may have run for longer than a command waits for a leader.
                 deadline = Clock.Now + proxy.Options.Wait;
                 Discard(sequence);
-                await attachment.LoseAsync();
+                await attachment.LoseAsync(answer is { HasEffect: false } ? answer.Error : null);
                 if (answer is not null && await JudgeAsync(link, command, answer, mark, enclosed, deadline))
                 {
                     break;
@@ -183,8 +185,8 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         if (answer.Prepared is var (serverId, parameters))
         {
             var facts = SqlFacts.Of(command.Payload.Span[1..], State.Dialect, State.Settings.Schema);
-            (State.Statements[++_lastStatement] = new(command.Payload.ToArray(), facts, State.Settings, parameters)).Prepared(link, serverId);
-            State.ExpectChange();
+            (State.Statements[++_lastStatement] = new(command.Payload.ToArray(), facts, State.Settings, parameters))
+                .Prepared(link, serverId);
         }
         else if (command.Statement is { } statement)
         {
@@ -193,7 +195,8 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         else if (command.Code == CommandCode.SetOption && !failed)
         {
             var several = command.Payload.Span[1] == 0 ? Capabilities.MultiStatements : 0;
-            attachment.Login.Request = attachment.Login.Request with { Capabilities = (Capabilities & ~Capabilities.MultiStatements) | several };
+            attachment.Login.Request =
+                attachment.Login.Request with { Capabilities = (Capabilities & ~Capabilities.MultiStatements) | several };
         }
 
         State.EndCommand(command, wasInTransaction, recorded, failed);
@@ -246,7 +249,8 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 return true;
             case LostVerdict.CommittedWithoutAnswer:
                 proxy.Counters.Interrupted("committed-without-answer");
-                if (!State.Values.Names.IsEmpty || !command.Facts.UserVariables.IsEmpty || command.Facts.Has(SqlTraits.TakesLock | SqlTraits.Sets))
+                if (!State.Values.Names.IsEmpty || !command.Facts.UserVariables.IsEmpty
+                    || command.Facts.Has(SqlTraits.TakesLock | SqlTraits.Sets))
                 {
                     throw new SessionClosedException(CloseReasons.UnknownState, SqlError.WasCommitted);
                 }
@@ -257,7 +261,8 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 client.Output.Whole(SqlError.WasCommitted.Payload);
                 return true;
             default:
-                throw new SessionClosedException(outcome == CommitOutcome.Committed ? CloseReasons.PartlyDone : CloseReasons.OutcomeUnknown);
+                throw new SessionClosedException(
+                    outcome == CommitOutcome.Committed ? CloseReasons.PartlyDone : CloseReasons.OutcomeUnknown);
         }
     }
 }

@@ -36,6 +36,8 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     /// <summary>Completes when no login at the next leader is under way.</summary>
     public Task Prepared { get; private set; } = Task.CompletedTask;
 
+    private LoginRequest ForServer => Request with { Capabilities = Request.Capabilities | Capabilities.OfProxy };
+
     /// <summary>Null: the leader does not serve now. Throws <see cref="RefusedException"/> if it refuses this session.</summary>
     /// <param name="state">Null: only find out whether the leader serves.</param>
     public async Task<ServerLink?> AttachAsync(Gate gate, SessionState? state)
@@ -99,7 +101,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             link.Add(CommandCode.Query, role);
         }
 
-        if (Request.Capabilities != link.Capabilities)
+        if (ForServer.Capabilities != link.Capabilities)
         {
             link.Add(CommandCode.SetOption, [Request.Capabilities.HasFlag(Capabilities.MultiStatements) ? (byte)0 : (byte)1, 0]);
         }
@@ -134,7 +136,8 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         }
     }
 
-    private async Task<ServerLink?> OpenAsync(RouteTarget target, ServerLink? link, Func<ServerLink, Task<bool>> setUp, CancellationToken ends)
+    private async Task<ServerLink?> OpenAsync(
+        RouteTarget target, ServerLink? link, Func<ServerLink, Task<bool>> setUp, CancellationToken ends)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(ends);
         limit.CancelAfter(Timeout);
@@ -146,7 +149,8 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             serves = await setUp(link);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or AuthenticationException
-            or RefusedException { Error: { Number: SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted } or { SaysReadOnly: true } }
+            or RefusedException { Error: { Number: SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted }
+                or { SaysReadOnly: true } }
             || (Account is not null && e is RefusedException { Error.Number: SqlError.TooManyConnections }))
         {
             Problem = $"{target.Name}: {e.Message}";
@@ -163,7 +167,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     }
 
     private Task LoginAgainAsync(ServerLink link) => _kept.LoginAgainAsync(
-        link.Target.Node, () => link.LoginAsync(Request with { Schema = [] }, _kept.Password, proxy.Cluster.TlsFor(link.Target)));
+        link.Target.Node, () => link.LoginAsync(ForServer with { Schema = [] }, _kept.Password, proxy.Cluster.TlsFor(link.Target)));
 
     private async Task<bool> LoginFirstAsync(ServerLink link, Gate gate, SessionState state)
     {
@@ -173,7 +177,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             return false;
         }
 
-        var ok = await link.LoginAsync(Request, _kept.Password, proxy.Cluster.TlsFor(link.Target));
+        var ok = await link.LoginAsync(ForServer, _kept.Password, proxy.Cluster.TlsFor(link.Target));
         _kept.Confirm();
         (proxy.Greeting, _cluster, link.Epoch) = (link.Greeting, gate.Cluster, gate.Epoch);
         Result result;
@@ -235,7 +239,8 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
                 Problem = "no agent can check the account";
                 return false;
             case { SameAccount: false }:
-                throw new RefusedException(SqlError.Of(SqlError.AccessDenied, "28000", $"Access denied for user '{Request.UserName}'@'{from}'"
+                throw new RefusedException(
+                    SqlError.Of(SqlError.AccessDenied, "28000", $"Access denied for user '{Request.UserName}'@'{from}'"
                     + "; an account that is limited by host or certificate needs a proxy beside the application, or a direct connection"));
             case { NeedsTls: true } when !isSecure:
                 throw new RefusedException(SqlError.NeedsTls);

@@ -65,5 +65,5 @@ internal sealed record LoginRequest(
         Begin(output).Terminated(User).Counted(Proof).Terminated(Schema).Terminated(Plugin).Counted(Attributes).End();
 
     private PacketWriter Begin(PacketWriter output) =>
-        output.Begin().Fixed((uint)(Capabilities | Capabilities.OfProxy), 4).Fixed(1 << 30, 4).Byte(Collation).Fixed(0, Reserved);
+        output.Begin().Fixed((uint)Capabilities, 4).Fixed(1 << 30, 4).Byte(Collation).Fixed(0, Reserved);
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Text;
 using MySqlHa.Model;
@@ -109,7 +110,8 @@ internal sealed class SqlFacts
     private CommandKind ReadBeginning(SqlLexer lexer, string schema, bool isFirst)
     {
         Span<char> verb = stackalloc char[12];
-        _ = Ascii.ToUpper(lexer.Token is SqlToken.Word or SqlToken.Symbol ? lexer.Text : [], verb, out var length);
+        var word = lexer.Token is SqlToken.Word or SqlToken.Symbol ? lexer.Text : [];
+        var length = Ascii.ToUpper(word, verb, out _) == OperationStatus.Done ? word.Length : 0;
         lexer.Next();
         switch (verb[..length])
         {

@@ -37,7 +37,6 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionS
         link.Wire.Output.Sequence = 0;
         await link.Wire.SendAsync(prepare);
         await AnswerRelay.RunAsync(link.Wire, answer, client: null, reads: null);
-        state.ExpectChange();
         if (answer.Prepared is var (id, _))
         {
             Prepared(link, id);

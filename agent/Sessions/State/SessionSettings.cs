@@ -31,9 +31,11 @@ internal sealed record SessionSettings(string Schema, ImmutableArray<(string Nam
     };
 
     /// <summary>Only what decides how a statement is parsed.</summary>
-    public SessionSettings ForParsing() => new(
-        Schema,
-        [("sql_mode", null), .. Variables.Where(v => v.Name is "sql_mode" or "character_set_connection" || CharacterSets.Contains(v.Name))]);
+    public SessionSettings ForParsing() => new(Schema,
+    [
+        ("sql_mode", null),
+        .. Variables.Where(v => v.Name is "sql_mode" or "character_set_connection" || CharacterSets.Contains(v.Name)),
+    ]);
 
     public bool ParsesLike(SessionSettings other) =>
         Schema == other.Schema && ForParsing().Variables.SequenceEqual(other.ForParsing().Variables);

@@ -7,14 +7,14 @@ namespace MySqlHa.Sessions;
 /// <summary>What the proxy knows of a session, from the server's trackers and from the text of its statements.</summary>
 internal sealed class SessionState : IDisposable
 {
-    public const string TrackersOn = "@@session_track_gtids = OWN_GTID, @@session_track_system_variables = '*', @@session_track_schema = ON,"
+    public const string TrackersOn =
+        "@@session_track_gtids = OWN_GTID, @@session_track_system_variables = '*', @@session_track_schema = ON,"
         + " @@session_track_state_change = ON, @@session_track_transaction_info = CHARACTERISTICS";
 
     private readonly HashSet<PreparedStatement> _midway = [];
     private ImmutableHashSet<Pin> _pins = [];
     private Reported _reported;
     private bool _locksTables;
-    private bool _changeIsExpected;
 
     /// <summary>What the server has reported during the present command.</summary>
     [Flags]
@@ -96,9 +96,6 @@ internal sealed class SessionState : IDisposable
     /// <summary>Notes whether the server holds a cursor or long data for a statement.</summary>
     public void SetMidway(PreparedStatement statement, bool midway) => _ = midway ? _midway.Add(statement) : _midway.Remove(statement);
 
-    /// <summary>A statement was prepared or closed. The server may report that with its next OK.</summary>
-    public void ExpectChange() => _changeIsExpected = true;
-
     public void EndTransaction()
     {
         (Status, Characteristics, HasWritten) = (Status & ~(ServerStatus.InTransaction | ServerStatus.InReadOnlyTransaction), "", false);
@@ -157,9 +154,9 @@ internal sealed class SessionState : IDisposable
 
         // The variables of one statement come in any order, and a character set would replace the collation.
         Settings = collation is null ? Settings : Settings.With("collation_connection", collation);
-        _reported |= (changed && !_changeIsExpected ? Reported.Change | (explained ? 0 : Reported.UnexplainedChange) : 0)
+        _reported |= (changed ? Reported.Change | (explained ? 0 : Reported.UnexplainedChange) : 0)
             | (explained ? Reported.Setting : 0) | (ok.Warnings > 0 ? Reported.Warnings : 0);
-        (Status, _changeIsExpected) = (ok.Status & ServerStatus.OfSession, false);
+        Status = ok.Status & ServerStatus.OfSession;
         if (ok.InsertId != 0)
         {
             Values.InsertIdChanged();
@@ -237,7 +234,8 @@ internal sealed class SessionState : IDisposable
         }
 
         var explains = !facts.UserVariables.IsEmpty || !facts.Opens.IsEmpty || facts.Closes is not null || facts.Has(SqlTraits.Sets);
-        if ((facts.Has(SqlTraits.CallsRoutine) ? _reported.HasFlag(Reported.Change) : _reported.HasFlag(Reported.UnexplainedChange) && !explains)
+        if ((facts.Has(SqlTraits.CallsRoutine) && _reported.HasFlag(Reported.Change))
+            || (_reported.HasFlag(Reported.UnexplainedChange) && !explains)
             || (failed && facts is { HasSeveralStatements: true, Collation: not null })
             || (facts.Has(SqlTraits.SetsRole) && command.Code != CommandCode.Query))
         {

@@ -32,7 +32,8 @@ internal sealed class CommitEvidence(string dataDirectory) : IDisposable
 
                 // Names begin again after a change of source, so a file is known only until it is deleted.
                 var known = _kept.Where(f => !IsDeleted(f)).Select(f => f.Name).ToList();
-                foreach (var path in BinlogArchive.LogFiles(dataDirectory, "relay").TakeLast(MostFiles).Select(Path.GetFullPath).Except(known))
+                foreach (var path in BinlogArchive.LogFiles(dataDirectory, "relay").TakeLast(MostFiles).Select(Path.GetFullPath)
+                    .Except(known))
                 {
                     _kept.Add(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0));
                 }

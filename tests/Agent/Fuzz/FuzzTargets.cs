@@ -44,6 +44,7 @@ internal static class FuzzTargets
         Commands(),
         .. FileTargets.All,
         .. BackupTargets.All,
+        .. SessionTargets.All,
     ];
 
     private static bool IsFormat(Exception e) => e is FormatException;

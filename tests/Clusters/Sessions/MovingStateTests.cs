@@ -1,0 +1,155 @@
+using System.Text;
+using MySqlHa.Sessions;
+using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+using static MySqlHa.Tests.Clusters.Sessions.RawClient;
+
+namespace MySqlHa.Tests.Clusters.Sessions;
+
+/// <summary>One session for each kind of state, through one change of leader. This also tests what MySQL's trackers report.</summary>
+[Collection(ClusterCollection.Name)]
+[Trait(Tier.Name, Tier.Full)]
+public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(cluster)
+{
+    private const string RolledBack = "error 1213", Lost = "error 1105";
+
+    /// <summary>Statements are separated by " | ". The answer after a crash is given only if it differs.</summary>
+    private static readonly (string Before, string After, string Planned, string? Crashed)[] Cases =
+    [
+        ("SET sql_mode = 'ANSI_QUOTES', time_zone = '+05:30', long_query_time = 1.5, character_set_results = NULL, sql_select_limit = 1",
+            "SELECT @@sql_mode, @@time_zone, @@long_query_time, @@character_set_results", "ANSI_QUOTES +05:30 1.500000 NULL", null),
+        ("SET NAMES latin1 COLLATE latin1_german2_ci", "SELECT @@character_set_client, @@collation_connection", "latin1 latin1_german2_ci",
+            null),
+        ("SET NAMES latin1 COLLATE latin1_bin | SET NAMES latin2", "SELECT @@collation_connection", "latin2_general_ci", null),
+        ("SET NAMES latin1 | SET @a = 1 | reset", "SELECT @@character_set_client = @@global.character_set_client, @a, DATABASE()",
+            $"1 NULL {Schema}", null),
+        ("USE `sessions é` | SET character_set_client = latin1", "SELECT DATABASE(), @@character_set_client", "sessions é latin1", null),
+        ("SET session_track_system_variables = '', time_zone = '+01:00' | SET sql_mode = ''", "SELECT @@time_zone, @@sql_mode", "+01:00 ",
+            null),
+        ("SELECT /*+ SET_VAR(div_precision_increment = 9) */ 1 / 3", "SELECT 1 / 3", "0.3333", null),
+        ("SET TRANSACTION READ ONLY", "INSERT t (v) VALUES ('no')", "error 1792", null),
+        ("SET TRANSACTION READ ONLY | SELECT * FROM fixed", "INSERT t (v) VALUES ('yes')", "", null),
+        ("BEGIN", "INSERT t (v) VALUES ('undone') | ROLLBACK | SELECT COUNT(*) FROM t WHERE v = 'undone'", "0", null),
+        ("SET autocommit = 0 | SELECT * FROM fixed", "SELECT n, @@autocommit FROM fixed WHERE n = 2", "2 0", null),
+        ("START TRANSACTION READ ONLY | SELECT * FROM fixed", "DELETE FROM fixed", "error 1792", null),
+        ("BEGIN | SELECT * FROM changing", "SELECT 1", RolledBack, null),
+        ("BEGIN | SELECT * FROM changing", "COMMIT", "", null),
+        ("SET ROLE sessions_role", "SELECT CURRENT_ROLE()", "`sessions_role`@`%`", null),
+        ("SELECT SQL_CALC_FOUND_ROWS * FROM fixed LIMIT 1", "SELECT FOUND_ROWS()", "3", null),
+        ("SELECT 1 / 0", "SHOW WARNINGS", Lost, null),
+        ("SELECT 1", "SHOW WARNINGS", "", null),
+        ("INSERT t (v) VALUES ('counted')", "SELECT ROW_COUNT()", Lost, null),
+        ("INSERT t (v) VALUES ('auto') | INSERT t VALUES (900, 'given')", "SELECT v FROM t WHERE id = LAST_INSERT_ID()", "auto", Lost),
+        ("INSERT t (v) VALUES ('old')", "INSERT t (v) VALUES ('new') | SELECT v FROM t WHERE id = LAST_INSERT_ID()", "new", null),
+        ("SET @i = -7, @u = 18446744073709551615, @d = 1.50, @f = 0.1e0, @s = _latin1 X'E9' COLLATE latin1_bin, @b = X'00FF', @n = NULL",
+            "SELECT @i / 2, @u - 1, @d * 2, @f * 3, HEX(@s), COLLATION(@s), HEX(@b), COLLATION(@b), @n",
+            "-3.5000 18446744073709551614 3.00 0.30000000000000004 E9 latin1_bin 00FF binary NULL", Closed),
+        ("SELECT @a := 5 | SELECT 6 INTO @`B c`", "SELECT @a, @`b C`", "5 6", Closed),
+        ("CALL gives(@out)", "SELECT @out", "7", Closed),
+        ("CALL hides()", "SELECT @hidden", "8", Closed),
+        ("USE `sessions é` | SET sql_mode = '' | CALL sessions.plain()", "SELECT DATABASE(), @@sql_mode", "sessions é ", null),
+        ("DO GET_LOCK('released', 0) | DO RELEASE_LOCK('released')", "SELECT 1", "1", null),
+        ("CREATE TEMPORARY TABLE x (n INT) | DROP TEMPORARY TABLE x", "SELECT 1", "1", null),
+        ("PREPARE s FROM 'DO 1' | EXECUTE s | DEALLOCATE PREPARE s", "SELECT 1", "1", null),
+        ("LOCK TABLES fixed READ | UNLOCK TABLES", "SELECT 1", "1", null),
+        ("DO GET_LOCK('held', 0)", "DO 1", Closed, null),
+        ("CREATE TEMPORARY TABLE x (n INT) | DROP TABLE IF EXISTS y", "DO 1", Closed, null),
+        ("CALL makes_table()", "DO 1", Closed, null),
+        ("PREPARE s FROM 'DO 1'", "DO 1", Closed, null),
+        ("LOCK TABLES fixed READ", "DO 1", Closed, null),
+        ("HANDLER fixed OPEN", "DO 1", Closed, null),
+        ("SET timestamp = 1000", "DO 1", Closed, null),
+        ("SELECT takes_lock()", "DO 1", Closed, null),
+    ];
+
+    [Fact]
+    public Task In_a_switchover_state_moves_or_its_session_is_closed() => PlayAsync(crashes: false, async () =>
+    {
+        var killed = await OpenAsync();
+        await Admin.DoAsync($"KILL {killed.Id}");
+        Assert.Matches(
+            @"cannot move: session \d+ of ‹app@127.0.0.1› \([a-z-]+\);.*; 4 more", await MysqlhaAsync("switchover", "--dry-run"));
+        await SwitchOverAsync();
+        Assert.Equal(Closed, await killed.AskAsync("DO 1"));
+        using var http = new HttpClient();
+        await Eventually.HoldsAsync("the metric counts by reason", async () =>
+            (await http.GetStringAsync(new Uri($"http://{SandboxCluster.AddressOf(1)}:9631/metrics")))
+            .Contains("mysqlha_sessions_closed_total{proxy=\"node1\",reason=\"temporary-table\"}", StringComparison.Ordinal));
+    });
+
+    [Fact]
+    public Task After_a_crash_state_moves_and_each_command_gets_its_true_answer() => PlayAsync(crashes: true, async () =>
+    {
+        var (open, locking, xa) = (await AfterAsync("BEGIN", "INSERT t (v) VALUES ('open')"),
+            await AfterAsync("BEGIN", "SELECT * FROM changing FOR UPDATE"), await AfterAsync("XA START 'x'"));
+        // A procedure commits and then fails. That commit must not be taken for the next command's.
+        var failed = await OpenAsync(node: 2);
+        Assert.Equal("error 1644", await failed.AskAsync("CALL fails()"));
+        var repeated = failed.AskAsync("UPDATE changing SET n = n + 10");
+        await UntilInStateAsync("updating");
+        var committing = await AfterAsync("BEGIN", "INSERT t (v) VALUES ('confirmed')");
+        Task<string>? commit = null;
+        await CrashAsync(() =>
+        {
+            commit = committing.AskAsync("COMMIT");
+            return UntilInStateAsync("%semi-sync%");
+        });
+
+        Assert.Equal(("", "", Closed), (await commit!, await repeated, await xa.AskAsync("DO 1")));
+        Assert.Equal((RolledBack, ""), (await locking.AskAsync("SELECT 1"), await open.AskAsync("ping")));
+        Assert.True(open.Status.HasFlag(ServerStatus.InTransaction));
+        Assert.Equal(RolledBack, await open.AskAsync("COMMIT"));
+        Assert.Equal("confirmed failed", await open.AskAsync("SELECT v FROM t WHERE v IN ('open', 'confirmed', 'failed') ORDER BY v"));
+        Assert.Equal("12", await open.AskAsync("SELECT n FROM changing"));
+    });
+
+    private async Task PlayAsync(bool crashes, Func<Task> change)
+    {
+        using (var direct = await RawClient.OpenAsync(Leader, App, Schema, port: 3306))
+        {
+            await direct.DoAsync(
+                "CREATE TABLE fixed (n INT PRIMARY KEY)", "INSERT fixed VALUES (1), (2), (3)",
+                "CREATE TABLE changing (id INT PRIMARY KEY, n INT)", "INSERT changing VALUES (1, 1)",
+                "CREATE DATABASE IF NOT EXISTS `sessions é`", "CREATE ROLE IF NOT EXISTS sessions_role",
+                "GRANT sessions_role TO CURRENT_USER",
+                "CREATE PROCEDURE gives(OUT n INT) SET n = 7", "CREATE PROCEDURE hides() SELECT 8 INTO @hidden",
+                "CREATE PROCEDURE plain() INSERT t (v) VALUES ('plain')",
+                "CREATE FUNCTION takes_lock() RETURNS INT RETURN GET_LOCK('in', 0)",
+                "CREATE PROCEDURE makes_table() BEGIN SET time_zone = '+01:00'; CREATE TEMPORARY TABLE x (n INT); END",
+                "CREATE PROCEDURE fails() BEGIN INSERT t (v) VALUES ('failed'); SIGNAL SQLSTATE '45000'; END");
+        }
+
+        // The statement was prepared with another schema and SQL mode, and its types were sent once.
+        var (prepared, cursor) = (await AfterAsync("SET sql_mode = 'PIPES_AS_CONCAT'"), await OpenAsync());
+        var statement = await prepared.PrepareAsync("SELECT ? || MAX(n) FROM fixed");
+        _ = await prepared.ExchangeAsync(Execute(statement, "before"));
+        await prepared.DoAsync("SET sql_mode = ''", "USE `sessions é`");
+        _ = await cursor.ExchangeAsync(Execute(await cursor.PrepareAsync("SELECT n, ? FROM fixed"), "", cursor: true));
+        var clients = new List<RawClient>();
+        foreach (var one in Cases)
+        {
+            clients.Add(await AfterAsync(one.Before.Split(" | ")));
+        }
+
+        await Admin.DoAsync("UPDATE changing SET n = 2");
+        await Eventually.HoldsAsync("the agent has listed the lock that a function took", async () =>
+            (await Cluster.ViewAsync(1)).GetProperty("proxy").GetProperty("sessions").GetProperty("pinned").GetInt32() >= 9);
+        await Task.Delay(2 * SessionProxy.Heartbeat); // and no longer the released one
+        await change();
+
+        var wrong = new List<string>();
+        foreach (var (one, client) in Cases.Zip(clients))
+        {
+            var (expected, actual) = (crashes ? one.Crashed ?? one.Planned : one.Planned, await client.AskAsync(one.After.Split(" | ")));
+            wrong.AddRange(expected == actual ? [] : [$"{one.Before}: '{actual}' instead of '{expected}'"]);
+        }
+
+        Repository.None(wrong);
+        var row = (await prepared.ExchangeAsync(Execute(statement, "after", withTypes: false)))[^2].Payload;
+        Assert.EndsWith("after3", Encoding.UTF8.GetString(row), StringComparison.Ordinal);
+        Assert.Equal(("sessions é ", Closed), (await prepared.AskAsync("SELECT DATABASE(), @@sql_mode"), await cursor.AskAsync("DO 1")));
+        await Admin.DoAsync("DROP ROLE sessions_role", "DROP DATABASE `sessions é`");
+    }
+}

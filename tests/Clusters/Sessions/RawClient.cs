@@ -1,0 +1,124 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using MySqlHa.Model;
+using MySqlHa.Sessions;
+using MySqlHa.Tests.Fixtures.Acceptance;
+
+namespace MySqlHa.Tests.Clusters.Sessions;
+
+/// <summary>A client that sends exactly the given commands, and never connects again.</summary>
+internal sealed class RawClient(ServerLink link) : IDisposable
+{
+    public const int Port = 6450;
+    public const string Closed = "closed";
+    public const Capabilities Modern = Capabilities.OfProxy | Capabilities.MultiStatements | Capabilities.MultiResults
+        | Capabilities.PreparedMultiResults | Capabilities.LocalFiles;
+
+    private const byte Utf8 = 255;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+
+    public Wire Wire => link.Wire;
+
+    public uint Id => link.Greeting.Connection;
+
+    /// <summary>The last OK packet's.</summary>
+    public ServerStatus Status { get; private set; }
+
+    /// <summary>Throws <see cref="RefusedException"/>.</summary>
+    public static async Task<RawClient> OpenAsync(
+        string host, SandboxStatus.Account account, string schema = "", int port = Port, Capabilities capabilities = Modern,
+        string from = "127.0.0.1")
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(IPAddress.Parse(from), 0));
+        await socket.ConnectAsync(host, port);
+        var wire = new Wire(socket);
+        var link = new ServerLink(wire, new RouteTarget(default, host, host, port), Greeting.Read(await wire.ReadAsync(1024)));
+        var request = new LoginRequest(capabilities, Utf8, Bytes(account.User), [], Bytes(schema), [], []);
+        _ = await link.LoginAsync(request, Bytes(account.Password), Authorities.Verifying("", _ => true)).WaitAsync(Patience);
+        return new RawClient(link);
+    }
+
+    public static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
+
+    public static byte[] Query(string sql) => [(byte)CommandCode.Query, .. Bytes(sql)];
+
+    public static byte[] Prepare(string sql) => [(byte)CommandCode.Prepare, .. Bytes(sql)];
+
+    public static byte[] OnStatement(CommandCode code, uint id, params byte[] rest) => [(byte)code, .. BitConverter.GetBytes(id), .. rest];
+
+    /// <summary>Executes a statement with one text parameter; null: that was sent as long data.</summary>
+    public static byte[] Execute(uint id, string? value, bool withTypes = true, bool cursor = false) => OnStatement(
+        CommandCode.Execute, id,
+        [
+            cursor ? (byte)1 : (byte)0, 1, 0, 0, 0, 0, .. withTypes ? (byte[])[1, 0xfe, 0] : [0],
+            .. value is null ? [] : new PacketWriter().Counted(Bytes(value)).Written.ToArray(),
+        ]);
+
+    /// <summary>Runs statements with one result each. Returns the last one's cells, the number of the first error, or "closed".</summary>
+    public async Task<string> AskAsync(params string[] statements)
+    {
+        var answer = "";
+        try
+        {
+            foreach (var sql in statements)
+            {
+                var result = await (sql == "ping" ? link.Add(CommandCode.Ping) : sql == "reset" ? link.Add(CommandCode.ResetConnection)
+                    : link.Add(sql)).RunAsync().WaitAsync(Patience);
+                Status = OkPacket.Read(result.Ok).Status;
+                answer = string.Join(' ', result.Rows.SelectMany(row => row).Select(c => c is null ? "NULL" : Encoding.UTF8.GetString(c)));
+            }
+
+            return answer;
+        }
+        catch (RefusedException e)
+        {
+            return $"error {e.Error.Number}";
+        }
+        catch (WireEndedException)
+        {
+            return Closed;
+        }
+    }
+
+    public async Task DoAsync(params string[] statements)
+    {
+        foreach (var sql in statements)
+        {
+            var answer = await AskAsync(sql);
+            Xunit.Assert.False(answer == Closed || answer.StartsWith("error", StringComparison.Ordinal), $"{sql}: {answer}");
+        }
+    }
+
+    public ValueTask SendAsync(byte[] command)
+    {
+        Wire.Output.Sequence = 0;
+        return Wire.SendAsync(command);
+    }
+
+    public Task<byte[]> ReadAsync() => Wire.ReadAsync(int.MaxValue).AsTask().WaitAsync(Patience);
+
+    /// <summary>Returns all messages that are still due. The answer to COM_STATISTICS marks their end, so none has to be parsed.</summary>
+    public async Task<List<(int Next, byte[] Payload)>> RestAsync()
+    {
+        await SendAsync([(byte)CommandCode.Statistics]);
+        var messages = new List<(int, byte[])>();
+        for (var message = await ReadAsync(); !message.AsSpan().StartsWith("Uptime: "u8); message = await ReadAsync())
+        {
+            messages.Add((Wire.Output.Sequence, message));
+        }
+
+        return messages;
+    }
+
+    public async Task<List<(int Next, byte[] Payload)>> ExchangeAsync(byte[] command)
+    {
+        await SendAsync(command);
+        return await RestAsync();
+    }
+
+    public async Task<uint> PrepareAsync(string sql) => BitConverter.ToUInt32((await ExchangeAsync(Prepare(sql)))[0].Payload, 1);
+
+    public void Dispose() => link.Dispose();
+}

@@ -1,0 +1,128 @@
+using System.Net.Sockets;
+using MySqlConnector;
+using MySqlHa.Sessions;
+using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+using static MySqlHa.Tests.Clusters.Sessions.RawClient;
+using Account = MySqlHa.Tests.Fixtures.Acceptance.SandboxStatus.Account;
+
+namespace MySqlHa.Tests.Clusters.Sessions;
+
+[Collection(ClusterCollection.Name)]
+public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(cluster)
+{
+    private const string Elsewhere = "127.9.8.7";
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task The_proxy_lets_nobody_in_whom_the_server_refuses()
+    {
+        // The proxy reaches the server from 127.0.0.1.
+        (string[] Hosts, bool Direct, bool Proxied)[] cases =
+        [
+            (["%"], true, true), (["127.%"], true, true), (["127.0.0.0/8"], true, true), (["127.0.0.0/255.0.0.0"], true, true),
+            (["127.0.0.1"], false, false), (["127.0.0._"], false, false), (["127.0.0.0/24"], false, false), (["localhost"], false, false),
+            ([Elsewhere], true, false), (["%", "127.9.%"], false, false), (["%", "10.%"], true, true),
+        ];
+        foreach (var (hosts, direct, proxied) in cases)
+        {
+            await Admin.DoAsync([.. hosts.Select((host, i) => $"CREATE USER guest@'{host}' IDENTIFIED BY 'secret {i}'")]);
+            var guest = new Account("guest", "secret 0");
+            Assert.Equal((hosts[^1], direct, proxied), (hosts[^1], await RefusalAsync(guest, 3306) == 0, await RefusalAsync(guest) == 0));
+            Assert.NotEqual(0, await RefusalAsync(guest with { User = "'guest'" }));
+            await Admin.DoAsync([.. hosts.Select(host => $"DROP USER guest@'{host}'")]);
+        }
+
+        Assert.Equal(1045, await RefusalAsync(App with { Password = "wrong" }));
+        Assert.Equal(1045, await RefusalAsync(App with { Password = "" }));
+        Assert.Equal(3159, await RefusalAsync(App, "SslMode=None"));
+        var authority = Path.Combine(SandboxCluster.Home, SandboxCluster.BaseIp, "ca.pem");
+        Assert.Equal(0, await RefusalAsync(App, $"SslMode=VerifyCA;SslCa={authority}"));
+        Assert.Equal(1049, await RefusalAsync(App, "Database=missing"));
+
+        // KILL finds a session of another node's proxy.
+        var sleeper = await OpenAsync(node: 2);
+        var sleeping = sleeper.AskAsync("SELECT SLEEP(100)");
+        await UntilInStateAsync("User sleep");
+        await Admin.DoAsync($"KILL QUERY {sleeper.Id}");
+        Assert.Equal(("1", "2"), (await sleeping, await sleeper.AskAsync("SELECT 2")));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Clients_without_TLS_get_in_where_server_and_account_allow_it()
+    {
+        _ = await MysqlhaAsync("config", "set", "require_secure_transport=OFF");
+        await UntilAsync("SELECT @@require_secure_transport", "0");
+        await Admin.DoAsync("CREATE USER plain IDENTIFIED BY 'päss wörd', empty_one", "CREATE USER strict IDENTIFIED BY 's' REQUIRE SSL");
+        Assert.Equal(0, await RefusalAsync(new Account("plain", "päss wörd"), "SslMode=None"));
+        Assert.Equal(0, await RefusalAsync(new Account("empty_one", ""), "SslMode=None"));
+        Assert.Equal(3159, await RefusalAsync(new Account("strict", "s"), "SslMode=None"));
+        await Admin.DoAsync("DROP USER plain, empty_one, strict");
+        _ = await MysqlhaAsync("config", "unset", "require_secure_transport");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Sessions_with_an_old_password_are_closed_without_locking_the_account()
+    {
+        await Admin.DoAsync(
+            "CREATE USER rotated IDENTIFIED BY 'old' FAILED_LOGIN_ATTEMPTS 3 PASSWORD_LOCK_TIME 1",
+            "CREATE USER expired IDENTIFIED WITH sha256_password BY 'old' PASSWORD EXPIRE");
+        using (var expired = await RawClient.OpenAsync(Leader, new("expired", "old"), capabilities: Modern | Capabilities.ExpiredPasswords))
+        {
+            Assert.Equal(
+                ("error 1820", "1"), (await expired.AskAsync("SELECT 1"), await expired.AskAsync("SET PASSWORD = 'new'", "SELECT 1")));
+        }
+
+        var clients = new List<RawClient>();
+        while (clients.Count < 10)
+        {
+            clients.Add(await OpenAsync(schema: "", account: new Account("rotated", "old")));
+        }
+
+        await Admin.DoAsync("ALTER USER rotated IDENTIFIED BY 'new'");
+        await SwitchOverAsync();
+        Assert.All(await Task.WhenAll(clients.Select(client => client.AskAsync("DO 1"))), answer => Assert.Equal(Closed, answer));
+        Assert.Equal(0, await RefusalAsync(new Account("rotated", "new")));
+        await Admin.DoAsync("DROP USER rotated, expired");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Size_and_time_are_limited_before_the_login_and_after_it()
+    {
+        var idle = await AfterAsync("SET wait_timeout = 1");
+        foreach (var sent in (byte[][])[[0xff, 0xff, 0x7f, 1], [100, 0, 0, 1, 0]])
+        {
+            using var stranger = new TcpClient(Leader, Port) { ReceiveTimeout = 60_000 };
+            using var received = new StreamReader(stranger.GetStream());
+            _ = stranger.Client.Send(sent);
+            Assert.Equal(sent[0] == 0xff, received.ReadToEnd().Contains("too long", StringComparison.Ordinal));
+        }
+
+        Assert.Equal(SqlError.IdleTooLong, new SqlError(await idle.ReadAsync()).Number);
+    }
+
+    private async Task<int> RefusalAsync(Account account, int port = Port)
+    {
+        try
+        {
+            (await RawClient.OpenAsync(Leader, account, port: port, from: Elsewhere)).Dispose();
+            return 0;
+        }
+        catch (RefusedException e)
+        {
+            return e.Error.Number;
+        }
+    }
+
+    private async Task<int> RefusalAsync(Account account, string settings)
+    {
+        await using var connection = new MySqlConnection(
+            $"Server={Leader};Port={Port};User={account.User};Password={account.Password};Pooling=false;AllowPublicKeyRetrieval=true;{settings}");
+        return await Record.ExceptionAsync(() => connection.OpenAsync()) is { } error ? Assert.IsType<MySqlException>(error).Number : 0;
+    }
+}

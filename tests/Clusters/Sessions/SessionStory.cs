@@ -1,0 +1,109 @@
+using MySqlHa.Sandbox;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Sessions;
+
+/// <summary>A test of the session proxies on the shared cluster, with an empty schema. Its clients are closed afterwards.</summary>
+public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
+{
+    private protected const string Schema = "sessions";
+    private readonly List<RawClient> _clients = [];
+
+    private protected SandboxCluster Cluster => cluster;
+
+    private protected SandboxStatus Status { get; private set; } = null!;
+
+    private protected SandboxStatus.Account App => Status.Client!;
+
+    private protected string Leader => SandboxCluster.AddressOf(Status.LeaderNumber);
+
+    /// <summary>A session for preparations and checks.</summary>
+    private protected RawClient Admin { get; private set; } = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        Status = await cluster.ReadyAsync(within: 120);
+        foreach (var node in SandboxCluster.Numbers)
+        {
+            await Eventually.HoldsAsync("each node has a session proxy", async () =>
+                (await cluster.ViewAsync(node)).GetProperty("proxy").GetProperty("sessions")
+                    .ValueKind == System.Text.Json.JsonValueKind.Object);
+        }
+
+        Admin = await OpenAsync(schema: "");
+        await Admin.DoAsync(
+            $"DROP DATABASE IF EXISTS {Schema}", $"CREATE DATABASE {Schema} CHARSET utf8mb4", $"USE {Schema}",
+            "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, v VARCHAR(40))");
+    }
+
+    public virtual ValueTask DisposeAsync()
+    {
+        _clients.ForEach(client => client.Dispose());
+        return ValueTask.CompletedTask;
+    }
+
+    private protected static string DataOf(int node) => Path.Combine(SandboxCluster.Home, SandboxCluster.BaseIp, $"node{node}", "data");
+
+    private protected static List<LiveProcess> ProxiesOf(int node) => [.. LiveProcess.All().Where(p => p.IsProxyOf(DataOf(node)))];
+
+    private protected static async Task<string> MysqlhaAsync(params string[] words)
+    {
+        var (exit, output, errors) = await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), words);
+        Assert.True(exit == 0, output + errors);
+        return output;
+    }
+
+    private protected async Task<RawClient> OpenAsync(int node = 1, string schema = Schema, SandboxStatus.Account? account = null)
+    {
+        _clients.Add(await RawClient.OpenAsync(SandboxCluster.AddressOf(node), account ?? App, schema));
+        return _clients[^1];
+    }
+
+    private protected async Task<RawClient> AfterAsync(params string[] statements)
+    {
+        var client = await OpenAsync();
+        await client.DoAsync(statements);
+        return client;
+    }
+
+    private protected async Task SwitchOverAsync()
+    {
+        const int Refused = 4;
+        await Eventually.HoldsAsync("a switchover is accepted", async () => (await SandboxCluster.TryAsync("switchover")).Exit != Refused);
+        var before = Status.LeaderNumber;
+        Status = await cluster.ExpectAsync("another node leads a whole cluster", 120, s => s.Whole && s.LeaderNumber != before);
+    }
+
+    private protected async Task HealthyAsync() => Status = await cluster.HealthyAsync(within: 180);
+
+    /// <summary>Kills the leader's mysqld, and waits for the next epoch.</summary>
+    /// <param name="unanswered">Begins commits that reach the followers, but are never answered.</param>
+    private protected async Task CrashAsync(Func<Task>? unanswered = null)
+    {
+        var epoch = await cluster.EpochAsync(1);
+        var servers = Status.Nodes.Select(n => LiveProcess.Read(n.MysqldPid)!).ToList();
+        var leader = servers[Status.LeaderNumber - 1];
+        if (unanswered is not null)
+        {
+            _ = servers.Remove(leader);
+            servers.ForEach(follower => Signal.Send(follower, Signal.Stop));
+            await unanswered();
+            await Task.Delay(300); // the leader sends them
+            _ = Signal.Send(leader, Signal.Stop);
+            servers.ForEach(follower => Signal.Send(follower, Signal.Continue));
+            await Task.Delay(300);
+        }
+
+        _ = Signal.Send(leader, Signal.Kill);
+        await Eventually.HoldsAsync("a new epoch begins", async () => await cluster.EpochAsync(1) > epoch);
+        await HealthyAsync();
+    }
+
+    private protected Task UntilAsync(string query, string expected) =>
+        Eventually.HoldsAsync($"{query} gives {expected}", async () => await Admin.AskAsync(query) == expected);
+
+    private protected Task UntilInStateAsync(string state, int sessions = 1) =>
+        UntilAsync($"SELECT COUNT(*) FROM performance_schema.processlist WHERE DB = '{Schema}' AND STATE LIKE '{state}'", $"{sessions}");
+}
