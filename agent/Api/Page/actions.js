@@ -69,7 +69,13 @@ function switchoverSentences(view, target, at) {
   found.push(["ok", "Writers are held for about 0.05 s; no commit is lost."]);
   const through = view.proxy?.readWrite.clients ?? 0;
   const clients = through ? ` (${plural(through, "connection", "connections")} through this node)` : "";
-  found.push(["warning", `Read-write connections to ${leader.name} are closed once${clients}; clients must reconnect.`]);
+  const sessions = view.proxy?.sessions;
+  if (sessions) {
+    const except = sessions.pinned ? `, except ${sessions.pinned} through this node whose state cannot move` : "";
+    found.push([except ? "warning" : "ok", `Connections on port ${sessions.port} stay open${except}.`]);
+  }
+  const others = sessions ? "Other read-write" : "Read-write";
+  found.push(["warning", `${others} connections to ${leader.name} are closed once${clients}; clients must reconnect.`]);
   if (view.paused) found.push(["warning", "Failover stays paused."]);
   return found;
 }

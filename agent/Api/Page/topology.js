@@ -88,7 +88,7 @@ function links(view, places, members) {
 function label(view, m) {
   const lines = [["name", m.id === view.self ? `${m.name} · here` : m.name], ["role", roleWords(view, m)]];
   if (m.role === "follower") lines.push(["figures", `${lagWords(m)} · ${gapWords(view, m)}`]);
-  const clients = m.id === view.self && view.proxy ? view.proxy.readWrite.clients + view.proxy.readOnly.clients : 0;
+  const clients = m.id === view.self && view.proxy ? clientsOf(view.proxy) : 0;
   if (clients > 0) lines.push(["figures", `${plural(clients, "client", "clients")} connected`]);
   const trouble = troubleOf(view, m);
   if (trouble) lines.push([`trouble ${healthTone(m)}`, trouble]);

@@ -52,8 +52,9 @@ function drawFacts(view) {
       `term ${view.term}, entry ${view.appliedIndex.toLocaleString()}`],
     isAlone(view) ? ["Failover", "none", view.paused ? "paused: needs an operator" : "recovers in place"]
       : ["Failover", view.paused ? "paused" : "automatic", view.paused ? "needs an operator" : "no operator needed"],
-    ["Clients here", view.proxy ? String(view.proxy.readWrite.clients + view.proxy.readOnly.clients) : "–",
-      view.proxy ? `${view.proxy.readWrite.clients} write, ${view.proxy.readOnly.clients} read` : "no proxy on this node"],
+    ["Clients here", view.proxy ? String(clientsOf(view.proxy)) : "–",
+      view.proxy ? `${clientsOf(view.proxy) - view.proxy.readOnly.clients} write, ${view.proxy.readOnly.clients} read`
+        : "no proxy on this node"],
   ];
   facts.push(view.backups ? backupFact(view.backups) : ["Backups", "none", "deleted data cannot be restored"]);
   show(byId("facts"), facts.map(([name, value, more]) => {

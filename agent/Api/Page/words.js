@@ -8,6 +8,7 @@ const memberOf = (view, id) => view.members.find(m => m.id === id);
 const nameOf = (view, id) => memberOf(view, id)?.name ?? (id ? id.slice(0, 8) : "nobody");
 const inOrder = view => [...view.members].sort((a, b) => a.number - b.number);
 const ackersOf = view => inOrder(view).filter(m => view.ackers.includes(m.id));
+const clientsOf = proxy => proxy.readWrite.clients + proxy.readOnly.clients + (proxy.sessions?.clients ?? 0);
 const isOfCluster = m => m.voter || m.standing === "learner" || m.standing === "leaving";
 
 // Whose transactions a member receives, or is to receive; an older agent does not say, and then it is the leader.
@@ -146,7 +147,8 @@ function answers(view) {
   if (leader && view.leaderWritable && commitsWait(view)) {
     found.push(["critical", "Clients wait", `commits on ${where(leader)} block until enough followers acknowledge them`]);
   } else if (leader && view.leaderWritable) {
-    const door = view.proxy ? `; port ${view.proxy.readWrite.port}${isAlone(view) ? "" : " of any node"} routes there` : "";
+    const best = view.proxy?.sessions ?? view.proxy?.readWrite;
+    const door = best ? `; port ${best.port}${isAlone(view) ? "" : " of any node"} routes there` : "";
     found.push(["ok", "Clients can write", `${where(leader)} takes writes${door}`]);
   } else {
     const why = alone ? "as far as this node knows; it cannot know whether the others have a leader"

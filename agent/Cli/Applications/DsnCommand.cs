@@ -20,6 +20,11 @@ internal static class DsnCommand
 
     private static readonly Option<bool> ReadOnly = new("--read-only") { Description = "Connect to a follower; default: to the leader" };
 
+    private static readonly Option<bool> Sessions = new("--sessions")
+    {
+        Description = "Connect through the session proxy, which keeps connections open when the leader changes",
+    };
+
     private static readonly Option<string> User = new("--user")
     {
         Description = "MySQL account", DefaultValueFactory = _ => "app", HelpName = "NAME",
@@ -40,9 +45,14 @@ internal static class DsnCommand
     {
         const string Description = "Prints connection strings with every member's address; replace PASSWORD in them";
         Driver.MayTakeOneOf([.. DriverString.All.Select(d => d.Name)]);
-        var command = new Command("dsn", Description) { Driver, ReadOnly, User, Schema, WriteAuthority };
+        var command = new Command("dsn", Description) { Driver, ReadOnly, Sessions, User, Schema, WriteAuthority };
         command.Validators.Add(result =>
         {
+            if (result.GetValue(Sessions) && result.GetValue(ReadOnly))
+            {
+                result.AddError("--sessions leads to the leader and --read-only to a follower: pass only one of them");
+            }
+
             foreach (var option in new[] { User, Schema })
             {
                 if (result.GetValue(option) is { } name && !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '$' or '.'))
@@ -61,6 +71,11 @@ internal static class DsnCommand
         return command.Client(RunAsync);
     }
 
+    /// <summary>The port of the answering node's session proxy. Throws <see cref="ClientException"/> if it runs none.</summary>
+    public static int SessionsPort(ClusterView view) => view.Proxy?.Sessions?.Port ?? throw new ClientException(
+        ExitCodes.Error,
+        $"{view.NameOf(view.Self)} runs no session proxy: check 'proxy.sessions' in its agent.yaml and its proxy.log, or upgrade it");
+
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
         var view = await client.ViewAsync(cancellation);
@@ -77,7 +92,7 @@ internal static class DsnCommand
             throw new ClientException(ExitCodes.Error, "there is no cluster yet");
         }
 
-        var port = (parse.GetValue(ReadOnly) ? proxy.ReadOnly : proxy.ReadWrite).Port;
+        var port = parse.GetValue(Sessions) ? SessionsPort(view) : (parse.GetValue(ReadOnly) ? proxy.ReadOnly : proxy.ReadWrite).Port;
         var (only, path) = (parse.GetValue(Driver), parse.GetValue(WriteAuthority));
         var others = view.Members.Where(m => hosts.Contains(m.Address.Host) && m.Certificate != MemberView.OfCluster)
             .Select(m => m.Name).ToList();

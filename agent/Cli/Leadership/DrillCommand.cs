@@ -14,8 +14,9 @@ namespace MySqlHa.Cli;
 /// </summary>
 internal static class DrillCommand
 {
-    private const string Mysqld = "mysqld";
+    public const string Mysqld = "mysqld";
     private const string Switchover = "switchover";
+    private const int MostRounds = 100;
 
     private const string Description =
         "Tests a change of leader while clients write, and reports how long writes stopped and whether anything was lost";
@@ -34,7 +35,27 @@ internal static class DrillCommand
         HelpName = "NAME",
     };
 
-    static DrillCommand() => Kind.TakeOneOf(Mysqld, Switchover);
+    private static readonly Option<bool> Sessions = new("--sessions")
+    {
+        Description = "Write through the session proxies with 64 connections that never retry, and compare every answer with the rows",
+    };
+
+    private static readonly Option<int> Repeat = new("--repeat")
+    {
+        Description = $"Number of changes of leader, 1 to {MostRounds}", HelpName = "N", DefaultValueFactory = _ => 1,
+    };
+
+    static DrillCommand()
+    {
+        Kind.TakeOneOf(Mysqld, Switchover);
+        Repeat.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: var text }] && !(int.TryParse(text, out var rounds) && rounds is >= 1 and <= MostRounds))
+            {
+                result.AddError($"--repeat '{PlainText.OneLine(text)}': use a number from 1 to {MostRounds}");
+            }
+        });
+    }
 
     public static Command Build() => Bare().Client(RunAsync);
 
@@ -43,7 +64,10 @@ internal static class DrillCommand
 
     private static Command Bare()
     {
-        var command = new Command("drill", Description) { Kind, User, ElectionAccount.PasswordFile, Confirmation.Yes, ClientOptions.Json };
+        var command = new Command("drill", Description)
+        {
+            Kind, Sessions, Repeat, User, ElectionAccount.PasswordFile, Confirmation.Yes, ClientOptions.Json,
+        };
         command.Validators.Add(result =>
         {
             if (result.GetValue(User) is null != result.GetValue(ElectionAccount.PasswordFile) is null)
@@ -59,9 +83,9 @@ internal static class DrillCommand
         var kind = parse.GetRequiredValue(Kind);
         var view = await cluster.ViewAsync(cancellation);
         var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
+        int? sessions = parse.GetValue(Sessions) ? DsnCommand.SessionsPort(view) : null;
         var account = ElectionAccount.Of(parse, User, leader, ElectionAccount.Application);
-        var check = await cluster.AskAsync(
-            kind == Mysqld ? new DrillRequest(view.Epoch, DryRun: true) : new SwitchoverCheckRequest(view.Epoch, null), cancellation);
+        var check = await cluster.AskAsync(DrillRun.Request(kind, view, dryRun: true), cancellation);
         if (check.Outcome != OperatorOutcome.Done)
         {
             return await OperatorCall.PrintAsync(parse, check);
@@ -76,13 +100,14 @@ internal static class DrillCommand
         _ = ThreadPool.SetMinThreads(32, 32);
         var ends =
             view.Members.Where(m => m.Standing is MemberStanding.Voter or MemberStanding.Learner).Select(DrillRun.EndpointOf).ToList();
-        await using var clients = new DrillClients(ends, account.User, account.Password);
+        await using var clients = sessions is { } port
+            ? new SessionDrillClients(ends, port, account.User, account.Password)
+            : new DrillClients(ends, account.User, account.Password);
         try
         {
             await clients.PrepareAsync(DrillRun.EndpointOf(leader));
-            OperatorRequest request = kind == Mysqld ? new DrillRequest(view.Epoch, DryRun: false)
-                : new SwitchoverRequest(view.Epoch, null);
-            var (report, answer) = await new DrillRun(cluster, view, leader, clients).RunAsync(kind, request, cancellation);
+            var run = new DrillRun(cluster, kind, clients, parse.InvocationConfiguration.Error);
+            var (report, answer) = await run.RunAsync(view, parse.GetValue(Repeat), cancellation);
             return report is null ? await OperatorCall.PrintAsync(parse, answer) : await PrintAsync(parse, report);
         }
         catch (DrillClientsException e)
@@ -127,6 +152,8 @@ internal static class DrillCommand
                     + " until another node leads."
                 : $"This makes {DrillRun.Name(leader)} hand over to another node. Its clients lose their connections once.",
             what.Replace(". Nothing was changed", ".", StringComparison.Ordinal),
+            .. parse.GetValue(Sessions) ? ["Clients of the session proxy keep their connections."] : Array.Empty<string>(),
+            .. parse.GetValue(Repeat) is > 1 and var rounds ? [$"This is done {rounds} times, to each new leader."] : Array.Empty<string>(),
         ],
         "the leader's name",
         leader.Name);

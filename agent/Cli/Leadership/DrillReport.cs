@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using MySqlHa.Model;
+using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
 
@@ -28,13 +29,28 @@ internal sealed record DrillReport(
     int? Twice,
     EpochPhases? Phases)
 {
-    public bool Good => Lost == 0 && Twice == 0 && OldLeaderBack is not null;
+    /// <summary>With <c>--repeat</c>. Waits and counts then cover all rounds; leaders and phases are those of the last one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DrillRounds? Rounds { get; init; }
+
+    /// <summary>With <c>--sessions</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SessionAnswers? Sessions { get; init; }
+
+    public bool Good => Lost == 0 && Twice == 0 && OldLeaderBack is not null && Rounds?.Done == Rounds?.Wanted && SessionsAreGood;
+
+    private bool SessionsAreGood => Sessions is null || (Kind == DrillCommand.Mysqld ? Sessions.Truthful : Sessions.NoErrors);
 
     public IEnumerable<string> Lines()
     {
         yield return Kind == "switchover"
             ? $"drill: {OldLeader}, which led epoch {Epoch - 1}, handed over"
             : $"drill: mysqld of {OldLeader}, which led epoch {Epoch - 1}, was killed";
+        if (Rounds is not null)
+        {
+            yield return $"  this was round {Rounds.Done} of {Rounds.Wanted}; the longest waits and the counts cover all rounds";
+        }
+
         yield return $"  clients could not write for {Seconds(Outage)} ({Clients} clients; the slowest waited {Seconds(LongestWait)})";
         yield return Phases is null ? "  phases: not known, the controller changed meanwhile" : $"  phases: {Phases}";
         yield return $"  {NewLeader} leads epoch {Epoch}";
@@ -47,10 +63,24 @@ internal sealed record DrillReport(
             0 when Twice == 0 => $"  nothing lost: all {Acknowledged} acknowledged rows are on {NewLeader}",
             _ => $"  LOST: of {Acknowledged} acknowledged rows {NewLeader} lacks {Lost} and has {Twice} twice",
         };
+        if (Sessions is { } got)
+        {
+            yield return $"  answers: {got.Ok} OK, {got.Committed} committed (1180), {got.RolledBack} rolled back (1213), "
+                + $"{got.Closed} closed, {got.OtherErrors} other errors, {got.FailedLogins} failed logins";
+            yield return got.Wrong > 0 ? $"  WRONG: {got.Wrong} answers contradict the rows"
+                : SessionsAreGood ? "  every answer agrees with the rows"
+                : "  FAILED: clients got errors that the proxy should prevent; check proxy.log on the nodes";
+            if (got.FirstProblem is { } problem)
+            {
+                yield return $"  first problem: {problem}";
+            }
+        }
     }
 
     private static string Seconds(double milliseconds) => string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0.000} s");
 }
+
+internal sealed record DrillRounds(int Wanted, int Done);
 
 [JsonSourceGenerationOptions(
     System.Text.Json.JsonSerializerDefaults.Web, WriteIndented = true, Converters = [typeof(CamelCaseEnum<PhaseZero>)])]

@@ -8,7 +8,7 @@ namespace MySqlHa.Cli;
 /// <summary>
 /// Runs a drill: clients write while the leader is killed or hands over, and the cluster is watched until it is healthy again.
 /// </summary>
-internal sealed class DrillRun(ClusterClient cluster, ClusterView before, MemberView leader, DrillClients clients)
+internal sealed class DrillRun(ClusterClient cluster, string kind, DrillClients clients, TextWriter progress)
 {
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ServiceTimeout = TimeSpan.FromSeconds(30);
@@ -16,11 +16,10 @@ internal sealed class DrillRun(ClusterClient cluster, ClusterView before, Member
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Returns the report; null: the cluster did not carry out the request, and its answer says why.</summary>
-    public async Task<(DrillReport? Report, OperatorAnswer Answer)> RunAsync(
-        string kind, OperatorRequest request, CancellationToken cancellation)
+    public async Task<(DrillReport? Report, OperatorAnswer Answer)> RunAsync(ClusterView view, int rounds, CancellationToken cancellation)
     {
         var started = Stopwatch.GetTimestamp();
-        clients.Start(EndpointOf(leader));
+        clients.Start();
         await UntilAsync(
             () => clients.AcknowledgedSince(started) >= 50 && Stopwatch.GetElapsedTime(started) >= WarmUp,
             ServiceTimeout,
@@ -28,7 +27,67 @@ internal sealed class DrillRun(ClusterClient cluster, ClusterView before, Member
             cancellation);
 
         var began = Stopwatch.GetTimestamp();
-        var answer = await cluster.AskAsync(request, cancellation);
+        var (last, answer) = await ChangeAsync(view, cancellation);
+        if (last is null)
+        {
+            return (null, answer);
+        }
+
+        var done = 1;
+        for (; done < rounds && last.Back is not null; done++)
+        {
+            await progress.WriteLineAsync($"round {done} of {rounds}: {Name(LeaderOf(last.After))} leads epoch {last.After.Epoch}");
+            (var change, answer) = await ChangeAsync(await ReadyAsync(cancellation), cancellation);
+            if (change is null)
+            {
+                await progress.WriteLineAsync($"mysqlha: round {done + 1} failed: {answer.Reason.Text}");
+                last = last with { After = await cluster.ViewAsync(cancellation) };
+                break;
+            }
+
+            last = change;
+        }
+
+        await clients.StopAsync();
+        var next = LeaderOf(last.After);
+        var (lost, twice) = await ReadBackAsync(next);
+        var report = new DrillReport(
+            kind,
+            Name(LeaderOf(last.Before)),
+            Name(next),
+            last.After.Epoch,
+            clients.Count,
+            Math.Round(clients.LongestGap(began).TotalMilliseconds, 1),
+            Math.Round(clients.LongestWait(began).TotalMilliseconds, 1),
+            last.Back is { } time ? Math.Round(time.TotalMilliseconds, 1) : null,
+            clients.Acknowledged,
+            lost,
+            twice,
+            last.After.History.FirstOrDefault(e => e.Number > last.Before.Epoch)?.Phases)
+        {
+            Rounds = rounds > 1 ? new DrillRounds(rounds, done) : null,
+            Sessions = lost is not null && clients is SessionDrillClients sessions ? await sessions.CompareAsync(EndpointOf(next)) : null,
+        };
+        return (report, answer);
+    }
+
+    public static OperatorRequest Request(string kind, ClusterView view, bool dryRun) =>
+        kind == DrillCommand.Mysqld ? new DrillRequest(view.Epoch, dryRun)
+        : dryRun ? new SwitchoverCheckRequest(view.Epoch, null)
+        : new SwitchoverRequest(view.Epoch, null);
+
+    public static (string Host, int Port) EndpointOf(MemberView member) => (member.Address.Host, member.Address.MysqlPort);
+
+    public static string Name(MemberView member) => $"{member.Name} ({member.Address.Host})";
+
+    private static MemberView LeaderOf(ClusterView view) =>
+        ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, $"after the drill: {ViewText.Headline(view)}");
+
+    /// <summary>One change of leader; null: the cluster did not carry it out.</summary>
+    private async Task<(Change? Change, OperatorAnswer Answer)> ChangeAsync(ClusterView before, CancellationToken cancellation)
+    {
+        var began = Stopwatch.GetTimestamp();
+        var answer = await cluster.AskAsync(Request(kind, before, dryRun: false), cancellation);
         if (answer.Outcome != OperatorOutcome.Done)
         {
             return (null, answer);
@@ -40,35 +99,33 @@ internal sealed class DrillRun(ClusterClient cluster, ClusterView before, Member
             ServiceTimeout,
             $"{answer.Reason.Text}, but the clients cannot write there; check the census",
             cancellation);
-        var (view, back) = await OldLeaderBackAsync(began, cancellation);
-        await clients.StopAsync();
-        var next = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, $"after the drill: {ViewText.Headline(view)}");
-        var (lost, twice) = await ReadBackAsync(next);
-        var epoch = view.History.FirstOrDefault(e => e.Number > before.Epoch);
-        return (new DrillReport(
-            kind,
-            Name(leader),
-            Name(next),
-            view.Epoch,
-            DrillClients.Count,
-            Math.Round(clients.LongestGap(began).TotalMilliseconds, 1),
-            Math.Round(clients.LongestWait(began).TotalMilliseconds, 1),
-            back is { } time ? Math.Round(time.TotalMilliseconds, 1) : null,
-            clients.Acknowledged,
-            lost,
-            twice,
-            epoch?.Phases), answer);
+        var (after, back) = await OldLeaderBackAsync(before, began, cancellation);
+        return (new Change(before, after, back), answer);
     }
 
-    public static (string Host, int Port) EndpointOf(MemberView member) => (member.Address.Host, member.Address.MysqlPort);
-
-    public static string Name(MemberView member) => $"{member.Name} ({member.Address.Host})";
+    /// <summary>Waits until the cluster allows the next change. If it does not in time, it refuses the request and says why.</summary>
+    private async Task<ClusterView> ReadyAsync(CancellationToken cancellation)
+    {
+        var since = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            await Task.Delay(WarmUp, cancellation);
+            var view = await cluster.ViewAsync(cancellation);
+            var check = await cluster.AskAsync(Request(kind, view, dryRun: true), cancellation);
+            if (check.Outcome == OperatorOutcome.Done || Stopwatch.GetElapsedTime(since) > BackTimeout)
+            {
+                return view;
+            }
+        }
+    }
 
     /// <summary>
     /// Waits until the old leader is a healthy follower. Returns the last view, and how long that took; null: it took too long.
     /// </summary>
-    private async Task<(ClusterView View, TimeSpan? Back)> OldLeaderBackAsync(long began, CancellationToken cancellation)
+    private async Task<(ClusterView View, TimeSpan? Back)> OldLeaderBackAsync(
+        ClusterView before, long began, CancellationToken cancellation)
     {
+        var leader = LeaderOf(before);
         while (true)
         {
             var view = await cluster.ViewAsync(cancellation);
@@ -115,4 +172,6 @@ internal sealed class DrillRun(ClusterClient cluster, ClusterView before, Member
             await Task.Delay(Pause, cancellation);
         }
     }
+
+    private sealed record Change(ClusterView Before, ClusterView After, TimeSpan? Back);
 }

@@ -10,10 +10,9 @@ namespace MySqlHa.Replication;
 /// The clients of a drill. Each has one ordinary connection and inserts one row after the other into the drill's own table. After an error,
 /// or a second without an answer, it tries the next node. No id is ever sent twice.
 /// </summary>
-public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string user, string password) : IAsyncDisposable
+public class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, string user, string password) : IAsyncDisposable
 {
     public const string Schema = "mysqlha_drill";
-    public const int Count = 4;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
@@ -27,16 +26,25 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
     private readonly CancellationTokenSource _stop = new();
     private Task[] _clients = [];
     private long _lastId;
+    private int _leader;
+    private bool _ownsSchema;
+
+    public virtual int Count => 4;
 
     /// <summary>The number of rows whose commit was acknowledged to a client.</summary>
     public int Acknowledged => _acknowledged.Count;
+
+    private protected IReadOnlyList<(string Host, int Port)> Nodes => nodes;
+
+    private protected bool IsStopped => _stop.IsCancellationRequested;
 
     /// <summary>
     /// Creates the table on the leader. Throws <see cref="DrillClientsException"/> if the account cannot log in or lacks rights, or if the
     /// schema's name is taken by something else.
     /// </summary>
-    public async Task PrepareAsync((string Host, int Port) leader)
+    public virtual async Task PrepareAsync((string Host, int Port) leader)
     {
+        _leader = Math.Max(0, nodes.ToList().IndexOf(leader));
         try
         {
             await using var connection = await ConnectAsync(leader, LongTimeout);
@@ -49,6 +57,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
                     + "move the other tables to another schema");
             }
 
+            _ownsSchema = true;
             await DoAsync(connection, $"CREATE DATABASE IF NOT EXISTS {Schema}", LongTimeout);
             await DoAsync(connection, $"DROP TABLE IF EXISTS {Schema}.probe", LongTimeout);
             // There is no unique key on the id, so that a duplicate insert can be seen.
@@ -64,13 +73,9 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
     }
 
     /// <summary>Starts the clients, which write until they are stopped.</summary>
-    public void Start((string Host, int Port) leader)
-    {
-        var first = Math.Max(0, nodes.ToList().IndexOf(leader));
-        _clients = [.. Enumerable.Range(0, Count).Select(client => Task.Run(() => WriteAsync(client, first)))];
-    }
+    public void Start() => _clients = [.. Enumerable.Range(0, Count).Select(client => Task.Run(() => WriteAsync(client)))];
 
-    public async Task StopAsync()
+    public virtual async Task StopAsync()
     {
         await _stop.CancelAsync();
         await Task.WhenAll(_clients);
@@ -94,22 +99,19 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
     /// </summary>
     public async Task<(int Lost, int Twice)> ReadBackAsync((string Host, int Port) node)
     {
-        try
-        {
-            await using var connection = await ConnectAsync(node, LongTimeout);
-            var held = await AskAsync(connection, $"SELECT id FROM {Schema}.probe");
-            var there = held.ToHashSet();
-            return (_acknowledged.Count(a => !there.Contains(a.Id)), held.Count - there.Count);
-        }
-        catch (Exception e) when (IsDriverError(e))
-        {
-            throw new DrillClientsException($"the rows cannot be read back on {node.Host}: {Describe(e)}");
-        }
+        var held = await ReadIdsAsync(node);
+        var there = held.ToHashSet();
+        return (_acknowledged.Count(a => !there.Contains(a.Id)), held.Count - there.Count);
     }
 
-    /// <summary>Removes the schema; false: no node accepted that.</summary>
+    /// <summary>Removes the schema if it is the drill's own; false: no node accepted that.</summary>
     public async Task<bool> RemoveAsync()
     {
+        if (!_ownsSchema)
+        {
+            return true;
+        }
+
         foreach (var node in nodes)
         {
             try
@@ -131,6 +133,24 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
     {
         await StopAsync();
         _stop.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    private protected long NextId() => Interlocked.Increment(ref _lastId);
+
+    private protected void Acknowledge(long id, int client) => _acknowledged.Enqueue((id, Stopwatch.GetTimestamp(), client));
+
+    private protected async Task<List<long>> ReadIdsAsync((string Host, int Port) node)
+    {
+        try
+        {
+            await using var connection = await ConnectAsync(node, LongTimeout);
+            return await AskAsync(connection, $"SELECT id FROM {Schema}.probe");
+        }
+        catch (Exception e) when (IsDriverError(e))
+        {
+            throw new DrillClientsException($"the rows cannot be read back on {node.Host}: {Describe(e)}");
+        }
     }
 
     private static TimeSpan Gap(IEnumerable<long> instants, long after)
@@ -140,18 +160,19 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
             .Select(pair => Stopwatch.GetElapsedTime(pair.First, pair.Second)).DefaultIfEmpty().Max();
     }
 
-    private async Task WriteAsync(int client, int node)
+    private protected virtual async Task WriteAsync(int client)
     {
+        var node = _leader;
         DbConnection? connection = null;
-        while (!_stop.IsCancellationRequested)
+        while (!IsStopped)
         {
             try
             {
                 connection ??= await ConnectAsync(nodes[node], Timeout);
-                var id = Interlocked.Increment(ref _lastId);
+                var id = NextId();
                 var insert = string.Create(CultureInfo.InvariantCulture, $"INSERT INTO {Schema}.probe (id) VALUES ({id})");
                 await DoAsync(connection, insert, Timeout);
-                _acknowledged.Enqueue((id, Stopwatch.GetTimestamp(), client));
+                Acknowledge(id, client);
             }
             catch (Exception e) when (IsDriverError(e))
             {
@@ -167,7 +188,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
         Abandon(connection);
     }
 
-    private async Task<DbConnection> ConnectAsync((string Host, int Port) node, TimeSpan timeout)
+    private protected async Task<DbConnection> ConnectAsync((string Host, int Port) node, TimeSpan timeout)
     {
         var connection = MysqlDriver.Remote(node.Host, node.Port, user, password);
         var opening = MysqlDriver.OpenAsync(connection);
@@ -206,7 +227,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
     }
 
     /// <summary>Closes the connection as soon as possible, without waiting.</summary>
-    private static void Abandon(DbConnection? connection, Task? busy = null) => _ = Task.Run(async () =>
+    private protected static void Abandon(DbConnection? connection, Task? busy = null) => _ = Task.Run(async () =>
     {
         try
         {
@@ -228,7 +249,7 @@ public sealed class DrillClients(IReadOnlyList<(string Host, int Port)> nodes, s
     });
 
     // Drivers throw these when the server dies; one driver throws NullReferenceException.
-    private static bool IsDriverError(Exception e) =>
+    private protected static bool IsDriverError(Exception e) =>
         e is DbException or TimeoutException or IOException or InvalidOperationException or NullReferenceException or SocketException;
 
     private string Describe(Exception e) => e is DbException error && MysqlDriver.ErrorNumber(error) is var number

@@ -126,6 +126,7 @@ public sealed class DsnCommandTests
     };
 
     [Theory]
+    [InlineData("--sessions", "--read-only", "pass only one of them")]
     [InlineData("--driver", "odbc", "mysqlconnector")]
     [InlineData("--write-ca", "a;b", "letters, digits, /, ., _, -, +, @ and ~ are allowed")]
     [InlineData("--user", "a;b", "letters, digits, _, -, $ and . are allowed")]
@@ -135,6 +136,28 @@ public sealed class DsnCommandTests
         run.Expect(2);
         Assert.Contains(value, run.Error, StringComparison.Ordinal);
         Assert.Contains(allowed, run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_the_option_sessions_changes_the_port_to_that_of_the_session_proxy()
+    {
+        await using var api = await RunningApi.StartAsync(SampleCluster.WithSessions(SampleCluster.SeenByLeader));
+        var usual = await CommandLineRun.AgainstAsync(api, "dsn");
+        var sessions = await CommandLineRun.AgainstAsync(api, "dsn", "--sessions");
+        sessions.Expect(0);
+        Assert.Contains("Port=6446", usual.Output, StringComparison.Ordinal);
+        Assert.Equal(usual.Output.Replace("6446", "6450", StringComparison.Ordinal), sessions.Output);
+    }
+
+    [Theory]
+    [InlineData("dsn")]
+    [InlineData("drill")]
+    public async Task The_option_sessions_needs_a_session_proxy(string command)
+    {
+        await using var api = await RunningApi.StartAsync(SampleCluster.SeenByLeader);
+        var run = await CommandLineRun.AgainstAsync(api, command, "--sessions");
+        run.Expect(1);
+        Assert.Contains("db1 runs no session proxy", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

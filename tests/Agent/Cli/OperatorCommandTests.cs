@@ -138,6 +138,8 @@ public sealed class OperatorCommandTests
     [InlineData("switchover --cancel --to 2", "--cancel cannot be used with --at or --to")]
     [InlineData("switchover --cancel --dry-run", "--cancel has no --dry-run")]
     [InlineData("drill --user app", "--user and --password-file must be used together")]
+    [InlineData("drill --repeat 0", "use a number from 1 to 100")]
+    [InlineData("drill --repeat often", "'often'")]
     [InlineData("drill --kind fire", "'fire'")]
     [InlineData("drill --yes", "pass --user NAME and --password-file FILE")]
     [InlineData("add 127.0.61.9 --voter --follower", "--voter and --follower: pass only one of them")]

@@ -50,6 +50,19 @@ public sealed class PageDialogTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    public async Task A_session_proxy_is_recommended_and_its_clients_are_counted()
+    {
+        await using var door = await PageProxy.StartAsync(SampleCluster.WithSessions(PageViews.Of(3, 3)));
+        await using var tab = await OpenAsync(door);
+
+        await tab.ShowsAsync("#answers", "port 6450 of any node routes there");
+        await tab.ShowsAsync("#facts", "43 write, 2 read");
+        await tab.ClickAsync("#actions button");
+        await tab.ShowsAsync("#dialog", "Connections on port 6450 stay open, except 2 through this node whose state cannot move.");
+        PageMeasures.AssertClean(tab, door.Address);
+    }
+
+    [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
     public async Task Escape_closes_the_dialog_without_a_request()
     {
         await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));

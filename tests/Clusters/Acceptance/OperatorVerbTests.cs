@@ -79,6 +79,37 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
             now, "SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = 'mysqlha_drill'"));
     }
 
+    [Theory]
+    [InlineData("mysqld")]
+    [InlineData("switchover")]
+    public async Task A_repeated_drill_through_the_session_proxies_gets_only_true_answers(string kind)
+    {
+        var epoch = await cluster.EpochAsync((await cluster.ReadyAsync()).LeaderNumber);
+        _ = await UntilAsync(async () => (await MysqlhaAsync("explain")).Output.Contains("would lead next", StringComparison.Ordinal));
+
+        var (exit, output, errors) = await SandboxCluster.TryAsync("drill", "--yes", "--json", "--kind", kind, "--sessions", "--repeat=2");
+
+        await cluster.AssertAsync(exit == 0, $"the drill ended with {exit}: {output}{errors}");
+        var report = JsonDocument.Parse(output).RootElement;
+        Assert.Equal(64, report.GetProperty("clients").GetInt32());
+        Assert.True(report.GetProperty("sessions").GetProperty("ok").GetInt32() >= 64);
+        Assert.True(await cluster.EpochAsync((await cluster.HealthyAsync(within: 30)).LeaderNumber) >= epoch + 2);
+    }
+
+    [Fact]
+    public async Task A_drill_keeps_a_schema_of_its_name_that_has_other_tables()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        await using var connection = await cluster.ConnectThroughAsync(leader, 6446, 10);
+        _ = await SandboxCluster.DoAsync(connection, "CREATE DATABASE mysqlha_drill; CREATE TABLE mysqlha_drill.t (n INT PRIMARY KEY)", 10);
+
+        _ = await UntilAsync(
+            async () => (await SandboxCluster.TryAsync("drill", "--yes")).Errors.Contains("is left alone", StringComparison.Ordinal));
+
+        Assert.Equal([0], await cluster.ReadAsync(leader, "SELECT COUNT(*) FROM mysqlha_drill.t"));
+        _ = await SandboxCluster.DoAsync(connection, "DROP DATABASE mysqlha_drill", 10);
+    }
+
     [Fact]
     public async Task A_drill_is_refused_with_all_reasons_if_the_cluster_would_not_survive_it()
     {

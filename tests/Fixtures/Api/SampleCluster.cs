@@ -196,4 +196,11 @@ internal static class SampleCluster
         ReceiverRunning = true,
         ApplierRunning = true,
     };
+
+    /// <summary>Adds a session proxy with 40 clients, two of which cannot move.</summary>
+    public static ClusterView WithSessions(ClusterView view)
+    {
+        var none = ImmutableSortedDictionary<string, long>.Empty;
+        return view with { Proxy = view.Proxy! with { Sessions = new SessionProxyView("db1", 6450, 40, 2, 0, none, none) } };
+    }
 }
