@@ -22,17 +22,17 @@ services:
     <<: *node
     hostname: node1
     volumes: [ "ring:/run/mysqlha", "node1:/var/lib/mysqlha" ]
-    ports: [ "127.0.0.1:6446:6446", "127.0.0.1:6447:6447", "127.0.0.1:9631:9631" ]
+    ports: [ "127.0.0.1:6446:6446", "127.0.0.1:6447:6447", "127.0.0.1:6450:6450", "127.0.0.1:9631:9631" ]
   node2:
     <<: *node
     hostname: node2
     volumes: [ "ring:/run/mysqlha", "node2:/var/lib/mysqlha" ]
-    ports: [ "127.0.0.1:16446:6446", "127.0.0.1:16447:6447", "127.0.0.1:19631:9631" ]
+    ports: [ "127.0.0.1:16446:6446", "127.0.0.1:16447:6447", "127.0.0.1:16450:6450", "127.0.0.1:19631:9631" ]
   node3:
     <<: *node
     hostname: node3
     volumes: [ "ring:/run/mysqlha", "node3:/var/lib/mysqlha" ]
-    ports: [ "127.0.0.1:26446:6446", "127.0.0.1:26447:6447", "127.0.0.1:29631:9631" ]
+    ports: [ "127.0.0.1:26446:6446", "127.0.0.1:26447:6447", "127.0.0.1:26450:6450", "127.0.0.1:29631:9631" ]
 
   # In place of your application: writes a row each second. It is started by: docker compose --profile example up
   application:
@@ -43,14 +43,14 @@ services:
     environment:
       # For MySqlConnector (C#); docs/clients.md has other drivers.
       CONNECTION_STRING: >-
-        Server=node1,node2,node3;Port=6446;Load Balance=FailOver;User ID=shop;Password=only-for-tests;Database=shop;SSL Mode=Required
+        Server=node1,node2,node3;Port=6450;Load Balance=FailOver;User ID=shop;Password=only-for-tests;Database=shop;SSL Mode=Required
       MYSQL_PWD: only-for-tests
     entrypoint: [ sh, -c ]
     command:
       - |
         while sleep 1; do
           for node in node1 node2 node3; do
-            mysql -h $$node -P 6446 -u shop shop \
+            mysql -h $$node -P 6450 -u shop shop \
               -e 'CREATE TABLE IF NOT EXISTS visits (at TIMESTAMP(3) PRIMARY KEY); INSERT INTO visits VALUES (NOW(3))' && break
           done
         done

@@ -90,8 +90,8 @@ internal sealed class Installer(InstallRequest request, IReadOnlyList<IMachine> 
         yield return $"{report.Cluster} is writable{(report.Leader is { } leader ? $", and {leader} leads it" : "")}. A MySQL client:";
         var client = $"{root}mysql --defaults-file={Account} -h {first.Address} -P {NodePort.ForWriters}";
         yield return $"  {ssh.Shown(request.Hosts[0], client)}";
-        yield return $"Applications use port {NodePort.ForWriters} of any machine, as 'app' with the password in {Account}.";
-        yield return "'mysqlha dsn' on a machine prints connection strings for them.";
+        yield return $"Applications use port {NodePort.ForSessions} of any machine, as 'app' with the password in {Account}.";
+        yield return "'mysqlha dsn --sessions' on a machine prints connection strings for them.";
     }
 
     /// <summary>Surveys the machines. Returns those that answer, and why the others do not.</summary>

@@ -50,7 +50,7 @@ public sealed partial class ContainerFilesTests : IDisposable
             Assert.Contains($"{node.Name}:{volume}", node.Volumes);
             Assert.All(node.Ports, port => Assert.Contains(port.Split(':')[^1], exposed));
         });
-        Assert.Equal(9, nodes.SelectMany(n => n.Ports).Select(p => p.Split(':')[1]).Distinct().Count());
+        Assert.Equal(12, nodes.SelectMany(n => n.Ports).Select(p => p.Split(':')[1]).Distinct().Count());
     }
 
     [Fact]
