@@ -47,7 +47,7 @@ config:
   mysql-ha-stack:clientsFrom: []
 
   # A network load balancer in front of the nodes, open to clientsFrom: none, internal (private addresses only) or internet-facing. The
-  # outputs writerEndpoint and readerEndpoint give its two ports, 6446 and 6447.
+  # outputs sessionEndpoint, writerEndpoint and readerEndpoint give its ports 6450, 6446 and 6447.
   mysql-ha-stack:loadBalancer: none
 
   # To use your own key pair instead of a generated one, set an authorized_keys line (ssh-ed25519 or ssh-rsa) and run

@@ -25,6 +25,7 @@ public sealed class ClusterStack : Stack
         SshCommands = cluster.SshCommands.Apply(commands => commands.ToImmutableArray());
         WriterEndpoint = cluster.WriterEndpoint;
         ReaderEndpoint = cluster.ReaderEndpoint;
+        SessionEndpoint = cluster.SessionEndpoint;
         MysqlCommand = cluster.MysqlCommand;
         MysqlUpdate = cluster.MysqlUpdate;
         ClientUser = cluster.ClientUser;
@@ -61,6 +62,10 @@ public sealed class ClusterStack : Stack
     /// <summary>host:port of the followers; empty without a load balancer.</summary>
     [Output("readerEndpoint")]
     public Output<string> ReaderEndpoint { get; private set; }
+
+    /// <summary>host:port of the leader, for connections that survive a change of leader; empty without a load balancer.</summary>
+    [Output("sessionEndpoint")]
+    public Output<string> SessionEndpoint { get; private set; }
 
     /// <summary>A command that opens a session on the leader.</summary>
     [Output("mysqlCommand")]

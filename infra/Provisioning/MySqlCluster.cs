@@ -94,6 +94,10 @@ public sealed class MySqlCluster : ComponentResource
     [Output("readerEndpoint")]
     public Output<string> ReaderEndpoint { get; private set; } = null!;
 
+    /// <summary>host:port of the leader, for connections that survive a change of leader; empty without a load balancer.</summary>
+    [Output("sessionEndpoint")]
+    public Output<string> SessionEndpoint { get; private set; } = null!;
+
     /// <summary>A command that opens a session on the leader.</summary>
     [Output("mysqlCommand")]
     public Output<string> MysqlCommand { get; private set; } = null!;
@@ -159,6 +163,7 @@ public sealed class MySqlCluster : ComponentResource
         SshCommands = Known(c => c.SshCommands.Apply(commands => commands.ToArray()), []);
         WriterEndpoint = Known(c => c.WriterEndpoint, "");
         ReaderEndpoint = Known(c => c.ReaderEndpoint, "");
+        SessionEndpoint = Known(c => c.SessionEndpoint, "");
         MysqlCommand = Known(c => c.MysqlCommand, "");
         MysqlUpdate = Known(c => c.MysqlUpdate, "");
         ClientUser = Known(c => c.ClientUser, "");

@@ -76,7 +76,7 @@ public sealed class JumpHostTests(StackFixture room) : IClassFixture<StackFixtur
             table ip {{Direct}} {
               chain output {
                 type filter hook output priority filter;
-                ip daddr {{room.Network}} ip daddr != {{jump}} tcp dport { 22, 3306, 6446, 6447, 9631, 9638 } reject with tcp reset
+                ip daddr {{room.Network}} ip daddr != {{jump}} tcp dport { 22, 3306, 6446, 6447, 6450, 9631, 9638 } reject with tcp reset
               }
             }
 

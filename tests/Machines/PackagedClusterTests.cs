@@ -50,9 +50,9 @@ public sealed class PackagedClusterTests : IAsyncLifetime
         Assert.Equal(before, await Task.WhenAll(machines.Select(machine => _room.ExecAsync(machine, Mysqld))));
         Assert.Same(leader, await cluster.LeaderAsync());
 
-        // A leader that is removed hands over, and no mysqld runs without an agent.
+        // A leader that is removed hands over, and no mysqld or session proxy runs without an agent.
         _ = await _room.ExecAsync(leader, "sudo dpkg -r mysqlha");
-        Assert.Equal("mysql", await _room.ExecAsync(leader, "pgrep mysqld; sudo ls /var/lib/mysqlha | grep -x mysql"));
+        Assert.Equal("mysql", await _room.ExecAsync(leader, "pgrep mysqld; pgrep -x mysqlha; sudo ls /var/lib/mysqlha | grep -x mysql"));
         Assert.NotSame(leader, await cluster.LeaderAsync());
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using MySqlHa.Machines.Engine;
 using MySqlHa.Machines.Hosts;
+using MySqlHa.Replication;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -104,6 +105,10 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
     {
         var leader = room.Leader().Record.Name;
         await using var writer = await RowWriter.StartAsync(room);
+        await using var sessions = new SessionDrillClients(
+            [.. room.Machines.Select(m => (m.Record.Address, 3306))], 6450, room.Output("clientUser"), room.Output("adminPassword"), 3);
+        await sessions.PrepareAsync((room.Leader().Record.Address, 3306));
+        sessions.Start();
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["agentArchive"] = room.AnotherVersion() });
         Assert.True(good, told);
 
@@ -120,6 +125,9 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
 
         var versions = await Task.WhenAll(room.Machines.Select(m => room.ExecAsync(m, "readlink /opt/mysqlha/current")));
         _ = Assert.Single(versions.Distinct());
+        await sessions.StopAsync();
+        var answers = await sessions.CompareAsync((room.Leader().Record.Address, 3306));
+        Assert.True(answers is { NoErrors: true, Ok: >= 100 }, answers.ToString());
         await writer.NothingIsLostAsync(atLeast: 100);
     }
 

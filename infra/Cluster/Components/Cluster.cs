@@ -90,6 +90,7 @@ internal sealed class Cluster
         SshCommands = NodeIps.Apply(ips => ips.Select(ip => Commands.Ssh(plan.Settings, ip)).ToImmutableArray());
         WriterEndpoint = balancer?.WriterEndpoint ?? Output.Create("");
         ReaderEndpoint = balancer?.ReaderEndpoint ?? Output.Create("");
+        SessionEndpoint = balancer?.SessionEndpoint ?? Output.Create("");
         MysqlCommand = leader.Apply(node => node == NoNode ? "" : Commands.Mysql(plan.Settings, node));
         MysqlUpdate = rollout.NewerMysql.Apply(WarnIfAny);
         ClientUser = Output.Create(plan.Settings.ClientUser);
@@ -114,6 +115,8 @@ internal sealed class Cluster
     public Output<string> WriterEndpoint { get; }
 
     public Output<string> ReaderEndpoint { get; }
+
+    public Output<string> SessionEndpoint { get; }
 
     public Output<string> MysqlCommand { get; }
 

@@ -5,7 +5,7 @@ using Aws = Pulumi.Aws;
 namespace MySqlHa.Infra.Components;
 
 /// <summary>
-/// A network load balancer in front of the agents' proxies, with one port for writers and one for readers. It checks only node health: the
+/// A network load balancer in front of the agents' proxies, with ports for writers, readers and sessions. It checks only node health: the
 /// proxies learn of a new leader long before a health check could.
 /// </summary>
 public sealed class LoadBalancer : ComponentResource
@@ -18,6 +18,9 @@ public sealed class LoadBalancer : ComponentResource
 
     /// <summary>Idle timeout in seconds; the maximum of AWS's range (60 to 6000), because pooled connections are often idle.</summary>
     private const int Idle = 6000;
+
+    /// <summary>For how many seconds an unhealthy node keeps its sessions; the maximum of AWS's range (0 to 360000).</summary>
+    private const int KeepSessions = 360_000;
 
     private readonly ClusterPlan _plan;
     private readonly ClusterNetwork _network;
@@ -49,9 +52,11 @@ public sealed class LoadBalancer : ComponentResource
         });
         Listen(balancer, "writers", Ports.Writers);
         Listen(balancer, "readers", Ports.Readers);
+        Listen(balancer, "sessions", Ports.Sessions);
         Host = balancer.DnsName;
         WriterEndpoint = balancer.DnsName.Apply(host => $"{host}:{Ports.Writers}");
         ReaderEndpoint = balancer.DnsName.Apply(host => $"{host}:{Ports.Readers}");
+        SessionEndpoint = balancer.DnsName.Apply(host => $"{host}:{Ports.Sessions}");
         RegisterOutputs();
     }
 
@@ -63,8 +68,31 @@ public sealed class LoadBalancer : ComponentResource
     /// <summary>host:port of the followers.</summary>
     public Output<string> ReaderEndpoint { get; }
 
+    /// <summary>host:port of the session proxies.</summary>
+    public Output<string> SessionEndpoint { get; }
+
     private void Listen(Aws.LB.LoadBalancer balancer, string what, int port)
     {
+        var check = new Aws.LB.Inputs.TargetGroupHealthCheckArgs
+        {
+            Interval = CheckEvery,
+            Timeout = CheckTimeout,
+            HealthyThreshold = ChecksToDecide,
+            UnhealthyThreshold = ChecksToDecide,
+        };
+        var unhealthy = new Aws.LB.Inputs.TargetGroupTargetHealthStateArgs();
+        if (port == Ports.Sessions)
+        {
+            // A session proxy serves while its node's agent or mysqld restarts, and /readiness fails then.
+            (check.Protocol, check.Port) = ("TCP", $"{port}");
+            (unhealthy.EnableUnhealthyConnectionTermination, unhealthy.UnhealthyDrainingInterval) = (false, KeepSessions);
+        }
+        else
+        {
+            (check.Protocol, check.Port, check.Path, check.Matcher) = ("HTTP", $"{Ports.Http}", "/readiness", "200");
+            unhealthy.EnableUnhealthyConnectionTermination = true;
+        }
+
         var child = new CustomResourceOptions { Parent = this };
         var nodes = new Aws.LB.TargetGroup(_plan.Resource($"{_name}-{what}"), new Aws.LB.TargetGroupArgs
         {
@@ -74,21 +102,8 @@ public sealed class LoadBalancer : ComponentResource
             Protocol = "TCP",
             Port = port,
             PreserveClientIp = "true",
-            HealthCheck = new Aws.LB.Inputs.TargetGroupHealthCheckArgs
-            {
-                Protocol = "HTTP",
-                Port = $"{Ports.Http}",
-                Path = "/readiness",
-                Matcher = "200",
-                Interval = CheckEvery,
-                Timeout = CheckTimeout,
-                HealthyThreshold = ChecksToDecide,
-                UnhealthyThreshold = ChecksToDecide,
-            },
-            TargetHealthStates =
-            {
-                new Aws.LB.Inputs.TargetGroupTargetHealthStateArgs { EnableUnhealthyConnectionTermination = true },
-            },
+            HealthCheck = check,
+            TargetHealthStates = { unhealthy },
             // A machine leaves the cluster before it is removed, so there is nothing to drain.
             DeregistrationDelay = 0,
             ConnectionTermination = true,

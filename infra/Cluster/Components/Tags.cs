@@ -25,7 +25,7 @@ internal static class Tags
     /// A name for resources that AWS limits to 32 characters, which Pulumi's generated name would exceed. Null for this repository's stack,
     /// whose names are short enough.
     /// </summary>
-    /// <param name="part">At most seven letters.</param>
+    /// <param name="part">At most eight letters.</param>
     public static Input<string>? ShortName(ClusterPlan plan, string part)
     {
         const int Most = 16;

@@ -12,6 +12,9 @@ public sealed record Opening(
 /// <summary>All ingress rules.</summary>
 public static class Openings
 {
+    /// <summary>AWS's default quota of inbound rules in a security group. An account may have a higher one.</summary>
+    private const int RuleQuota = 60;
+
     public static IReadOnlyList<Opening> Of(Settings settings)
     {
         var balancer = settings.HasLoadBalancer;
@@ -24,6 +27,8 @@ public static class Openings
             ForClients(settings, "mysql", Ports.Mysql, members: true, balancer: false),
             ForClients(settings, "writers", Ports.Writers, members: false, balancer),
             ForClients(settings, "readers", Ports.Readers, members: false, balancer),
+            // A drill on one node connects to the session proxies of all.
+            ForClients(settings, "sessions", Ports.Sessions, members: true, balancer),
         ];
     }
 
@@ -32,9 +37,10 @@ public static class Openings
     [
         ForClients(settings, "writers", Ports.Writers, members: false, balancer: false),
         ForClients(settings, "readers", Ports.Readers, members: false, balancer: false),
+        ForClients(settings, "sessions", Ports.Sessions, members: false, balancer: false),
     ];
 
-    /// <summary>Warnings about ports that are open to the internet.</summary>
+    /// <summary>Warnings about ports that are open to the internet, and about too many rules.</summary>
     public static IEnumerable<string> Warnings(Settings settings)
     {
         if (settings.SshFrom.Contains(Cidr.Everywhere))
@@ -50,6 +56,13 @@ public static class Openings
         if (settings.ClientsFrom.Contains(Cidr.Everywhere))
         {
             yield return "MySQL is open to the whole internet: set clientsFrom to the networks of your applications";
+        }
+
+        var rules = Of(settings).Sum(o => o.From.Count + o.Groups.Count + (o.Members ? 1 : 0) + (o.Balancer ? 1 : 0));
+        if (rules > RuleQuota)
+        {
+            yield return $"the nodes' security group needs {rules} inbound rules, and AWS allows {RuleQuota} by default: merge entries of "
+                + "clientsFrom, which take four rules each, or raise the quota 'Inbound or outbound rules per security group'";
         }
     }
 

@@ -18,4 +18,7 @@ public static class Ports
 
     /// <summary>Routes to the followers.</summary>
     public const int Readers = 6447;
+
+    /// <summary>Routes to the leader, and keeps connections open when the leader changes.</summary>
+    public const int Sessions = 6450;
 }

@@ -73,7 +73,7 @@ public static class Steps
             ("AGENT_UNIT", release.AgentUnit),
             ("GUARD_UNIT", release.GuardUnit),
             ("FENCE_UNIT", release.FenceUnit),
-            ("FENCE", Shell.Script("fence")),
+            ("FENCE", Packaging.DebianFiles.Text("fence")),
             ("HAND_OVER", Shell.Script("hand-over")),
         ]);
 

@@ -97,12 +97,24 @@ public sealed class ClusterPlanTests
                 .Select(o => $"{o.Port}/{o.Protocol}{(o.Members ? "+members" : "")}[{string.Join(',', o.From)}]"));
 
         Assert.Equal(
-            "22/tcp[0.0.0.0/0] 9631/tcp+members[0.0.0.0/0] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[] 6446/tcp[] 6447/tcp[]",
+            "22/tcp[0.0.0.0/0] 9631/tcp+members[0.0.0.0/0] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[] "
+            + "6446/tcp[] 6447/tcp[] 6450/tcp+members[]",
             Open());
         Assert.Equal(
             "22/tcp[192.0.2.0/24] 9631/tcp+members[0.0.0.0/0] 9638/tcp+members[] 9638/udp+members[] 3306/tcp+members[10.0.0.0/8] "
-            + "6446/tcp[10.0.0.0/8] 6447/tcp[10.0.0.0/8]",
+            + "6446/tcp[10.0.0.0/8] 6447/tcp[10.0.0.0/8] 6450/tcp+members[10.0.0.0/8]",
             Open(("sshFrom", """["192.0.2.0/24"]"""), ("clientsFrom", """["10.0.0.0/8"]""")));
+    }
+
+    [Fact]
+    public void More_rules_than_the_default_quota_cause_a_warning()
+    {
+        static IEnumerable<string> Warnings(int count) => Openings
+            .Warnings(Good.Settings(("clientsFrom", $"[{string.Join(',', Enumerable.Range(0, count).Select(n => $"\"10.{n}.0.0/16\""))}]")))
+            .Where(warning => warning.Contains("quota", StringComparison.Ordinal));
+
+        Assert.Empty(Warnings(13));
+        Assert.Contains("needs 63 inbound rules", Assert.Single(Warnings(14)), StringComparison.Ordinal);
     }
 
     [Fact]

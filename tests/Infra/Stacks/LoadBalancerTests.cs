@@ -8,6 +8,7 @@ namespace MySqlHa.Tests.Infra.Stacks;
 public sealed class LoadBalancerTests
 {
     private const string Group = "aws:ec2/securityGroup:SecurityGroup";
+    private const string Host = "load-balancer-nlb-7f3a.elb.example";
     private const string Targets = "aws:lb/targetGroup:TargetGroup";
 
     [Fact]
@@ -16,7 +17,7 @@ public sealed class LoadBalancerTests
         var run = await StackRun.OfAsync();
         Assert.DoesNotContain(run.Resources, r => r.Type.StartsWith("aws:lb/", StringComparison.Ordinal));
         _ = Assert.Single(run.Of(Group));
-        Assert.Equal(("", ""), await EndpointsAsync(run));
+        Assert.Equal(["", "", ""], await EndpointsAsync(run));
     }
 
     [Theory]
@@ -30,12 +31,13 @@ public sealed class LoadBalancerTests
             (balancer.Text("loadBalancerType"), balancer.Inputs["internal"], balancer.Inputs["enableCrossZoneLoadBalancing"]));
         Assert.Equal(run.Of("aws:ec2/subnet:Subnet").Select(s => $"{s.Name}-id").Order(), balancer.List<string>("subnets").Order());
         Assert.Equal(["firewall-load-balancer-id"], balancer.List<string>("securityGroups"));
-        Assert.Equal(("load-balancer-nlb-7f3a.elb.example:6446", "load-balancer-nlb-7f3a.elb.example:6447"), await EndpointsAsync(run));
+        Assert.Equal([$"{Host}:6446", $"{Host}:6447", $"{Host}:6450"], await EndpointsAsync(run));
 
         Assert.Equal(
             [
                 "load-balancer-nlb-arn TCP 6446 forward load-balancer-writers-arn",
                 "load-balancer-nlb-arn TCP 6447 forward load-balancer-readers-arn",
+                "load-balancer-nlb-arn TCP 6450 forward load-balancer-sessions-arn",
             ],
             run.Of("aws:lb/listener:Listener").OrderBy(l => l.Inputs["port"]).Select(l =>
             {
@@ -66,15 +68,26 @@ public sealed class LoadBalancerTests
         }
     }
 
+    [Fact]
+    public async Task The_port_for_sessions_is_checked_by_tcp_and_an_unhealthy_node_keeps_its_connections()
+    {
+        var group = (await OfAsync("internal")).Of(Targets).Single(g => g.Name == "load-balancer-sessions");
+        var check = group.Map("healthCheck");
+        Assert.Equal(("TCP", "6450"), (check["protocol"], check["port"]));
+        Assert.DoesNotContain(check.Keys, key => key is "path" or "matcher"); // AWS refuses them with TCP
+        var state = Assert.Single(group.List<ImmutableDictionary<string, object>>("targetHealthStates"));
+        Assert.Equal((false, 360_000.0), (state["enableUnhealthyConnectionTermination"], state["unhealthyDrainingInterval"]));
+    }
+
     [Theory]
     [InlineData("3", 3)]
     [InlineData("5", 5)]
-    public async Task Every_node_is_in_both_groups(string nodes, int count)
+    public async Task Every_node_is_in_every_group(string nodes, int count)
     {
         var run = await OfAsync("internal", ("nodes", nodes));
         var attached = run.Of("aws:lb/targetGroupAttachment:TargetGroupAttachment")
             .Select(a => $"{a.Text("targetGroupArn")} {a.Text("targetId")} {a.Inputs["port"]}");
-        var wanted = Enumerable.Range(1, count).SelectMany(n => new[] { ("readers", 6447), ("writers", 6446) }
+        var wanted = Enumerable.Range(1, count).SelectMany(n => new[] { ("readers", 6447), ("writers", 6446), ("sessions", 6450) }
             .Select(group => $"load-balancer-{group.Item1}-arn node{n}-machine-id {group.Item2}"));
         Assert.Equal(wanted.Order(StringComparer.Ordinal), attached.Order(StringComparer.Ordinal));
     }
@@ -84,15 +97,21 @@ public sealed class LoadBalancerTests
     {
         var run = await OfAsync("internal", ("sshFrom", """["192.0.2.0/24"]"""), ("censusFrom", """["192.0.2.0/24"]"""));
         var balancer = run.Of(Group).Single(g => g.Name == "firewall-load-balancer");
-        Assert.Equal(["tcp 6446-6446 from 10.9.0.0/16", "tcp 6447-6447 from 10.9.0.0/16"], StackTests.RulesOf(balancer, "ingress"));
         Assert.Equal(
-            ["tcp 6446-6446 to 10.20.0.0/16", "tcp 6447-6447 to 10.20.0.0/16", "tcp 9631-9631 to 10.20.0.0/16"],
+            ["tcp 6446-6446 from 10.9.0.0/16", "tcp 6447-6447 from 10.9.0.0/16", "tcp 6450-6450 from 10.9.0.0/16"],
+            StackTests.RulesOf(balancer, "ingress"));
+        Assert.Equal(
+            [
+                "tcp 6446-6446 to 10.20.0.0/16", "tcp 6447-6447 to 10.20.0.0/16", "tcp 6450-6450 to 10.20.0.0/16",
+                "tcp 9631-9631 to 10.20.0.0/16",
+            ],
             StackTests.RulesOf(balancer, "egress"));
         Assert.Equal(
             [
                 "tcp 22-22 from 192.0.2.0/24", "tcp 3306-3306 from 10.9.0.0/16", "tcp 3306-3306 from the nodes",
                 "tcp 6446-6446 from 10.9.0.0/16", "tcp 6446-6446 from firewall-load-balancer-id",
                 "tcp 6447-6447 from 10.9.0.0/16", "tcp 6447-6447 from firewall-load-balancer-id",
+                "tcp 6450-6450 from 10.9.0.0/16", "tcp 6450-6450 from firewall-load-balancer-id", "tcp 6450-6450 from the nodes",
                 "tcp 9631-9631 from 192.0.2.0/24", "tcp 9631-9631 from firewall-load-balancer-id",
                 "tcp 9631-9631 from the nodes", "tcp 9638-9638 from the nodes", "udp 9638-9638 from the nodes",
             ],
@@ -135,7 +154,10 @@ public sealed class LoadBalancerTests
     private static Dictionary<string, string> Settings(string scheme, params (string Key, string Value)[] more) =>
         more.Append(("loadBalancer", scheme)).Append(("clientsFrom", """["10.9.0.0/16"]""")).ToDictionary(s => s.Item1, s => s.Item2);
 
-    private static async Task<(string Writer, string Reader)> EndpointsAsync(StackRun run) => (
+    private static async Task<List<string>> EndpointsAsync(StackRun run) =>
+    [
         $"{await OutputUtilities.GetValueAsync(run.Outputs["writerEndpoint"])}",
-        $"{await OutputUtilities.GetValueAsync(run.Outputs["readerEndpoint"])}");
+        $"{await OutputUtilities.GetValueAsync(run.Outputs["readerEndpoint"])}",
+        $"{await OutputUtilities.GetValueAsync(run.Outputs["sessionEndpoint"])}",
+    ];
 }

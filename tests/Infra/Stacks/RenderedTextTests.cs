@@ -87,9 +87,10 @@ public sealed class RenderedTextTests
     private static string Fold(string text)
     {
         var scripts = Path.Combine(Repository.Root, "infra", "Cluster", "Plan", "Scripts");
-        // This script is shared with 'mysqlha install'.
+        // These scripts are shared with 'mysqlha install' and with the package.
         var shared = Path.Combine(Repository.Root, "agent", "Installation", "Scripts", "mysql.sh");
-        foreach (var script in Directory.EnumerateFiles(scripts).Order(StringComparer.Ordinal).Append(shared))
+        var fence = Path.Combine(Repository.Root, "infra", "Packaging", "Debian", "fence");
+        foreach (var script in Directory.EnumerateFiles(scripts).Order(StringComparer.Ordinal).Append(shared).Append(fence))
         {
             var whole = File.ReadAllText(script);
             var mark = $"<Scripts/{Path.GetFileName(script)}>\n";

@@ -60,7 +60,7 @@ activate() {
     if [ "$(cat /etc/mysqlha/mysqld 2>/dev/null)" != "$MYSQLD" ]; then
         # A running mysqld keeps the settings it started with. This one does not lead: as in a crash of it, nothing is lost.
         systemctl stop mysqlha.service
-        /opt/mysqlha/fence
+        /opt/mysqlha/fence --only-mysqld
     fi
     systemctl restart mysqlha.service
     echo "$MYSQLD" >/etc/mysqlha/mysqld
@@ -115,11 +115,20 @@ hand_over() {
     fail "the switchover failed, so release $RELEASE was not started on the leader: ${why#mysqlha: }; fix the cause, then run pulumi up again"
 }
 
+# The session proxy of an earlier version runs until its clients have left, and loads files of its folder when it needs them.
+in_use() { # folder
+    local program
+    for program in /proc/[0-9]*/exe; do
+        [ ! "$program" -ef "$1/mysqlha" ] || return 0
+    done
+    return 1
+}
+
 prune() { # what runs, and the two before it, stay
     local folder
     for folder in /opt/mysqlha/versions /etc/mysqlha/releases; do
         find "$folder" -mindepth 1 -maxdepth 1 -printf '%T@ %f\n' | sort -rn | tail -n +4 | cut -d ' ' -f 2 | while read -r old; do
-            [ "$old" = "$VERSION" ] || [ "$old" = "$RELEASE" ] || rm -rf "${folder:?}/$old"
+            [ "$old" = "$VERSION" ] || [ "$old" = "$RELEASE" ] || in_use "$folder/$old" || rm -rf "${folder:?}/$old"
         done
     done
 }

@@ -2,7 +2,7 @@ NODE='node2'
 ADDRESS='10.20.1.11'
 SEEDS='10.20.0.11 10.20.2.11'
 WAIT='300'
-RELEASE='1430e6a66abb'
+RELEASE='58a005d0f8e5'
 MYSQLD='fe1a9e52983d'
 VERSION='0123456789ab'
 ARCHIVE='/var/tmp/mysqlha-0123456789ab'
@@ -17,7 +17,7 @@ GUARD_UNIT='<mysqlha-guard.service>
 '
 FENCE_UNIT='<mysqlha-fence.service>
 '
-FENCE='<Scripts/fence.sh>
+FENCE='<Scripts/fence>
 '
 HAND_OVER='<Scripts/hand-over.sh>
 '
