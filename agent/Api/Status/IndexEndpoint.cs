@@ -27,6 +27,7 @@ internal static class IndexEndpoint
         ["/metrics"] = "for Prometheus",
         ["/view"] = "everything, for the command line",
         ["/operator"] = "POST: requests of the command line; programs use /v1",
+        ["/proxy"] = "the WebSocket of session proxies, with a token of role proxy",
         ["/v1/openapi.json"] = "OpenAPI description of everything under /v1",
         ["/v1/cluster"] = "same as /view; also /v1/members, /v1/members/{member}, /v1/history, /v1/explain",
         ["/v1/audit"] = "requests of operators: who, when, from where, and the result",

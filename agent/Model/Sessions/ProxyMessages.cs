@@ -77,7 +77,8 @@ public enum CommitOutcome
 }
 
 /// <summary>The session state that a server does not report to its clients, by connection id.</summary>
-public sealed record HiddenState(string ServerUuid, HashSet<uint> Locks, Dictionary<uint, string[]> Variables);
+/// <param name="Objects">Sessions that have had a temporary table, or have a statement prepared as text.</param>
+public sealed record HiddenState(string ServerUuid, HashSet<uint> Locks, HashSet<uint> Objects, Dictionary<uint, string[]> Variables);
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,

@@ -50,10 +50,14 @@ internal static class ProxyQueries
             + " AND l.LOCK_STATUS = 'GRANTED' AND t.PROCESSLIST_ID IS NOT NULL;"
             + " SELECT t.PROCESSLIST_ID AS id, LOWER(v.VARIABLE_NAME) AS name FROM performance_schema.user_variables_by_thread v"
             + " STRAIGHT_JOIN performance_schema.threads t ON t.THREAD_ID = v.THREAD_ID"
-            + " WHERE v.VARIABLE_VALUE IS NOT NULL AND t.PROCESSLIST_ID IS NOT NULL");
+            + " WHERE v.VARIABLE_VALUE IS NOT NULL AND t.PROCESSLIST_ID IS NOT NULL;"
+            + " SELECT ID AS id FROM information_schema.INNODB_SESSION_TEMP_TABLESPACES WHERE PURPOSE = 'USER' UNION ALL"
+            + " SELECT t.PROCESSLIST_ID FROM performance_schema.prepared_statements_instances p STRAIGHT_JOIN performance_schema.threads t"
+            + " ON t.THREAD_ID = p.OWNER_THREAD_ID WHERE p.STATEMENT_NAME IS NOT NULL AND t.PROCESSLIST_ID IS NOT NULL");
         return answers[0] is not [var server] ? null : new HiddenState(
             server.Text("uuid"),
             [.. answers[1].Select(row => (uint)row.Number("id"))],
+            [.. answers[3].Select(row => (uint)row.Number("id"))],
             answers[2].GroupBy(row => (uint)row.Number("id")).ToDictionary(g => g.Key, g => g.Select(row => row.Text("name")).ToArray()));
     }
 

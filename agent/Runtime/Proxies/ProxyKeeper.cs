@@ -64,7 +64,8 @@ internal sealed class ProxyKeeper(AgentOptions options, NodeId self, Certificate
             if (LinuxProcess.Reap(_child.Pid) is not ((0, _) or (_, 9)))
             {
                 _nextStart = BootClock.Now + AfterFailure;
-                Report($"the session proxy has failed: {Quoted.Of(File.ReadLines(_log).LastOrDefault() ?? "")}; see {_log} and proxy.sessions");
+                var lastLine = Quoted.Of(File.ReadLines(_log).LastOrDefault() ?? "");
+                Report($"the session proxy has failed: {lastLine}; see {_log} and proxy.sessions");
             }
 
             _child = ProcessName.None;

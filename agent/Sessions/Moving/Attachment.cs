@@ -303,6 +303,11 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
 
     private async Task SaveAsync(ServerLink link)
     {
+        if (State.UnexplainedAt > Instant.Zero && link.Server.HiddenSince(State.UnexplainedAt) is null)
+        {
+            _ = await proxy.Cluster.ListHiddenAsync();
+        }
+
         AddHiddenVariables(link);
         if (State.Values.NeedReading)
         {
@@ -315,11 +320,13 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
         State.Values.Add(link.Server.HiddenSince(_cleanAt)?.Variables.GetValueOrDefault(link.Greeting.Connection) ?? []);
 
     /// <summary>Only a list that is newer than the last GET_LOCK shows that the lock is released.</summary>
-    private string? ObstacleOn(ServerLink link) => State.Obstacle
-        ?? (link.Server.HiddenSince(Instant.Later(_cleanAt, _lockedAt))?.Locks.Contains(link.Greeting.Connection)
-            ?? _lockedAt > Instant.Zero
-            ? CloseReasons.UserLock
-            : null);
+    private string? ObstacleOn(ServerLink link)
+    {
+        var (server, id, changed) = (link.Server, link.Greeting.Connection, State.UnexplainedAt);
+        var locks = server.HiddenSince(Instant.Later(_cleanAt, _lockedAt))?.Locks.Contains(id) ?? _lockedAt > Instant.Zero;
+        var hides = changed > Instant.Zero && server.HiddenSince(changed)?.Objects.Contains(id) != false;
+        return State.Obstacle ?? (locks ? CloseReasons.UserLock : hides ? CloseReasons.UnknownState : null);
+    }
 
     private void Detach(ServerLink link)
     {

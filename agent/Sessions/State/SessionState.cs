@@ -22,10 +22,8 @@ internal sealed class SessionState : IDisposable
     {
         None = 0,
         Change = 1,
-        UnexplainedChange = 1 << 1,
-        Commit = 1 << 2,
-        Warnings = 1 << 3,
-        Setting = 1 << 4,
+        Commit = 1 << 1,
+        Warnings = 1 << 2,
     }
 
     public SessionSettings Settings { get; set; } = SessionSettings.Defaults;
@@ -64,6 +62,9 @@ internal sealed class SessionState : IDisposable
     /// <summary>The password had expired, so the proxy could not set the session up.</summary>
     public bool IsUntracked { get; set; }
 
+    /// <summary>When a routine or trigger last changed something. Only a later list of the agent tells what.</summary>
+    public Instant UnexplainedAt { get; private set; } = Instant.Zero;
+
     public bool ClientTracks { get; private set; }
 
     /// <summary>The client has changed the trackers, and they are not switched on again yet.</summary>
@@ -74,7 +75,7 @@ internal sealed class SessionState : IDisposable
 
     public SqlDialect Dialect => Settings.Dialect with { NoBackslashEscapes = Status.HasFlag(ServerStatus.NoBackslashEscapes) };
 
-    /// <summary>Why the session cannot move, apart from user locks; null: it can. Any thread may read it.</summary>
+    /// <summary>Why the session cannot move, apart from hidden state; null: it can. Any thread may read it.</summary>
     public string? Obstacle => !_pins.IsEmpty ? _pins.Min(p => p.Reason)
         : _locksTables ? CloseReasons.TableLock
         : Characteristics.Contains("XA ", StringComparison.Ordinal) ? CloseReasons.Xa
@@ -104,6 +105,7 @@ internal sealed class SessionState : IDisposable
 
     public void ServerLost()
     {
+        UnexplainedAt = Instant.Zero;
         Values.ServerLost();
         Last.Lose();
         _ = Reads.TakeDigest();
@@ -118,7 +120,7 @@ internal sealed class SessionState : IDisposable
 
     public void Track(in OkPacket ok)
     {
-        var (changed, explained, collation) = (false, false, (string?)null);
+        string? collation = null;
         for (var entries = new PacketReader(ok.Trackers); !entries.Rest.IsEmpty;)
         {
             var kind = (Tracker)entries.Byte();
@@ -127,14 +129,14 @@ internal sealed class SessionState : IDisposable
             {
                 case Tracker.Variable when data.Counted() is var variable && !variable.SequenceEqual("statement_id"u8):
                     var (name, value) = (Encoding.ASCII.GetString(variable), data.Text());
-                    (explained, collation) = (true, name == "collation_connection" ? value : collation);
+                    collation = name == "collation_connection" ? value : collation;
                     Set(name, value);
                     break;
                 case Tracker.Schema:
-                    (explained, Settings) = (true, Settings with { Schema = data.Text() });
+                    Settings = Settings with { Schema = data.Text() };
                     break;
                 case Tracker.StateChange:
-                    changed = true;
+                    _reported |= Reported.Change;
                     break;
                 case Tracker.Gtids:
                     _ = data.Byte();
@@ -154,8 +156,7 @@ internal sealed class SessionState : IDisposable
 
         // The variables of one statement come in any order, and a character set would replace the collation.
         Settings = collation is null ? Settings : Settings.With("collation_connection", collation);
-        _reported |= (changed ? Reported.Change | (explained ? 0 : Reported.UnexplainedChange) : 0)
-            | (explained ? Reported.Setting : 0) | (ok.Warnings > 0 ? Reported.Warnings : 0);
+        _reported |= ok.Warnings > 0 ? Reported.Warnings : 0;
         Status = ok.Status & ServerStatus.OfSession;
         if (ok.InsertId != 0)
         {
@@ -200,7 +201,7 @@ internal sealed class SessionState : IDisposable
         {
             Reads.Reset(repeatable: !InTransaction || !HasWritten);
         }
-        else if (HasWritten || _reported.HasFlag(Reported.Setting) || (command.RunsSql && (failed || !recorded)) || _midway.Count > 0)
+        else if (HasWritten || _reported.HasFlag(Reported.Change) || (command.RunsSql && (failed || !recorded)) || _midway.Count > 0)
         {
             Reads.Reset(repeatable: false);
         }
@@ -233,10 +234,14 @@ internal sealed class SessionState : IDisposable
             facts.Opens.ToList().ForEach(Pin);
         }
 
-        var explains = !facts.UserVariables.IsEmpty || !facts.Opens.IsEmpty || facts.Closes is not null || facts.Has(SqlTraits.Sets);
-        if ((facts.Has(SqlTraits.CallsRoutine) && _reported.HasFlag(Reported.Change))
-            || (_reported.HasFlag(Reported.UnexplainedChange) && !explains)
-            || (failed && facts is { HasSeveralStatements: true, Collation: not null })
+        var explains =
+            command.Kind == CommandKind.Harmless || !facts.Opens.IsEmpty || facts.Closes is not null || facts.Has(SqlTraits.Sets);
+        if (_reported.HasFlag(Reported.Change) && (facts.Has(SqlTraits.CallsRoutine) || !explains))
+        {
+            UnexplainedAt = Clock.Now;
+        }
+
+        if ((failed && facts is { HasSeveralStatements: true, Collation: not null })
             || (facts.Has(SqlTraits.SetsRole) && command.Code != CommandCode.Query))
         {
             Pin(new Pin(CloseReasons.UnknownState));

@@ -106,7 +106,7 @@ internal static partial class AgentKeys
     private static bool AreTokens(JsonElement tokens) => tokens.ValueKind == JsonValueKind.Array
         && tokens.EnumerateArray().All(t => t.ValueKind == JsonValueKind.String && TokenLine().IsMatch(t.GetString()!));
 
-    [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63} (admin|read) sha256:[0-9a-f]{64}\z")]
+    [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63} (admin|read|proxy) sha256:[0-9a-f]{64}\z")]
     private static partial Regex TokenLine();
 
     private static bool CheckApiKey(ValueReader read, JsonProperty one) => one.Name == "tokens"

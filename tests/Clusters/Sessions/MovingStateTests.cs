@@ -48,6 +48,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
             "-3.5000 18446744073709551614 3.00 0.30000000000000004 E9 latin1_bin 00FF binary NULL", Closed),
         ("SELECT @a := 5 | SELECT 6 INTO @`B c`", "SELECT @a, @`b C`", "5 6", Closed),
         ("CALL gives(@out)", "SELECT @out", "7", Closed),
+        ("CALL sets()", "SELECT @set", "9", Closed),
         ("CALL hides()", "SELECT @hidden", "8", Closed),
         ("USE `sessions é` | SET sql_mode = '' | CALL sessions.plain()", "SELECT DATABASE(), @@sql_mode", "sessions é ", null),
         ("DO GET_LOCK('released', 0) | DO RELEASE_LOCK('released')", "SELECT 1", "1", null),
@@ -56,6 +57,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         ("LOCK TABLES fixed READ | UNLOCK TABLES", "SELECT 1", "1", null),
         ("DO GET_LOCK('held', 0)", "DO 1", Closed, null),
         ("CREATE TEMPORARY TABLE x (n INT) | DROP TABLE IF EXISTS y", "DO 1", Closed, null),
+        ("CALL prepares()", "DO 1", Closed, null),
         ("CALL makes_table()", "DO 1", Closed, null),
         ("PREPARE s FROM 'DO 1'", "DO 1", Closed, null),
         ("LOCK TABLES fixed READ", "DO 1", Closed, null),
@@ -70,7 +72,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         var killed = await OpenAsync();
         await Admin.DoAsync($"KILL {killed.Id}");
         Assert.Matches(
-            @"cannot move: session \d+ of ‹app@127.0.0.1› \([a-z-]+\);.*; 4 more", await MysqlhaAsync("switchover", "--dry-run"));
+            @"cannot move: session \d+ of ‹app@127.0.0.1› \([a-z-]+\);.*; 5 more", await MysqlhaAsync("switchover", "--dry-run"));
         await SwitchOverAsync();
         Assert.Equal(Closed, await killed.AskAsync("DO 1"));
         using var http = new HttpClient();
@@ -118,6 +120,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
                 "CREATE PROCEDURE plain() INSERT t (v) VALUES ('plain')",
                 "CREATE FUNCTION takes_lock() RETURNS INT RETURN GET_LOCK('in', 0)",
                 "CREATE PROCEDURE makes_table() BEGIN SET time_zone = '+01:00'; CREATE TEMPORARY TABLE x (n INT); END",
+                "CREATE PROCEDURE sets() SET @set = 9", "CREATE PROCEDURE prepares() PREPARE s FROM 'DO 1'",
                 "CREATE PROCEDURE fails() BEGIN INSERT t (v) VALUES ('failed'); SIGNAL SQLSTATE '45000'; END");
         }
 
@@ -135,7 +138,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
 
         await Admin.DoAsync("UPDATE changing SET n = 2");
         await Eventually.HoldsAsync("the agent has listed the lock that a function took", async () =>
-            (await Cluster.ViewAsync(1)).GetProperty("proxy").GetProperty("sessions").GetProperty("pinned").GetInt32() >= 9);
+            (await Cluster.ViewAsync(1)).GetProperty("proxy").GetProperty("sessions").GetProperty("pinned").GetInt32() >= 10);
         await Task.Delay(2 * SessionProxy.Heartbeat); // and no longer the released one
         await change();
 

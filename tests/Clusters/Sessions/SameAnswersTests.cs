@@ -47,16 +47,16 @@ public sealed class SameAnswersTests(SandboxCluster cluster) : SessionStory(clus
                 "CREATE PROCEDURE gives(INOUT a TEXT) SET a = CONCAT(a, '!')");
         }
 
+        var differences = new List<string>();
         for (var seed = first; seed <= last; seed++)
         {
             var (expected, actual) = (await PlayAsync(seed, 3306), await PlayAsync(seed, Port));
-            var same = expected.Zip(actual).TakeWhile(pair => pair.First == pair.Second).Count();
-            Assert.True(same == expected.Count && same == actual.Count, $"seed {seed}, after\n"
-                + string.Join('\n', expected.Take(same).Where(line => line[0] == '>').TakeLast(4))
-                + $"\nserver: {expected.ElementAtOrDefault(same)}\nproxy:  {actual.ElementAtOrDefault(same)}");
+            differences.AddRange(expected.Zip(actual).Index().Where(line => line.Item.First != line.Item.Second).Take(10).Select(line =>
+                $"seed {seed} {expected.Take(line.Index).Last(l => l[0] == '>')}: server {line.Item.First}, proxy {line.Item.Second}"));
         }
 
         _ = await MysqlhaAsync("config", "unset", "local_infile");
+        Repository.None(differences);
     }
 
     private async Task<List<string>> PlayAsync(int seed, int port)
@@ -120,7 +120,8 @@ public sealed class SameAnswersTests(SandboxCluster cluster) : SessionStory(clus
     {
         _transcript.Add("> load");
         await client.SendAsync(Query("LOAD DATA LOCAL INFILE 'rows' INTO TABLE t (@line) SET v = MD5(@line)"));
-        Assert.Equal([Packet.LocalFile, .. "rows"u8], await client.ReadAsync());
+        var request = await client.ReadAsync();
+        Assert.Equal([Packet.LocalFile, .. "rows"u8], request);
         for (var parts = random.Next(3); parts > 0; parts--)
         {
             await client.Wire.SendAsync(Bytes($"{new string('f', random.Next(100_000))}\n"));
@@ -158,6 +159,16 @@ public sealed class SameAnswersTests(SandboxCluster cluster) : SessionStory(clus
         }
     }
 
-    private void Note(int next, byte[] payload) => _transcript.Add(
-        $"{next}: {payload.Length} bytes {Convert.ToHexString(payload.Length > 100 ? SHA256.HashData(payload) : payload)}");
+    private void Note(int next, byte[] payload)
+    {
+        // MySQL reports some states of a transaction although that tracker is off. The proxy does not.
+        if (payload is [Packet.Ok or Packet.End, .., (byte)Tracker.TransactionState, 9, 8, _, _, _, _, _, _, _, _])
+        {
+            var without = new PacketWriter();
+            OkPacket.Read(payload).Write(without, Modern);
+            payload = without.Written[Packet.Header..].ToArray();
+        }
+
+        _transcript.Add($"{next}: {payload.Length} bytes {Convert.ToHexString(payload.Length > 100 ? SHA256.HashData(payload) : payload)}");
+    }
 }

@@ -122,7 +122,8 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
     private async Task<int> RefusalAsync(Account account, string settings)
     {
         await using var connection = new MySqlConnection(
-            $"Server={Leader};Port={Port};User={account.User};Password={account.Password};Pooling=false;AllowPublicKeyRetrieval=true;{settings}");
+            $"Server={Leader};Port={Port};User={account.User};Password={account.Password};"
+            + $"Pooling=false;AllowPublicKeyRetrieval=true;{settings}");
         return await Record.ExceptionAsync(() => connection.OpenAsync()) is { } error ? Assert.IsType<MySqlException>(error).Number : 0;
     }
 }
