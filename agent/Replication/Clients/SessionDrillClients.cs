@@ -25,7 +25,7 @@ public sealed class SessionDrillClients(
     public override int Count => _connections.Length;
 
     /// <summary>The average pause between two writes of one client.</summary>
-    public TimeSpan Interval { get; init; } = TimeSpan.FromMilliseconds(50);
+    public TimeSpan Interval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Also opens all connections, spread over the nodes.</summary>
     public override async Task PrepareAsync((string Host, int Port) leader)
