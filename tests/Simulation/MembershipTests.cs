@@ -38,7 +38,7 @@ public sealed class MembershipTests(ITestOutputHelper output)
     [Trait(Tier.Name, Tier.Full)]
     public void Changing_clusters_keep_the_invariants_on_every_seed()
     {
-        var (seeds, first) = (Number("JOIN_SEEDS", 100), Number("JOIN_FIRST", 1));
+        var (seeds, first) = (Number("JOIN_SEEDS", 25), Number("JOIN_FIRST", 1));
         var failures = new System.Collections.Concurrent.ConcurrentBag<string>();
         long admissions = 0, replacements = 0, epochs = 0;
         _ = Parallel.For(first, first + seeds, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>

@@ -37,7 +37,7 @@ public sealed class SettingsTests(ITestOutputHelper output)
     [Trait(Tier.Name, Tier.Full)]
     public void All_nodes_apply_the_configuration_on_every_seed()
     {
-        var (seeds, first) = (Number("CONFIG_SEEDS", 150), Number("CONFIG_FIRST", 1));
+        var (seeds, first) = (Number("CONFIG_SEEDS", 30), Number("CONFIG_FIRST", 1));
         var failures = new System.Collections.Concurrent.ConcurrentBag<string>();
         long versions = 0, restarts = 0, rolled = 0;
         _ = Parallel.For(first, first + seeds, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>

@@ -72,7 +72,8 @@ internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options
             catch (Exception e) when (e is not OutOfMemoryException)
             {
                 Refusal = RefusalIn(e, socket.HttpStatusCode) is { } why ? $"the agent at {address.Host}:{address.Port} {why}" : null;
-                var problem = Refusal ?? $"the agent at {address.Host}:{address.Port} does not answer: {e.GetBaseException().Message}";
+                var cause = e is OperationCanceledException ? "timed out" : PlainText.OneLine(e.GetBaseException().Message);
+                var problem = Refusal ?? $"the agent at {address.Host}:{address.Port} does not answer: {cause}";
                 if (problem != logged && !stopping.IsCancellationRequested)
                 {
                     options.Log(logged = problem);

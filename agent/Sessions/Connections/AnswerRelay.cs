@@ -12,7 +12,7 @@ internal static class AnswerRelay
     {
         while (!answer.IsDone)
         {
-            if (answer.Output.Count >= Wire.Piece || (answer.IsBetweenResults && !server.Has(1)))
+            if (answer.IsFull || (answer.IsBetweenResults && !server.Has(1)))
             {
                 await DeliverAsync(answer, client);
             }
@@ -57,7 +57,7 @@ internal static class AnswerRelay
                 left -= piece.Length;
                 answer.Output.Bytes(piece);
                 reads?.AddRowBytes(piece);
-                if (answer.Output.Count >= Wire.Piece)
+                if (answer.IsFull)
                 {
                     await DeliverAsync(answer, client);
                 }

@@ -15,10 +15,14 @@ internal sealed class ClientLogin(Wire client)
     private const int LongestRequest = 66 * 1024;
     private const int LongestPassword = 1024;
     private const byte AsksForKey = 2;
-    private static readonly Lazy<RSA> Key = new(() => RSA.Create(2048));
+    private static readonly RSA Key = RSA.Create(2048);
+    private static readonly Lazy<Task<string>> PublicKey = new(() => Task.Run(Key.ExportSubjectPublicKeyInfoPem));
 
     // Printable, because some clients read it as text.
     private readonly byte[] _nonce = [.. RandomNumberGenerator.GetBytes(Greeting.NonceLength).Select(b => (byte)('0' + (b % 64)))];
+
+    /// <summary>The first call generates the key, which can take seconds on a busy machine.</summary>
+    public static Task<string> PublicKeyAsync() => PublicKey.Value;
 
     public async Task<LoginRequest> GreetAsync(Greeting greeting, SslStreamCertificateContext certificate)
     {
@@ -49,7 +53,7 @@ internal sealed class ClientLogin(Wire client)
         var password = await AskAsync([Packet.MoreAuthData, FullAuthentication]);
         if (password is [AsksForKey])
         {
-            var key = await Task.Run(() => Key.Value.ExportSubjectPublicKeyInfoPem());
+            var key = await PublicKeyAsync();
             password = Decrypt(await AskAsync([Packet.MoreAuthData, .. key.Select(c => (byte)c), (byte)'\n']));
         }
         else if (!client.IsSecure)
@@ -70,7 +74,7 @@ internal sealed class ClientLogin(Wire client)
     {
         try
         {
-            return [.. Key.Value.Decrypt(encrypted, RSAEncryptionPadding.OaepSHA1).Select((b, i) => (byte)(b ^ _nonce[i % _nonce.Length]))];
+            return [.. Key.Decrypt(encrypted, RSAEncryptionPadding.OaepSHA1).Select((b, i) => (byte)(b ^ _nonce[i % _nonce.Length]))];
         }
         catch (CryptographicException e)
         {

@@ -28,6 +28,7 @@ internal static partial class ProxyProcess
     public static async Task RunAsync(
         SessionProxyOptions options, ProxyControl control, string identity, Func<bool> isWanted, CancellationToken stopping)
     {
+        await (options.TrustsLocalClients ? ClientLogin.PublicKeyAsync() : Task.CompletedTask);
         using var proxy = new SessionProxy(options);
         await using var heartbeat = new Timer(_ => proxy.Beat(), null, SessionProxy.Heartbeat, SessionProxy.Heartbeat);
         // A proxy that cannot work must not replace one that can.

@@ -28,6 +28,9 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
 
     public bool IsDone => _part == Part.Done;
 
+    /// <summary>The output should be sent. It is kept longer while its EOF after the columns may still have to change.</summary>
+    public bool IsFull => output.Count >= (_columnsEof > 0 && command == CommandCode.Execute ? 16 : 1) * Wire.Piece;
+
     public bool IsBetweenResults => _part == Part.First && HasEffect;
 
     /// <summary>The last packet asks the client for a file.</summary>
@@ -134,15 +137,16 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
             EndColumns(); // with a cursor, the one EOF after the columns is the end
         }
 
+        _part = ok.Status.HasFlag(ServerStatus.MoreResults) ? Part.First : Part.Done;
         if (_columnsEof > 0)
         {
-            // Old clients read from the EOF after the columns whether a result has OUT parameters.
+            // Old clients learn only from the EOF after the columns that a result has OUT parameters.
             BinaryPrimitives.WriteUInt16LittleEndian(
                 output.Written.Span[(_columnsEof - 2)..], (ushort)(ok.Status & ~ServerStatus.StateChanged));
+            ok.Status &= ~(ok.Status.HasFlag(ServerStatus.OutParameters) ? ServerStatus.OutParameters | ServerStatus.MoreResults : 0);
         }
 
         ok.Write(output, client, state.ClientTracks);
         (HasEffect, _columnsEof) = (true, 0);
-        _part = ok.Status.HasFlag(ServerStatus.MoreResults) ? Part.First : Part.Done;
     }
 }

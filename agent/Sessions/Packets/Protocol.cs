@@ -68,6 +68,7 @@ internal enum ServerStatus : ushort
     MoreResults = 1 << 3,
     CursorExists = 1 << 6,
     NoBackslashEscapes = 1 << 9,
+    OutParameters = 1 << 12,
     InReadOnlyTransaction = 1 << 13,
     StateChanged = 1 << 14,
 

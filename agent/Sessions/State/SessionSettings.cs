@@ -53,7 +53,9 @@ internal sealed record SessionSettings(string Schema, ImmutableArray<(string Nam
             link.Add(CommandCode.InitDb, Encoding.UTF8.GetBytes(Schema));
         }
 
-        return link.Add($"SET {string.Join(", ", Variables.Select(v => $"@@{v.Name} = {Literal(v.Name, v.Value)}").Concat(assignments))}");
+        // Without the scope, the isolation level and READ ONLY would hold for one transaction.
+        var variables = Variables.Select(v => $"@@SESSION.{v.Name} = {Literal(v.Name, v.Value)}");
+        return link.Add($"SET {string.Join(", ", variables.Concat(assignments))}");
     }
 
     /// <summary>The tracker reports NULL as an empty text, and numeric variables refuse quoted values.</summary>

@@ -19,7 +19,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 public sealed class VerifyingClientTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;
-    private static readonly int[] Ports = [6446, 6447, 3306];
+    private static readonly int[] Ports = [6446, 6447, 6450, 3306];
 
     private string _dsn = "";
 

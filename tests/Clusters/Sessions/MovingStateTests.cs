@@ -15,6 +15,10 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
 {
     private const string RolledBack = "error 1213", Lost = "error 1105";
 
+    private const string AllVariables = "SELECT CONCAT(VARIABLE_NAME, '=', VARIABLE_VALUE) FROM performance_schema.session_variables"
+        + " WHERE VARIABLE_VALUE REGEXP '^(ON|OFF|[0-9]{1,10})$' AND VARIABLE_NAME NOT REGEXP"
+        + " '^(session_track|pseudo_|rpl_|rand_|max_execution_time|event_sched)|(_id|_count|_port)$' ORDER BY 1";
+
     /// <summary>Statements are separated by " | ". The answer after a crash is given only if it differs.</summary>
     private static readonly (string Before, string After, string Planned, string? Crashed)[] Cases =
     [
@@ -31,6 +35,8 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         ("SELECT /*+ SET_VAR(div_precision_increment = 9) */ 1 / 3", "SELECT 1 / 3", "0.3333", null),
         ("SET TRANSACTION READ ONLY", "INSERT t (v) VALUES ('no')", "error 1792", null),
         ("SET TRANSACTION READ ONLY | SELECT * FROM fixed", "INSERT t (v) VALUES ('yes')", "", null),
+        ("SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ ONLY",
+            "SELECT * FROM fixed | SELECT @@transaction_isolation, @@transaction_read_only", "SERIALIZABLE 1", null),
         ("BEGIN", "INSERT t (v) VALUES ('undone') | ROLLBACK | SELECT COUNT(*) FROM t WHERE v = 'undone'", "0", null),
         ("SET autocommit = 0 | SELECT * FROM fixed", "SELECT n, @@autocommit FROM fixed WHERE n = 2", "2 0", null),
         ("START TRANSACTION READ ONLY | SELECT * FROM fixed", "DELETE FROM fixed", "error 1792", null),
@@ -44,8 +50,8 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         ("INSERT t (v) VALUES ('auto') | INSERT t VALUES (900, 'given')", "SELECT v FROM t WHERE id = LAST_INSERT_ID()", "auto", Lost),
         ("INSERT t (v) VALUES ('old')", "INSERT t (v) VALUES ('new') | SELECT v FROM t WHERE id = LAST_INSERT_ID()", "new", null),
         ("SET @i = -7, @u = 18446744073709551615, @d = 1.50, @f = 0.1e0, @s = _latin1 X'E9' COLLATE latin1_bin, @b = X'00FF', @n = NULL",
-            "SELECT @i / 2, @u - 1, @d * 2, @f * 3, HEX(@s), COLLATION(@s), HEX(@b), COLLATION(@b), @n",
-            "-3.5000 18446744073709551614 3.00 0.30000000000000004 E9 latin1_bin 00FF binary NULL", Closed),
+            "SELECT @i / 2, @u - 1, @d, @d + 0.1 + 0.1 + 0.1 = 1.8, @f * 3, HEX(@s), COLLATION(@s), HEX(@b), COLLATION(@b), @n",
+            "-3.5000 18446744073709551614 1.50 1 0.30000000000000004 E9 latin1_bin 00FF binary NULL", Closed),
         ("SELECT @a := 5 | SELECT 6 INTO @`B c`", "SELECT @a, @`b C`", "5 6", Closed),
         ("CALL gives(@out)", "SELECT @out", "7", Closed),
         ("CALL sets()", "SELECT @set", "9", Closed),
@@ -107,6 +113,22 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         Assert.Equal("12", await open.AskAsync("SELECT n FROM changing"));
     });
 
+    /// <summary>Changes every switch and number that the account may set.</summary>
+    private async Task<(RawClient Client, string Variables)> WithAllVariablesChangedAsync()
+    {
+        var (client, accepted) = (await OpenAsync(), 0);
+        foreach (var pair in (await client.AskAsync(AllVariables)).Split(' ').Select(pair => pair.Split('='))
+            .Where(p => p[0] != "autocommit"))
+        {
+            var other = pair[1] switch { "ON" => "OFF", "OFF" => "ON", var number => $"{number} * 2 + 1" };
+            accepted += await client.AskAsync($"SET SESSION {pair[0]} = {other}") == "" ? 1 : 0;
+        }
+
+        var variables = await client.AskAsync(AllVariables);
+        Assert.True(accepted > 60 && variables.Contains("transaction_read_only=ON", StringComparison.Ordinal), $"{accepted}: {variables}");
+        return (client, variables);
+    }
+
     private async Task PlayAsync(bool crashes, Func<Task> change)
     {
         using (var direct = await RawClient.OpenAsync(Leader, App, Schema, port: 3306))
@@ -130,6 +152,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         _ = await prepared.ExchangeAsync(Execute(statement, "before"));
         await prepared.DoAsync("SET sql_mode = ''", "USE `sessions é`");
         _ = await cursor.ExchangeAsync(Execute(await cursor.PrepareAsync("SELECT n, ? FROM fixed"), "", cursor: true));
+        var (changed, variables) = await WithAllVariablesChangedAsync();
         var clients = new List<RawClient>();
         foreach (var one in Cases)
         {
@@ -150,6 +173,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         }
 
         Repository.None(wrong);
+        Assert.Equal(variables, await changed.AskAsync(AllVariables));
         var row = (await prepared.ExchangeAsync(Execute(statement, "after", withTypes: false)))[^2].Payload;
         Assert.EndsWith("after3", Encoding.UTF8.GetString(row), StringComparison.Ordinal);
         Assert.Equal(("sessions é ", Closed), (await prepared.AskAsync("SELECT DATABASE(), @@sql_mode"), await cursor.AskAsync("DO 1")));

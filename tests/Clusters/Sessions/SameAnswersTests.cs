@@ -44,7 +44,7 @@ public sealed class SameAnswersTests(SandboxCluster cluster) : SessionStory(clus
         {
             await direct.DoAsync(
                 "CREATE PROCEDURE two(a TEXT) BEGIN SELECT a; INSERT t (v) VALUES (a); SELECT COUNT(*) FROM t; END",
-                "CREATE PROCEDURE gives(INOUT a TEXT) SET a = CONCAT(a, '!')");
+                "CREATE PROCEDURE gives(INOUT a TEXT) BEGIN SET a = CONCAT(a, '!'); DO 0; END");
         }
 
         var differences = new List<string>();
@@ -162,7 +162,8 @@ public sealed class SameAnswersTests(SandboxCluster cluster) : SessionStory(clus
     private void Note(int next, byte[] payload)
     {
         // MySQL reports some states of a transaction although that tracker is off. The proxy does not.
-        if (payload is [Packet.Ok or Packet.End, .., (byte)Tracker.TransactionState, 9, 8, _, _, _, _, _, _, _, _])
+        if (payload is [Packet.Ok or Packet.End, .., (byte)Tracker.TransactionState, 9, 8, _, _, _, _, _, _, _, _]
+            or [Packet.Ok or Packet.End, _, _, _, 0x40, _, _, 0, 0])
         {
             var without = new PacketWriter();
             OkPacket.Read(payload).Write(without, Modern);

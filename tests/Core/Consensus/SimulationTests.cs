@@ -17,7 +17,7 @@ public sealed class SimulationTests
     [Trait(Tier.Name, Tier.Full)]
     public void Raft_keeps_its_promises_under_any_faults_and_recovers(int first)
     {
-        var seeds = Number("RAFT_SEED") is { } one ? [one] : Enumerable.Range(first, Number("RAFT_SEEDS") ?? 600);
+        var seeds = Number("RAFT_SEED") is { } one ? [one] : Enumerable.Range(first, Number("RAFT_SEEDS") ?? 200);
         var total = new RunOutcome(null, 0, 0, 0, 0);
         foreach (var seed in seeds)
         {

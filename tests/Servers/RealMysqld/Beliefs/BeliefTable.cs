@@ -97,5 +97,9 @@ internal static class BeliefTable
             [Verb.Clone],
             [nameof(CloneAndArchiveTests) + "."
                 + nameof(CloneAndArchiveTests.A_diverged_node_archives_its_transactions_and_is_cloned_with_a_new_uuid)]),
+        new("logs name connections", "Only a commit's own server, and the relay logs of its direct followers, have the connection's id",
+            "SimConnections.Keep", [],
+            [nameof(CommitEvidenceTests) + "."
+                + nameof(CommitEvidenceTests.Only_the_origin_and_its_direct_followers_know_the_connection_of_a_commit)]),
     ];
 }
