@@ -23,6 +23,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
 
     /// <summary>The machine is heavily overloaded: a slow server must not be mistaken for a dead one.</summary>
     private static readonly bool Busy = GetEnv("MYSQLHA_HISTORIES_BUSY", "").Length > 0;
+    private static readonly bool Sessions = GetEnv("MYSQLHA_HISTORIES_SESSIONS", "").Length > 0;
     private static readonly string Folder = Path.Combine(SandboxCluster.Home, "histories");
 
     public static bool IsRequested => Has.Partitions && GetEnv(Minutes, "") != "";
@@ -39,12 +40,16 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         var alone = await RunBaselineAsync(time / 10, seed);
 
         _ = await cluster.ReadyAsync();
-        await using var clients = new ListClients(ThroughProxyAsync, seed);
+        await using var clients = new ListClients(ThroughProxyAsync, seed, Sessions);
         await clients.StartAsync(followers: true);
         cluster.LockedTable = "lists.list";
         await InjectFaultsAsync(clients, time, new Random(seed));
         _ = await cluster.ReadyAsync(within: 90);
         await clients.EndAsync();
+        foreach (var (error, count) in clients.Verdicts.CountBy(error => error))
+        {
+            await LogAsync($"{count} times: {error}");
+        }
 
         var wrong = new List<string>();
         foreach (var level in clients.Levels)
@@ -73,7 +78,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         try
         {
             await Eventually.HoldsAsync("the server alone answers", AnswersAsync, seconds: 60);
-            await using var clients = new ListClients(_ => LocalAsync(), seed);
+            await using var clients = new ListClients(_ => LocalAsync(), seed, Sessions);
             await clients.StartAsync(followers: false);
             await Task.Delay(time); // the requested duration
             await clients.EndAsync();
@@ -174,7 +179,7 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
 
     private Task<DbConnection> ThroughProxyAsync(bool follower) =>
         cluster.ConnectThroughAsync(
-            SandboxCluster.Numbers[Random.Shared.Next(SandboxCluster.Numbers.Count)], follower ? 6447 : 6446, within: 5);
+            SandboxCluster.Numbers[Random.Shared.Next(SandboxCluster.Numbers.Count)], follower ? 6447 : Sessions ? 6450 : 6446, within: 5);
 
     private async Task LogAsync(string line)
     {

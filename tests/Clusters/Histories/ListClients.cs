@@ -10,12 +10,12 @@ namespace MySqlHa.Tests.Clusters.Histories;
 
 /// <summary>Clients that append to lists and read them, in transactions, and record their operations and results.</summary>
 /// <param name="connect">Opens a connection to the leader or, if true, to a follower.</param>
-internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int seed) : IAsyncDisposable
+/// <param name="sessions">The leader is behind a session proxy: clients wait for its answers, and also append with autocommit.</param>
+internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int seed, bool sessions) : IAsyncDisposable
 {
     public const string Serializable = "SERIALIZABLE";
     public const string RepeatableRead = "REPEATABLE READ";
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Errors after which nothing is written: read-only, lock wait timeout, deadlock.</summary>
@@ -32,6 +32,9 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
     private readonly List<Task> _clients = [];
 
     public IReadOnlyCollection<string> Levels => _levels.Keys;
+
+    /// <summary>The errors that stated the outcome of a transaction.</summary>
+    public ConcurrentQueue<string> Verdicts { get; } = [];
 
     public int Committed => _levels.Values.Sum(l => l.History.Count(t => t.Outcome == Outcome.Committed));
 
@@ -78,6 +81,8 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         _stop.Dispose();
     }
 
+    private TimeSpan Timeout => TimeSpan.FromSeconds(sessions ? 20 : 5);
+
     private long Now => (long)Stopwatch.GetElapsedTime(_began).TotalMicroseconds;
 
     private async Task RunClientAsync(int client, string level, bool follower)
@@ -122,12 +127,21 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
     {
         var (lists, history) = _levels[level];
         var steps = ImmutableArray.CreateBuilder<ListStep>();
-        var (began, outcome) = (Now, Outcome.RolledBack);
+        var (began, outcome, staysUsable) = (Now, Outcome.RolledBack, false);
+        var autocommit = sessions && !follower && random.Next(4) == 0;
         try
         {
-            await connection.ExecuteAsync(follower ? "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY" : "START TRANSACTION")
-                .WaitAsync(Timeout);
-            for (var left = 1 + random.Next(4); left > 0; left--)
+            if (autocommit)
+            {
+                steps.Add(lists.Append(random));
+            }
+            else
+            {
+                await connection.ExecuteAsync(follower ? "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY" : "START TRANSACTION")
+                    .WaitAsync(Timeout);
+            }
+
+            for (var left = autocommit ? 0 : 1 + random.Next(4); left > 0; left--)
             {
                 if (!follower && random.Next(2) == 0)
                 {
@@ -143,12 +157,19 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
             }
 
             outcome = Outcome.Unknown;
-            await connection.ExecuteAsync("COMMIT").WaitAsync(Timeout);
+            await connection.ExecuteAsync(autocommit ? Insert(steps[0]) : "COMMIT").WaitAsync(Timeout);
             outcome = Outcome.Committed;
         }
         catch (DbException e) when (Refusals.Contains(MysqlDriver.ErrorNumber(e)))
         {
-            outcome = Outcome.RolledBack;
+            // No ROLLBACK follows 1213, so the next transaction would commit anything that is left of this one.
+            (outcome, staysUsable) = (Outcome.RolledBack, sessions && MysqlDriver.ErrorNumber(e) == 1213);
+            Verdicts.Enqueue(e.Message);
+        }
+        catch (DbException e) when (MysqlDriver.ErrorNumber(e) == 1180 && e.Message.Contains("was committed", StringComparison.Ordinal))
+        {
+            outcome = Outcome.Committed;
+            Verdicts.Enqueue(e.Message);
         }
         catch (Exception e) when (IsServerFailure(e))
         {
@@ -156,7 +177,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         }
 
         history.Enqueue(new ListTransaction(client, follower, began, Now, outcome, steps.ToImmutable()));
-        return outcome == Outcome.Committed;
+        return outcome == Outcome.Committed || staysUsable;
     }
 
     private static string Insert(ListStep append) => string.Create(
@@ -164,7 +185,7 @@ internal sealed class ListClients(Func<bool, Task<DbConnection>> connect, int se
         $"INSERT INTO lists.list VALUES ({append.List}, '{append.Appended}')"
             + $" ON DUPLICATE KEY UPDATE items = CONCAT(items, ',{append.Appended}')");
 
-    private static async Task<ImmutableArray<long>> ReadAsync(DbConnection connection, long list)
+    private async Task<ImmutableArray<long>> ReadAsync(DbConnection connection, long list)
     {
         var sql = string.Create(CultureInfo.InvariantCulture, $"SELECT items FROM lists.list WHERE id = {list}");
         var rows = await connection.QueryAsync(sql).WaitAsync(Timeout);
