@@ -35,6 +35,10 @@ public static class Has
 
     public static bool Applications => Programs.Tool("fetch-applications --short") is not null;
 
+    public static bool ApplicationExtras => Programs.Tool("fetch-applications --extras") is not null;
+
+    public static bool Jdk => Programs.OnPath("javac") is not null;
+
     public static bool NodeDriver => Fetched(Path.Combine(Programs.NodePackages, "mysql2"));
 
     public static bool DotnetApplication => Fetched(Programs.Dotnet);

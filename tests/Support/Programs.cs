@@ -11,6 +11,8 @@ internal static class Programs
     /// <summary>The programs of <c>tools/fetch-applications</c>.</summary>
     public static string Folder => Fetched("applications/bin");
 
+    public static string Extras => Fetched("applications-extras");
+
     public static string NodePackages => Fetched("applications-node/node_modules");
 
     public static string Dotnet => Fetched("applications-dotnet/orders.dll");

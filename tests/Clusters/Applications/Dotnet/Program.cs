@@ -17,6 +17,12 @@ var connections = new MySqlConnectionStringBuilder
     SslMode = MySqlSslMode.Required,
 }.ConnectionString;
 
+if (args is ["attempts"])
+{
+    await PooledAttempts.RunAsync(new MySqlConnectionStringBuilder(connections));
+    return;
+}
+
 // Unwraps the driver's exception from those of EF Core. A lost connection sometimes raises an IOException, or an InvalidOperationException
 // if a transaction is about to commit.
 static Exception? FindDriverError(Exception? e) =>
@@ -27,7 +33,7 @@ IShop shop = args switch
 {
     ["driver"] => new DriverShop(connections),
     ["efcore"] => await EntityShop.MigratedAsync(connections),
-    _ => throw new ArgumentException("driver or efcore"),
+    _ => throw new ArgumentException("pass driver, efcore or attempts"),
 };
 for (var number = 1L; ;)
 {
