@@ -116,11 +116,14 @@ internal sealed class AgentCluster(
         return MysqlDriver.Remote(BenchmarkNetwork.Address(node), 3306, _client.User, _client.Password);
     }
 
-    public override Task<DbConnection> ConnectThroughAsync(int node, double within)
-    {
-        Assert.NotNull(_client);
-        return SandboxCluster.OpenAsync(MysqlDriver.Remote(BenchmarkNetwork.Address(node), 6446, _client.User, _client.Password), within);
-    }
+    public override Task<DbConnection> ConnectThroughAsync(int node, double within) => ConnectAsync(node, 6446, within);
+
+    public Task<DbConnection> ConnectAsync(int node, int port, double within) =>
+        SandboxCluster.OpenAsync(MysqlDriver.Remote(BenchmarkNetwork.Address(node), port, Client.User, Client.Password), within);
+
+    /// <summary>The files with a node's certificate and key, and with the cluster's CA.</summary>
+    public (string Certificate, string Authority) TlsFiles(int node) =>
+        (Path.Combine(Data(node), "run", "tls", "server.pem"), Path.Combine(Data(node), "run", "tls", "ca.pem"));
 
     public ClientAccount Client => _client ?? throw new InvalidOperationException("the cluster was not started");
 

@@ -15,6 +15,8 @@ internal static class BenchmarkPlan
     /// <summary>A measurement runs only if its name contains all of these words.</summary>
     public static IReadOnlyList<string> Words { get; } = (Text("WORDS") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
+    public static bool OnlySessions => Words.Contains(SessionRace.Part);
+
     /// <summary>How long an idle cluster is measured, summed over all runs.</summary>
     public static TimeSpan Rest { get; } = TimeSpan.FromSeconds(Number("REST", 60));
 

@@ -26,7 +26,8 @@ internal static partial class BenchmarkReport
 
     private static readonly string[] Processes =
     [
-        "agent of leader", "agent of follower", "guard of leader", "guard of follower", "mysqld of leader", "mysqld of follower", "client",
+        "agent of leader", "agent of follower", "guard of leader", "guard of follower", "session proxy of leader",
+        "session proxy of follower", "mysqld of leader", "mysqld of follower", "client",
     ];
 
     /// <summary>Writes the plots into the folder, and the report beside it: FOLDER.md.</summary>
@@ -40,14 +41,19 @@ internal static partial class BenchmarkReport
         var ways = Plot(
             raw, "queries", "Queries per second, one row by its primary key", "", Connections, logarithmic: false, whose: Contender.Routes);
         Save(ProxyPlot, ways);
-        var template = File.ReadAllText(Path.Combine(Repository.Root, "tests/Clusters/Benchmarks/report.md"));
         var name = Path.GetFileName(folder);
-        Save($"../{name}.md", Fill(template, name, machine, raw));
+        var part = Path.Combine(folder, SessionRace.Part);
+        var sessions = !File.Exists(Path.Combine(part, RawNumbers.FileName)) ? "Not measured."
+            : Fill(Template("sessions.md"), $"{name}/{SessionRace.Part}", MachineFacts.LoadOrDetect(part), new RawNumbers(part).All);
+        Save($"../{name}.md", Fill(Template("report.md"), name, machine, raw, sessions.TrimEnd()));
     }
+
+    public static string Template(string name) => File.ReadAllText(Path.Combine(Repository.Root, "tests/Clusters/Benchmarks", name));
 
     /// <summary>Throws <see cref="FormatException"/> for an unknown placeholder.</summary>
     public static string Fill(
-        string template, string folder, IReadOnlyList<(string Name, string Value)> machine, IReadOnlyList<RawNumber> raw) =>
+        string template, string folder, IReadOnlyList<(string Name, string Value)> machine, IReadOnlyList<RawNumber> raw,
+        string sessions = "") =>
         Brace().Replace(Prune(template, raw), match => match.Groups[1].Value switch
         {
             "folder" => folder,
@@ -79,6 +85,12 @@ internal static partial class BenchmarkReport
             "proxy-memory-table" => Contenders(raw, "memory", AtRest, of => of, Contender.Routes),
             "beside-haproxy" => BesideHaproxy(raw),
             "paced-beside-haproxy" => CompareP99(raw, "calm-most"),
+            "sessions" => sessions,
+            "session-aims-table" => Table(SessionAims.Heads, SessionAims.Rows(raw)),
+            "session-queries-table" => Contenders(raw, SessionRace.Kind, Connections, of => of, Contender.TlsRoutes),
+            "session-effort-table" => Contenders(raw, "effort", Connections, of => of, Contender.TlsRoutes),
+            "session-memory-table" => Contenders(raw, SessionRace.Kind, SessionRace.Memory, of => of, Contender.TlsRoutes),
+            "session-switchover-table" => Table(SessionSwitchover.Heads, SessionSwitchover.Rows(raw)),
             "lost" => Lost(raw),
             "failures" => Failures(raw),
             var words => Median(raw, words),

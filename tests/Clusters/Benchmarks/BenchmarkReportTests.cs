@@ -1,5 +1,4 @@
 using System.Xml.Linq;
-using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
@@ -108,6 +107,22 @@ public sealed class BenchmarkReportTests
             Machine,
             [new(1, "own-proxy", "calm-most", "64 connections", own), new(1, "haproxy", "calm-most", "64 connections", other)]));
 
+    [Theory]
+    [InlineData(99, "**not met**", "met")]
+    [InlineData(100, "met", "met")]
+    [InlineData(101, "met", "**not met**")]
+    public void The_aims_of_the_session_proxy_are_judged_by_the_figures(double own, string more, string less)
+    {
+        RawNumber[] raw =
+        [
+            new(1, "session-proxy", "tls", "1 connection", own), new(1, "mysql-router", "tls", "1 connection", 100),
+            new(1, "session-proxy", "tls", "64 connections", own), new(1, "mysql-router", "tls", "1000 connections", 100),
+            new(1, "session-proxy", "tls", SessionRace.Idle, own), new(1, "session-proxy", "gap", "switchover", own),
+            new(1, "gr-default", "gap", "switchover", 200), new(1, "gr-tuned", "gap", "switchover", 100),
+        ];
+        Assert.Equal([more, "not measured", "not measured", less, less], SessionAims.Rows(raw).Select(row => row.Cells.Last()));
+    }
+
     [Fact]
     public void Client_routes_have_their_own_tables() => Assert.Equal(
         """
@@ -191,5 +206,5 @@ public sealed class BenchmarkReportTests
             [.. Raw, .. ((string[])["flush", "lag", "backup"]).Select(kind => new RawNumber(1, "ours-lan", kind, "", 1))]),
         StringComparison.Ordinal);
 
-    private static string Template => File.ReadAllText(Path.Combine(Repository.Root, "tests/Clusters/Benchmarks/report.md"));
+    private static string Template => BenchmarkReport.Template("report.md") + BenchmarkReport.Template("sessions.md");
 }

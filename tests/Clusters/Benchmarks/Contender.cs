@@ -44,6 +44,11 @@ internal sealed record Contender(string Id, string Name, string Colour)
     /// <summary>The routes from clients to the leader, measured side by side on one cluster.</summary>
     public static IReadOnlyList<Contender> Routes { get; } = [OwnProxy, Haproxy, Router, Direct];
 
+    public static Contender Sessions { get; } = new("session-proxy", "MySqlHaStack, port 6450", "ours");
+
+    /// <summary>The routes that can end the client's TLS and open their own to the server.</summary>
+    public static IReadOnlyList<Contender> TlsRoutes { get; } = [Sessions, Router];
+
     /// <summary>
     /// Settings known to shorten Group Replication's failover (no delay between suspicion and expulsion) and to make commits cheaper with
     /// one primary (a single consensus leader). The five seconds before a suspicion are not configurable.

@@ -1,13 +1,14 @@
 using System.Globalization;
+using MySqlHa.Configuration;
 using MySqlHa.Sandbox;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
 /// <summary>
 /// The four routes from a client to the leader: the agent's proxy, HAProxy and MySQL Router, all on the same follower's host, and a direct
-/// connection.
+/// connection. With <paramref name="endsTls"/> there are two: the session proxy, and MySQL Router with the same certificate.
 /// </summary>
-internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluster, int leader, string folder)
+internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluster, int leader, string folder, bool endsTls)
 {
     private const int HaproxyPort = 6600;
     private const int RouterPort = 6700;
@@ -22,21 +23,29 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
 
     private string RouterFile => Path.Combine(folder, "mysqlrouter.conf");
 
-    /// <summary>Restarts HAProxy and MySQL Router in front of the current leader.</summary>
-    public static async Task<LeaderRoutes> OpenAsync(BenchmarkNetwork network, AgentCluster cluster, string folder)
+    /// <summary>Restarts MySQL Router, and HAProxy or the session proxy, in front of the current leader.</summary>
+    public static async Task<LeaderRoutes> OpenAsync(BenchmarkNetwork network, AgentCluster cluster, string folder, bool endsTls = false)
     {
-        var ways = new LeaderRoutes(network, cluster, await cluster.ReadyAsync(within: 60), folder);
+        var ways = new LeaderRoutes(network, cluster, await cluster.ReadyAsync(within: 60), folder, endsTls);
         _ = Directory.CreateDirectory(folder);
         foreach (var node in cluster.Nodes)
         {
             await network.KillAsync(node, p => p.Arguments.Contains(ways.HaproxyFile) || p.Arguments.Contains(ways.RouterFile));
         }
 
-        await File.WriteAllTextAsync(ways.HaproxyFile, ways.Haproxy);
+        if (endsTls)
+        {
+            await network.KillAsync(ways.Host, p => p.Arguments.Contains("proxy")); // its agent starts another
+        }
+        else
+        {
+            await File.WriteAllTextAsync(ways.HaproxyFile, ways.Haproxy);
+            ways.Start("haproxy", BenchmarkPlan.Program("HAPROXY", "haproxy"), "-db", "-f", ways.HaproxyFile);
+        }
+
         await File.WriteAllTextAsync(ways.RouterFile, ways.Router);
-        ways.Start("haproxy", BenchmarkPlan.Program("HAPROXY", "haproxy"), "-db", "-f", ways.HaproxyFile);
         ways.Start("mysqlrouter", BenchmarkPlan.Program("MYSQLROUTER", "mysql-router"), "-c", ways.RouterFile);
-        foreach (var way in Contender.Routes)
+        foreach (var way in endsTls ? Contender.TlsRoutes : Contender.Routes)
         {
             await BenchmarkedCluster.UntilAsync($"{way.Name} leads to the leader", within: 20, async () =>
             {
@@ -48,6 +57,7 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
         foreach (var process in await network.ProcessesAsync(ways.Host))
         {
             var way = process.Arguments.Contains("agent") ? Contender.OwnProxy
+                : process.Arguments.Contains("proxy") ? Contender.Sessions
                 : process.Arguments.Contains(ways.HaproxyFile) ? Contender.Haproxy
                 : process.Arguments.Contains(ways.RouterFile) ? Contender.Router
                 : null;
@@ -63,7 +73,11 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
     public string Address(Contender way) => BenchmarkNetwork.Address(way == Contender.Direct ? Leader : Host);
 
     public int Port(Contender way) =>
-        way == Contender.OwnProxy ? 6446 : way == Contender.Haproxy ? HaproxyPort : way == Contender.Router ? RouterPort : 3306;
+        way == Contender.OwnProxy ? 6446
+        : way == Contender.Sessions ? ProxySettings.SessionsPort
+        : way == Contender.Haproxy ? HaproxyPort
+        : way == Contender.Router ? RouterPort
+        : 3306;
 
     /// <summary>The CPU seconds and current MiB of a route's process (the whole agent for its proxy), or zero if it has none.</summary>
     public (double Seconds, double Mebibytes) Cost(Contender way) =>
@@ -90,6 +104,14 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
 
         """;
 
+    private string RouterTls =>
+        $"""
+        client_ssl_mode = REQUIRED
+        client_ssl_cert = {cluster.TlsFiles(Host).Certificate}
+        client_ssl_key = {cluster.TlsFiles(Host).Certificate}
+        server_ssl_mode = REQUIRED
+        """;
+
     // The same connection limit as the others. By default, a silent client counts as an error, and 100 errors block its host.
     private string Router =>
         $"""
@@ -106,8 +128,7 @@ internal sealed class LeaderRoutes(BenchmarkNetwork network, AgentCluster cluste
         destinations = {BenchmarkNetwork.Address(Leader)}:3306
         routing_strategy = first-available
         protocol = classic
-        client_ssl_mode = PASSTHROUGH
-        server_ssl_mode = AS_CLIENT
+        {(endsTls ? RouterTls : "client_ssl_mode = PASSTHROUGH\nserver_ssl_mode = AS_CLIENT")}
         connection_sharing = 0
         max_connections = 5000
         max_connect_errors = 4294967295

@@ -34,6 +34,17 @@ internal sealed class LoadGenerator
             """);
     }
 
+    private string Folder => Path.GetDirectoryName(_options)!;
+
+    /// <summary>sysbench reads these three files from its working directory, even if no server asks for a client certificate.</summary>
+    public void UseTls((string Certificate, string Authority) files)
+    {
+        File.Copy(files.Authority, Path.Combine(Folder, "cacert.pem"), overwrite: true);
+        File.Copy(files.Certificate, Path.Combine(Folder, "client-cert.pem"), overwrite: true);
+        File.Copy(files.Certificate, Path.Combine(Folder, "client-key.pem"), overwrite: true);
+        File.AppendAllText(_options, "mysql-ssl=on\n");
+    }
+
     /// <summary>Recreates the table in the schema sbtest.</summary>
     public async Task PrepareAsync(string host, int port)
     {
@@ -72,7 +83,7 @@ internal sealed class LoadGenerator
             "oltp_point_select", $"--config-file={_options}", $"--mysql-host={host}", $"--mysql-port={Digits(port)}",
             $"--table-size={Digits(_rows)}", .. words, command,
         ];
-        var result = await Shell.RunAsync(_program, all, line: (text, error) => line?.Invoke(text));
+        var result = await Shell.RunAsync(_program, all, line: (text, error) => line?.Invoke(text), folder: Folder);
         var fatal = (result.Out + result.Error).Split('\n').FirstOrDefault(l => l.StartsWith("FATAL", StringComparison.Ordinal));
         return result.Good && fatal is null ? result.Out : throw new IOException($"sysbench {command}: {fatal ?? result.LastLine}");
     }

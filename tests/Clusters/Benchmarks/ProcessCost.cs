@@ -47,7 +47,10 @@ internal sealed class ProcessCost
 
     private void Add(LiveProcess process, string role, int nodes)
     {
-        var kind = process.Name == "mysqld" ? "mysqld" : process.Arguments.Contains("guard") ? "guard" : "agent";
+        var kind = process.Name == "mysqld" ? "mysqld"
+            : process.Arguments.Contains("guard") ? "guard"
+            : process.Arguments.Contains("proxy") ? "session proxy"
+            : "agent";
         try
         {
             var (seconds, mebibytes) = Of(process);

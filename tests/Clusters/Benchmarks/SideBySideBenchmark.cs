@@ -42,7 +42,15 @@ public sealed class SideBySideBenchmark
             {
                 for (var run = 1; run <= BenchmarkPlan.Runs; run++)
                 {
-                    await RunAsync(run, raw, network, home.FullName);
+                    if (!BenchmarkPlan.OnlySessions)
+                    {
+                        await RunAsync(run, raw, network, home.FullName);
+                    }
+
+                    if (BenchmarkPlan.OnlySessions || BenchmarkPlan.Words.Count == 0)
+                    {
+                        await RunSessionsAsync(run, Path.Combine(folder, SessionRace.Part), network, home.FullName);
+                    }
                 }
             }
             finally
@@ -65,37 +73,66 @@ public sealed class SideBySideBenchmark
         foreach (var contender in order)
         {
             var cluster = contender.Cluster(network, home);
-            var started = false;
-            foreach (var (kind, of, measure) in Items(contender, cluster, network, Path.Combine(home, "ways")))
-            {
-                var succeeded = await TryMeasureAsync(run, raw, home, contender.Id, kind, of, async () =>
-                {
-                    if (!started)
-                    {
-                        await cluster.StartAsync();
-                        started = true;
-                    }
-
-                    return await measure();
-                });
-                if (!succeeded)
-                {
-                    // Recreate the cluster for the next measurement.
-                    await cluster.EndAsync();
-                    cluster.DeleteData();
-                    started = false;
-                }
-            }
-
-            await cluster.EndAsync();
+            await MeasureOnAsync(cluster, run, raw, home, contender.Id, Items(contender, cluster, network, Path.Combine(home, "ways")));
         }
+    }
+
+    /// <summary>This part has its own raw numbers and machine facts, so that it can be measured again without the others.</summary>
+    private static async Task RunSessionsAsync(int run, string folder, BenchmarkNetwork network, string home)
+    {
+        var raw = new RawNumbers(folder);
+        _ = MachineFacts.LoadOrDetect(folder);
+        var agents = new AgentCluster(network, Path.Combine(home, SessionRace.Part), "balanced", SessionRace.Settings);
+        var race = new SessionRace(network, agents, Path.Combine(home, "ways"), run);
+        (string, string, Measurement) Queries(int count) => (SessionRace.Kind, ProxyRace.Of(count), () => race.LoadAsync(count));
+        await MeasureOnAsync(
+            agents, run, raw, home, Contender.Sessions.Id,
+            [(SessionRace.Kind, SessionRace.Idle, race.IdleAsync), .. ProxyRace.Connections.Select(Queries)]);
+        var all = SessionSwitchover.Contenders;
+        foreach (var contender in all.Select((_, i) => all[(i + run - 1) % all.Count]))
+        {
+            var cluster = (contender == Contender.Sessions ? Contender.Lan : contender).Cluster(network, home);
+            await MeasureOnAsync(
+                cluster, run, raw, home, contender.Id,
+                [("gap", Fault.Switchover.Name, () => SessionSwitchover.MeasureAsync(contender, cluster))]);
+        }
+    }
+
+    /// <summary>Starts a cluster when the first measurement needs it, and ends all its processes after the last.</summary>
+    private static async Task MeasureOnAsync(
+        BenchmarkedCluster cluster, int run, RawNumbers raw, string home, string system,
+        IEnumerable<(string Kind, string Of, Measurement Measure)> items)
+    {
+        var started = false;
+        foreach (var (kind, of, measure) in items)
+        {
+            var succeeded = await TryMeasureAsync(run, raw, home, system, kind, of, async () =>
+            {
+                if (!started)
+                {
+                    await cluster.StartAsync();
+                    started = true;
+                }
+
+                return await measure();
+            });
+            if (!succeeded)
+            {
+                // Recreate the cluster for the next measurement.
+                await cluster.EndAsync();
+                cluster.DeleteData();
+                started = false;
+            }
+        }
+
+        await cluster.EndAsync();
     }
 
     /// <summary>Runs a measurement if it is selected and has no result yet. If it fails, records that and returns false.</summary>
     private static async Task<bool> TryMeasureAsync(
         int run, RawNumbers raw, string home, string system, string kind, string of, Measurement measure)
     {
-        if (raw.Has(run, system, kind, of) || !BenchmarkPlan.Words.All($"{system} {kind} {of}".Contains))
+        if (raw.Has(run, system, kind, of) || !BenchmarkPlan.Words.Except([SessionRace.Part]).All($"{system} {kind} {of}".Contains))
         {
             return true;
         }
