@@ -66,8 +66,10 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
     {
         using var before = State;
         var settings = SessionSettings.Defaults with { Schema = before.Settings.Schema };
-        State = new() { Settings = settings, Role = before.Role, Chains = before.Chains, IsUntracked = before.IsUntracked, Status =
-            status };
+        State = new()
+        {
+            Settings = settings, Role = before.Role, Chains = before.Chains, IsUntracked = before.IsUntracked, Status = status,
+        };
         (_cleanAt, _lockedAt, _mayHoldLock) = (Clock.Now, Instant.Zero, false);
     }
 

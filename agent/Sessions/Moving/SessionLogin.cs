@@ -149,8 +149,8 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             serves = await setUp(link);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or AuthenticationException
-            or RefusedException { Error: { Number: SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted }
-                or { SaysReadOnly: true } }
+            or RefusedException { Error.Number: SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted }
+            or RefusedException { Error.SaysReadOnly: true }
             || (Account is not null && e is RefusedException { Error.Number: SqlError.TooManyConnections }))
         {
             Problem = $"{target.Name}: {e.Message}";
