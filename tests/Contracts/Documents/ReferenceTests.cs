@@ -50,7 +50,7 @@ public sealed partial class ReferenceTests
     public void Ports()
     {
         var defaults = Document.Rows("Keys").Select(Reference.Cells).ToDictionary(c => c[0], c => c[1].Trim('`'));
-        string[] keys = ["`ports.ring`", "`ports.http`", "`ports.mysql`", "`proxy.read-write`", "`proxy.read-only`"];
+        string[] keys = ["`ports.ring`", "`ports.http`", "`ports.mysql`", "`proxy.read-write`", "`proxy.read-only`", "`proxy.sessions`"];
         Repository.None(Document.Diff(
             "Ports",
             keys.Select(k => Reference.Row(defaults[k], k, "tcp", "WHO CONNECTS")),
@@ -170,7 +170,7 @@ public sealed partial class ReferenceTests
     {
         get
         {
-            var sample = SampleCluster.SeenByLeader;
+            var sample = SampleCluster.WithSessions(SampleCluster.SeenByLeader);
             var reason = new Reason("a", "b");
             return (sample with
             {

@@ -19,7 +19,8 @@ internal static class AgentYamlFacts
         http-listen: 0.0.0.0
         api: {tokens: tokens, read: token, tls: required, certificate: /etc/mysqlha/api.pem, key: /etc/mysqlha/api.key}
         ports: {ring: 19638, http: 19631, mysql: 13306}
-        proxy: {listen: 0.0.0.0, read-write: 16446, read-only: 16447, max-connections: 500, threads: 2, max-lag: 5s}
+        proxy: {listen: 0.0.0.0, read-write: 16446, read-only: 16447, max-connections: 500, threads: 2, max-lag: 5s,
+          sessions: 16450, wait: 20s}
         data: /srv/mysqlha
         peers: [10.0.0.12, "db3:19638"]
         ring-key: /etc/mysqlha/ring.key

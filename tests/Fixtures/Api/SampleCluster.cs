@@ -201,6 +201,7 @@ internal static class SampleCluster
     public static ClusterView WithSessions(ClusterView view)
     {
         var none = ImmutableSortedDictionary<string, long>.Empty;
-        return view with { Proxy = view.Proxy! with { Sessions = new SessionProxyView("db1", 6450, 40, 2, 0, none, none) } };
+        var sessions = new SessionProxyView("db1", 6450, 40, 2, 0, none.Add("user-lock", 1), none.Add("confirmed", 3));
+        return view with { Proxy = view.Proxy! with { Sessions = sessions } };
     }
 }
