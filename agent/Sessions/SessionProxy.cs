@@ -31,8 +31,8 @@ internal sealed class SessionProxy : IDisposable
 
     public SessionCounters Counters { get; } = new();
 
-    /// <summary>Limits the logins before a switchover, which would otherwise take the processors from running transactions.</summary>
-    public SemaphoreSlim EarlyLogins { get; } = new(4);
+    /// <summary>Limits the logins of moving sessions. Thousands at once would starve running commands, and all time out.</summary>
+    public SemaphoreSlim Logins { get; } = new(8);
 
     /// <summary>Set by a session that has done its part of a drain.</summary>
     public Wakeup Settled { get; private set; } = new();

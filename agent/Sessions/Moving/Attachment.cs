@@ -290,7 +290,7 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
                 }
                 else if (drain.Next is { } next && next.Node != link.Target.Node)
                 {
-                    login.Prepare(next);
+                    login.Prepare(next, proxy.Cluster.Gate.Closing);
                 }
             }
             catch (WireEndedException)

@@ -69,12 +69,12 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     }
 
     /// <summary>Logs in at the next leader in the background.</summary>
-    public void Prepare(RouteTarget next)
+    public void Prepare(RouteTarget next, CancellationToken closing)
     {
         if (_spare?.Node != next.Node)
         {
             KeepSpareFor(null);
-            _spare = (next.Node, Task.Run(() => LoginEarlyAsync(next)));
+            _spare = (next.Node, Task.Run(() => LoginEarlyAsync(next, closing), CancellationToken.None));
             Prepared = _spare.Value.Link;
         }
     }
@@ -115,24 +115,19 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         return link;
     }
 
-    private async Task<ServerLink?> LoginEarlyAsync(RouteTarget next)
+    private async Task<ServerLink?> LoginEarlyAsync(RouteTarget next, CancellationToken closing)
     {
-        await proxy.EarlyLogins.WaitAsync();
         try
         {
             return await OpenAsync(next, null, async link =>
             {
                 await LoginAgainAsync(link);
                 return true;
-            }, CancellationToken.None);
+            }, closing);
         }
         catch (RefusedException)
         {
             return null;
-        }
-        finally
-        {
-            _ = proxy.EarlyLogins.Release();
         }
     }
 
@@ -140,8 +135,9 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         RouteTarget target, ServerLink? link, Func<ServerLink, Task<bool>> setUp, CancellationToken ends)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(ends);
+        var (serves, turn) = (false, link is null && Account is not null ? proxy.Logins : null);
+        await (turn?.WaitAsync(CancellationToken.None) ?? Task.CompletedTask);
         limit.CancelAfter(Timeout);
-        var serves = false;
         try
         {
             link ??= await ServerLink.ConnectAsync(target, limit.Token);
@@ -157,6 +153,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         }
         finally
         {
+            _ = turn?.Release();
             if (!serves)
             {
                 link?.Dispose();

@@ -71,14 +71,16 @@ internal sealed class SqlFacts
 
     public static SqlFacts Of(ReadOnlySpan<byte> sql, SqlDialect dialect = default, string schema = "")
     {
-        var (facts, statements) = (new SqlFacts(), 0);
+        var (facts, statements, own) = (new SqlFacts(), 0, SqlTraits.None);
         var lexer = new SqlLexer(sql, dialect);
         for (lexer.Next(); lexer.Token != SqlToken.End; lexer.Next())
         {
             if (!lexer.EndsStatement)
             {
                 facts.Kind = facts.ReadBeginning(lexer, schema, isFirst: ++statements == 1);
-                facts.ReadTokens(ref lexer, isFirst: statements == 1);
+                var inserts = lexer.Is("INSERT") || lexer.Is("REPLACE");
+                facts.ReadTokens(ref lexer, own);
+                own |= SqlTraits.ReadsDiagnostics | (inserts ? SqlTraits.ReadsInsertId : 0);
             }
         }
 
@@ -176,7 +178,8 @@ internal sealed class SqlFacts
         return CommandKind.Compound;
     }
 
-    private void ReadTokens(ref SqlLexer lexer, bool isFirst)
+    /// <param name="own">The questions that an earlier statement of the same command answers.</param>
+    private void ReadTokens(ref SqlLexer lexer, SqlTraits own)
     {
         var (sets, flushes) = (lexer.Is("SET"), lexer.Is("FLUSH"));
         var assignsAll = lexer.Is("CALL") || lexer.Is("LOAD") || lexer.Is("GET") || lexer.Is("EXECUTE");
@@ -193,7 +196,7 @@ internal sealed class SqlFacts
             else if (lexer.Token != SqlToken.Symbol)
             {
                 assignsAll |= Kind == CommandKind.Read && lexer.Is("INTO");
-                Traits |= TraitOf(lexer) & (isFirst ? ~SqlTraits.None : ~(SqlTraits.ReadsDiagnostics | SqlTraits.ReadsInsertId));
+                Traits |= TraitOf(lexer) & ~own;
                 if (sets)
                 {
                     ReadSetting(lexer);

@@ -35,6 +35,7 @@ public sealed class SqlFactsTests
     [Theory]
     [InlineData("SELECT last_insert_id ( )", true)]
     [InlineData("SELECT @@session.identity", true)]
+    [InlineData("BEGIN; SELECT LAST_INSERT_ID()", true)]
     [InlineData("SHOW COUNT(*) WARNINGS", true)]
     [InlineData("SELECT identity, row_count, error_count FROM t", false)]
     [InlineData("UPDATE t SET n = LAST_INSERT_ID(n + 1)", false)]

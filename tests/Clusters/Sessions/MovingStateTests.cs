@@ -17,7 +17,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
 
     private const string AllVariables = "SELECT CONCAT(VARIABLE_NAME, '=', VARIABLE_VALUE) FROM performance_schema.session_variables"
         + " WHERE VARIABLE_VALUE REGEXP '^(ON|OFF|[0-9]{1,10})$' AND VARIABLE_NAME NOT REGEXP"
-        + " '^(session_track|pseudo_|rpl_|rand_|max_execution_time|event_sched)|(_id|_count|_port)$' ORDER BY 1";
+        + " '^(session_track|pseudo_|rpl_|rand_|identity|max_execution_time|event_sched)|(_id|_count|_port)$' ORDER BY 1";
 
     /// <summary>Statements are separated by " | ". The answer after a crash is given only if it differs.</summary>
     private static readonly (string Before, string After, string Planned, string? Crashed)[] Cases =

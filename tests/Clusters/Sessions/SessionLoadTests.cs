@@ -23,7 +23,7 @@ public sealed class SessionLoadTests(SandboxCluster cluster, ITestOutputHelper o
         var old = SandboxCluster.Numbers.SelectMany(ProxiesOf).ToList();
         var answers = await UnderLoadAsync(
         [
-            .. Enumerable.Repeat(SwitchOverAsync, Rounds - 1), () => MysqlhaAsync("restart", "--rolling", "--all", "--yes"), UpgradeAsync,
+            .. Enumerable.Repeat(SwitchOverAsync, Rounds - 1), () => MysqlhaAsync("restart", "--rolling", "--all"), UpgradeAsync,
             SwitchOverAsync,
         ]);
         Assert.True(answers.NoErrors, $"{answers}");
