@@ -14,12 +14,12 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 public sealed class OrdinaryLoginTests(SandboxCluster cluster)
 {
     [Fact]
-    public async Task Agents_guards_and_mysqlds_may_open_files_up_to_the_hard_limit()
+    public async Task Agents_guards_proxies_and_mysqlds_may_open_files_up_to_the_hard_limit()
     {
         _ = await cluster.ReadyAsync();
         var home = SandboxCluster.Home;
         var processes = NodeProcesses.Of(SandboxPlace.At(SandboxCluster.BaseIp, home).Nodes);
-        Assert.Equal(9, processes.Values.Sum(p => p.All.Count()));
+        Assert.Equal(12, processes.Values.Sum(p => p.All.Count()));
         Assert.All(processes.Values.SelectMany(p => p.All), process =>
         {
             var words = File.ReadLines($"/proc/{process.Pid}/limits").Single(l => l.StartsWith("Max open files", StringComparison.Ordinal))

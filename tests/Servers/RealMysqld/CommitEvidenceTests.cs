@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;
 
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class CommitEvidenceTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
