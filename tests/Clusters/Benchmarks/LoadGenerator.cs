@@ -94,7 +94,8 @@ internal sealed class LoadGenerator
         var result = await Shell.RunAsync(_program, all, line: (text, error) => line?.Invoke(text), folder: Folder);
         var fatal = (result.Out + result.Error).Split('\n').Where(l => l.StartsWith("FATAL", StringComparison.Ordinal))
             .OrderByDescending(l => l.StartsWith("FATAL: error", StringComparison.Ordinal)).FirstOrDefault();
-        return result.Good && fatal is null ? result.Out : throw new IOException($"sysbench {command}: {fatal ?? result.LastLine}");
+        return result.Good && fatal is null ? result.Out
+            : throw new IOException($"sysbench {command} on port {port}: {fatal ?? result.LastLine}");
     }
 
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);
