@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Machines;
 
 /// <summary>Machines by themselves, without the stack.</summary>
 [Collection("machines")]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class MachineTests : IAsyncLifetime
 {
     private MachineFixture _room = null!;

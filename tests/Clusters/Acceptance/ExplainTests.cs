@@ -9,7 +9,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The predictions of <c>/explain</c> match what a real cluster then does.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class ExplainTests(SandboxCluster cluster)
 {
     [Fact]

@@ -14,7 +14,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// and readers reach its followers.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private const int WritePort = 6446;

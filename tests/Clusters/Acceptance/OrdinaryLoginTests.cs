@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// The sandbox under a login with a soft limit of 1,024 open files (see <see cref="SandboxCluster"/>).
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class OrdinaryLoginTests(SandboxCluster cluster)
 {
     [Fact]

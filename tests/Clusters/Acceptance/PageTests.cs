@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>The page of a node of a real cluster, in a real browser, while the cluster changes its leader.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) : IAsyncLifetime
 {
     private readonly Chromium _browser = new();

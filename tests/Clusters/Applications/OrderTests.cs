@@ -16,7 +16,7 @@ namespace MySqlHa.Tests.Clusters.Applications;
 public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task Python_and_PHP_lose_no_order_in_a_switchover_nor_when_the_leader_is_killed() => WriteThroughAsync("pymysql", "mysqli");
 
     [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]

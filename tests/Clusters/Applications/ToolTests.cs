@@ -19,7 +19,7 @@ public sealed class ToolTests(SandboxCluster cluster)
 
     /// <summary>sysbench can encrypt, but then needs a certificate with the host's name. See docs/accounts.md.</summary>
     [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public Task Sysbench_prepares_and_runs_if_the_cluster_allows_unencrypted_clients() => WithSysbenchAsync(
         async terminal => Assert.Matches(@"transactions: +20\d ", await terminal.RunAsync($"{Sysbench} --events=200 run")));
 
