@@ -8,7 +8,7 @@ namespace MySqlHa.Core;
 /// An operation on the node's mysqld. The runner carries it out beside the loop, and answers with an <see cref="EffectDone"/> of the same
 /// id. At most one is under way at a time. Exceptions, which never wait: <see cref="KillMysqld"/>, <see cref="ProbeMysqld"/>,
 /// <see cref="MeasureReach"/>, <see cref="WriteMarker"/>, <see cref="EnableEvents"/>, <see cref="ApplySettings"/>,
-/// <see cref="CheckSettings"/>, <see cref="PurgeLogs"/>, <see cref="DelayCommits"/>, <see cref="RunRequest"/>,
+/// <see cref="CheckSettings"/>, <see cref="PurgeLogs"/>, <see cref="DelayCommits"/>, <see cref="RunRequest"/>, <see cref="RunLinkStep"/>,
 /// <see cref="ProbeClients"/>, <see cref="FreeApplier"/>, <see cref="HoldAccountStatements"/>, and those about errant transactions.
 /// </summary>
 public abstract record Effect(long Id);
@@ -96,6 +96,9 @@ public sealed record FollowSource(long Id, long Epoch, MemberInfo Leader, bool S
 /// </param>
 public sealed record PromoteServer(long Id, long Epoch, int AcksNeeded, ReplicationAccess Access, GtidSet? After = null) : Effect(Id)
 {
+    /// <summary>R21: read_only stays on, so only the agent and the link can write.</summary>
+    public bool ReadOnly { get; init; }
+
     /// <summary>Lock ordinary clients out first.</summary>
     public bool ClosedToClients { get; init; }
 
@@ -165,6 +168,10 @@ public sealed record RunRequest(long Id, ServerRequest Request) : Effect(Id);
 /// Enable the scheduled events that ran on the previous leader. Each one costs a commit that waits for its acknowledgement.
 /// </summary>
 public sealed record EnableEvents(long Id) : Effect(Id);
+
+/// <summary>R21. A <see cref="DemoteServer"/> cancels the step, and removes the link's channel before the server becomes read-only.</summary>
+/// <param name="Request">The request whose first step it is.</param>
+public sealed record RunLinkStep(long Id, long Epoch, LinkStep Step, LinkRecord? Link, LinkRequest? Request) : Effect(Id);
 
 /// <summary>Read in this server's binary log what these errant transactions did.</summary>
 public sealed record ReadErrants(long Id, GtidSet Errant) : Effect(Id);
@@ -251,6 +258,10 @@ public sealed record EffectResult
 
     /// <summary><see cref="PurgeLogs"/>: how many bytes were freed.</summary>
     public long Freed { get; init; }
+
+    /// <summary><see cref="RunLinkStep"/>: the record to log; null: the step is repeated later.</summary>
+    public LinkRecord? Link { get; init; }
+    public LinkProgress? LinkProgress { get; init; }
 
     public bool Ok => Failure is null;
 }

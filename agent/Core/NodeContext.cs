@@ -51,6 +51,7 @@ internal sealed class NodeContext
         Applier = new ApplierUnblocker(this);
         Clients = new LeaderClients(this);
         Drain = new ProxyDrain(this);
+        Link = new LinkDriver(this);
         Busy = new BusyClients(this);
         Settings = new SettingsReconciler(this);
         Binlogs = new BinlogPurger(this);
@@ -128,6 +129,8 @@ internal sealed class NodeContext
     public ApplierUnblocker Applier { get; }
     public LeaderClients Clients { get; }
     public ProxyDrain Drain { get; }
+
+    public LinkDriver Link { get; }
     public BusyClients Busy { get; }
     public SettingsReconciler Settings { get; }
     public BinlogPurger Binlogs { get; }

@@ -85,6 +85,7 @@ public sealed class NodeCore
             next = Instant.Earlier(next, _node.Binlogs.NextDeadline);
             next = Instant.Earlier(next, _node.Switchover.NextDeadline);
             next = Instant.Earlier(next, _node.Drain.NextDeadline);
+            next = Instant.Earlier(next, _node.Link.NextDeadline);
             return Instant.Earlier(next, _node.Operators.NextDeadline);
         }
     }
@@ -282,6 +283,9 @@ public sealed class NodeCore
             case AuditFrame audit:
                 _ = _node.Audit.Propose(audit.Entry);
                 break;
+            case LinkProposal link:
+                _node.Link.Proposed(from, link.Next);
+                break;
             case DrillOrder drill:
                 _node.Operators.Requested(from, drill);
                 break;
@@ -351,6 +355,6 @@ public sealed class NodeCore
         _node.Clones.WatchDonor();
         var changed = _node.Mysql.Advance();
         _node.AccountHold.Advance();
-        return changed;
+        return _node.Link.Advance() || changed;
     }
 }

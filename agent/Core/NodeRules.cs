@@ -152,6 +152,12 @@ public sealed record NodeRules
     /// <summary>R20: a leader stops only when the session proxies hold their clients.</summary>
     public bool WaitForProxies { get; init; } = true;
 
+    /// <summary>R21: a new leader, or a new run of its agent, logs a revision of the link before its first step.</summary>
+    public bool ClaimLink { get; init; } = true;
+
+    /// <summary>R21: the link's channel is started only while enough followers are attached.</summary>
+    public bool LinkNeedsAckers { get; init; } = true;
+
     /// <summary>Every node applies every command.</summary>
     public bool ApplyEveryCommand { get; init; } = true;
 }

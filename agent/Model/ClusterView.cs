@@ -267,6 +267,12 @@ public sealed record ClusterView
 
     /// <summary>The leader reports itself writable (not older than the lease).</summary>
     public bool LeaderWritable { get; init; }
+
+    /// <summary>The leader is writable, or read-only because of the link.</summary>
+    public bool LeaderServes { get => field || LeaderWritable; init; }
+
+    /// <summary>The link to a server outside of the cluster; null: there is none.</summary>
+    public LinkView? Link { get; init; }
     public ImmutableArray<NodeId> Ackers { get; init; } = [];
 
     /// <summary>W: acknowledgements that a commit needs.</summary>

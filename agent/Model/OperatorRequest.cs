@@ -8,6 +8,7 @@ namespace MySqlHa.Model;
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "verb")]
 [JsonDerivedType(typeof(SwitchoverRequest), "switchover")]
 [JsonDerivedType(typeof(SwitchoverCheckRequest), "switchover-check")]
+[JsonDerivedType(typeof(LinkRequest), "link")]
 [JsonDerivedType(typeof(FailoverRequest), "failover")]
 [JsonDerivedType(typeof(StepDownRequest), "step-down")]
 [JsonDerivedType(typeof(PauseRequest), "pause")]
@@ -223,6 +224,10 @@ public enum OperatorOutcome
 
 public sealed record OperatorAnswer(OperatorOutcome Outcome, Reason Reason)
 {
+    /// <summary>What was found on the source of a link.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LinkFindings? Findings { get; init; }
+
     /// <summary>The account that was created or changed; null: the request was about none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? User { get; init; }

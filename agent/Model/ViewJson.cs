@@ -15,6 +15,7 @@ namespace MySqlHa.Model;
         typeof(CamelCaseEnum<ElectionStatus>), typeof(CamelCaseEnum<MemberRole>), typeof(CamelCaseEnum<MemberHealth>),
         typeof(CamelCaseEnum<MemberLiveness>), typeof(CamelCaseEnum<MysqldState>), typeof(CamelCaseEnum<OperatorOutcome>),
         typeof(CamelCaseEnum<MemberStanding>), typeof(CamelCaseEnum<PhaseZero>), typeof(CamelCaseEnum<EventScope>),
+        typeof(CamelCaseEnum<LinkPhase>),
     ])]
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(ImmutableArray<EpochView>))]

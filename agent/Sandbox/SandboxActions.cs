@@ -18,7 +18,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
             json
                 ? StatusDocument.Of(place.Nodes, processes, view, ClientAccount.Of(place.Nodes)).ToJson() + "\n"
                 : StatusTable.Of(place.Nodes, processes, view));
-        return view is { LeaderWritable: true } && StatusDocument.LeaderOf(view) is not null ? SandboxExit.Fine : SandboxExit.NoLeader;
+        return view is { LeaderServes: true } && StatusDocument.LeaderOf(view) is not null ? SandboxExit.Fine : SandboxExit.NoLeader;
     }
 
     /// <summary>

@@ -203,7 +203,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         var leader = StatusDocument.LeaderOf(view);
         var words = string.Join("\n  ", _lastStatus.OrderBy(s => s.Key.Number).Select(s => $"{s.Key.Name}: {s.Value}"));
         return new SandboxException(
-            leader is null || view is not { LeaderWritable: true } ? SandboxExit.NoLeader : SandboxExit.Error,
+            leader is null || view is not { LeaderServes: true } ? SandboxExit.NoLeader : SandboxExit.Error,
             $"not ready after {_clock.Elapsed.TotalSeconds:0} s ({(view is null ? "no node answers" : Missing(view))}); "
             + $"the nodes keep running. Their last status:\n  {words}");
     }
@@ -212,7 +212,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
     private string Missing(ClusterView view)
     {
         var leader = StatusDocument.LeaderOf(view);
-        if (leader is null || !view.LeaderWritable)
+        if (leader is null || !view.LeaderServes)
         {
             return leader is null ? "there is no leader" : $"{leader.Name} leads and is not writable yet";
         }
@@ -231,7 +231,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
     private async Task AskForVotersAsync(ClusterView? view, CancellationToken cancellation)
     {
         var voters = place.Settings!.Voters;
-        if (_askedForVoters || view is not { LeaderWritable: true, VotersTarget: > 0 } || view.VotersTarget == voters)
+        if (_askedForVoters || view is not { LeaderServes: true, VotersTarget: > 0 } || view.VotersTarget == voters)
         {
             return;
         }

@@ -26,7 +26,7 @@ internal static class SettledView
         }
 
         while (seen.View is { Paused: false, Election: not ElectionStatus.NoQuorum } view
-            && (!view.LeaderWritable || NamesDeadWriter(view, seen.Processes)) && Stopwatch.GetElapsedTime(began) < timeout)
+            && (!view.LeaderServes || NamesDeadWriter(view, seen.Processes)) && Stopwatch.GetElapsedTime(began) < timeout)
         {
             await Task.Delay(Again, cancellation);
             seen = await read();
@@ -36,6 +36,6 @@ internal static class SettledView
     }
 
     private static bool NamesDeadWriter(ClusterView? view, IReadOnlyDictionary<SandboxNode, NodeProcesses> processes) =>
-        view is { LeaderWritable: true } && StatusDocument.LeaderOf(view) is { } leader
+        view is { LeaderServes: true } && StatusDocument.LeaderOf(view) is { } leader
         && processes.Any(p => p.Key.Ip == leader.Address.Host && p.Value.Mysqlds.Count == 0);
 }

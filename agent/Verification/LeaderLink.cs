@@ -13,7 +13,7 @@ internal sealed class LeaderLink(IVerifiedNode node)
     public bool IsRepairing => _repairs % 2 == 1;
 
     /// <summary>The leader that this node can be compared with now; null: none. Reading a damaged table could crash a server.</summary>
-    public MemberView? Leader => !IsRepairing && node.View is { Established: true, LeaderWritable: true, Leader: { } id } view
+    public MemberView? Leader => !IsRepairing && node.View is { Established: true, LeaderServes: true, Leader: { } id } view
         && view.Member(view.Self) is { Role: MemberRole.Follower, ApplierRunning: true, Defect: not { Damaged: true } }
         && view.Member(id) is { Checks: not null, Defect: not { Damaged: true } } leader ? leader : null;
 

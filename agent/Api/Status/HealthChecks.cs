@@ -17,7 +17,7 @@ internal static class HealthChecks
         var me => [new Reason("no-role", "this node neither leads nor follows"), .. me?.Problems ?? [], .. view.Reasons],
     };
 
-    /// <summary>Empty: this node is the leader, is writable, and has a lease.</summary>
+    /// <summary>Empty: this node is the leader, is writable unless a link forbids it, and has a lease.</summary>
     public static ImmutableArray<Reason> LeaderCheckFailures(ClusterView view, TimeSpan leaseLeft)
     {
         var me = view.Member(view.Self);
@@ -34,7 +34,7 @@ internal static class HealthChecks
             reasons.Add(new Reason("no-lease", "this node leads the epoch, but its lease has run out"));
         }
 
-        if (!me.Writable)
+        if (!me.Writable && !(view.Link is not null && view.LeaderServes))
         {
             reasons.Add(new Reason("not-writable", "this node leads the epoch, but is not writable"));
         }

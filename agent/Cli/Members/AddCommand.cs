@@ -166,7 +166,7 @@ internal static class AddCommand
         var votes = request switch { AddRequest add => add.Votes, VotingRequest vote => vote.Votes, _ => null };
         var follows = member is { Mysqld: MysqldState.Running, Role: MemberRole.Follower, ReceiverRunning: true, ApplierRunning: true }
             && member.Epoch == view.Epoch && member.Health is MemberHealth.Ok or MemberHealth.Warning;
-        var leads = view.Leader == member.Id && view.LeaderWritable;
+        var leads = view.Leader == member.Id && view.LeaderServes;
         return votes == false && member.Standing != MemberStanding.Learner ? $"{member.Name} still votes{Reasons(view)}"
             : member.Activity.Length > 0 ? $"{member.Name}: {member.Activity}"
             : !follows && !leads ? $"{member.Name} does not follow yet (mysqld is {ViewText.Word(member.Mysqld)})"

@@ -58,7 +58,7 @@ internal static class TopFrame
             : e.Text;
 
     private static TopStyle Verdict(ClusterView view) =>
-        ViewText.Leader(view) is null || !view.LeaderWritable ? TopStyle.Bad
+        ViewText.Leader(view) is null || !view.LeaderServes ? TopStyle.Bad
         : view.Paused || view.Reasons.Length > 0 ? TopStyle.Warning
         : TopStyle.Good;
 

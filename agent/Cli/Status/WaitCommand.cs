@@ -54,7 +54,7 @@ internal static class WaitCommand
             return [new Reason("no-leader", "there is no leader"), .. view.Reasons, .. me?.Problems ?? []];
         }
 
-        if (!view.Established || !view.LeaderWritable)
+        if (!view.Established || !view.LeaderServes)
         {
             return [new Reason("not-established", $"epoch {view.Epoch} has a leader that takes no writes yet"), .. view.Reasons];
         }

@@ -26,7 +26,7 @@ internal static class ViewText
                 _ => "not founded yet",
             };
         return $"{view.ServiceGroup}: {leads} ({epoch}){Voters(view)}{(view.Paused ? "; automatic failover is paused" : "")}"
-            + (view.Plan is { } plan ? $"; {plan.What} is planned" : "");
+            + (view.Plan is { } plan ? $"; {plan.What} is planned" : "") + (view.Link is { } link ? $"; link: {link.Summary}" : "");
     }
 
     private static string Voters(ClusterView view) =>

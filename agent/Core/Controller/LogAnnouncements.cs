@@ -60,6 +60,9 @@ internal static class LogAnnouncements
             case NoteRequest { Entry: var asked }:
                 Agreed("asked", $"{asked.Caller.Name} ({asked.Caller.From}) asks for: {asked.Request}");
                 break;
+            case SetLink { Next: var link } when before.Link is not { } old || LinkView.SummaryOf(old) != LinkView.SummaryOf(link):
+                Agreed("link", LinkView.SummaryOf(link));
+                break;
             case SetPaused pause:
                 Agreed(pause.Paused ? "paused" : "resumed", $"automatic failover is {(pause.Paused ? "paused" : "resumed")}");
                 break;

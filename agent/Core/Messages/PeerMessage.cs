@@ -27,6 +27,7 @@ namespace MySqlHa.Core;
 [JsonDerivedType(typeof(ForwardedRequest), "operator-ask")]
 [JsonDerivedType(typeof(ForwardedResponse), "operator-answered")]
 [JsonDerivedType(typeof(AuditFrame), "audit")]
+[JsonDerivedType(typeof(LinkProposal), "link")]
 [JsonDerivedType(typeof(DrillOrder), "drill")]
 [JsonDerivedType(typeof(SettingsTrial), "settings-ask")]
 [JsonDerivedType(typeof(SettingsTrialResult), "settings-tried")]
@@ -107,6 +108,9 @@ public sealed record ForwardedRequest(long CallId, OperatorRequest Request, Call
 
 /// <summary>To the controller: an operator's request that another node carried out without it, for the audit trail.</summary>
 public sealed record AuditFrame(AuditEntry Entry) : PeerMessage;
+
+/// <summary>From the leader to the controller, until it is in the log: the next revision of the link.</summary>
+public sealed record LinkProposal(LinkRecord Next) : PeerMessage;
 
 public sealed record ForwardedResponse(long CallId, OperatorAnswer Answer) : PeerMessage;
 

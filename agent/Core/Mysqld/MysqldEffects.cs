@@ -71,7 +71,7 @@ internal sealed class MysqldEffects(NodeContext node)
 
         if (node.Reach.Ended(done) || node.Settings.Ended(done) || node.Binlogs.Ended(done) || node.Throttle.Ended(done)
             || node.Errants.Ended(done) || node.Server.Ended(done) || node.Applier.Ended(done) || node.Clients.Ended(done)
-            || node.AccountHold.Ended(done))
+            || node.AccountHold.Ended(done) || node.Link.Ended(done))
         {
             return;
         }

@@ -246,6 +246,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         node.Effects.ForgetFinalSet();
         return Begin(new PromoteServer(node.Mysqld.NextId(), promote.Epoch, promote.AcksNeeded, promote.Access, promote.After)
         {
+            ReadOnly = promote.ReadOnly,
             ClosedToClients = promote.ClosedToClients,
             Settled = promote.Settled,
         });

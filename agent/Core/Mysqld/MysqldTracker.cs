@@ -368,7 +368,7 @@ internal sealed class MysqldTracker(Timing timing)
         ({ } status, PromoteServer promoted) when result.Ok => status with
         {
             Writable = true,
-            ReadOnlyToClients = false,
+            ReadOnlyToClients = promoted.ReadOnly,
             OfflineMode = status.OfflineMode || promoted.ClosesWith(result.Set),
             Executed = status.Executed.Union(result.Set),
             SemiSyncSource = promoted.AcksNeeded > 0,

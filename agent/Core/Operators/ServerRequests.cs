@@ -23,7 +23,8 @@ internal sealed class ServerRequests(NodeContext node)
             KeepKeyRequest keep => (keep.Node, MemberReport.Backups),
             VerifyBackupsRequest verify => (verify.Node, MemberReport.Proofs),
             CompareRequest compare => (compare.Node, MemberReport.Repairs),
-            _ => (node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?), MemberReport.Users),
+            _ => (node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?),
+                request is LinkRequest ? MemberReport.Links : MemberReport.Users),
         };
         if (Obstacle(destination, needed) is { } against)
         {
@@ -40,6 +41,12 @@ internal sealed class ServerRequests(NodeContext node)
         if (Refusal(request) is { } against)
         {
             Answer(from, ask, against);
+            return;
+        }
+
+        if (request is LinkRequest { Action: not LinkAction.Check } link)
+        {
+            node.Link.Requested(from, ask, link);
             return;
         }
 
@@ -63,7 +70,7 @@ internal sealed class ServerRequests(NodeContext node)
 
     private Reason? Obstacle(NodeId? destination, int needed) =>
         destination is not { } there
-            ? new Reason("no-leader", "there is no leader, so no account can be made or changed; try again when there is one")
+            ? new Reason("no-leader", "there is no leader, and only a leader can do that; try again when there is one")
         : !node.IsMember(there) ? new Reason("no-member", $"{there} is not a member of this cluster; see 'mysqlha status'")
         : node.Reports.Of(there) is not { Understands: var known }
             ? new Reason("not-heard", $"{node.NameOf(there)} is not heard; start its agent, or see 'mysqlha status'")
@@ -110,7 +117,7 @@ internal sealed class ServerRequests(NodeContext node)
             $"an account for backups has to wait for members that are not heard or have an older agent: {string.Join(", ", older)}");
     }
 
-    private void Answer(NodeId from, ForwardedRequest ask, OperatorAnswer answer)
+    public void Answer(NodeId from, ForwardedRequest ask, OperatorAnswer answer)
     {
         if (ask.Request is not (ListUsersRequest or QueriesRequest or ListBackupsRequest or CompareRequest))
         {

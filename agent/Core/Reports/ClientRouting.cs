@@ -19,6 +19,8 @@ internal sealed class ClientRouting(NodeContext node)
     /// <summary>There has been no leader for so long that data on followers is older than the limit allows.</summary>
     private bool LeaderlessForLong => Routes is { Writer: null, Readers.Length: > 0 } && node.Now - _writerSeen > node.Options.MostLag;
 
+    private bool IsLinked => node.State.Link?.KeepsClusterReadOnly() == true;
+
     /// <summary>Gossip has news of a member.</summary>
     public void MembersChanged() => _membersChanged = true;
 
@@ -37,7 +39,7 @@ internal sealed class ClientRouting(NodeContext node)
 
         (_basis, _membersChanged) = ((node.State, reports), false);
         node.Switchover.ChooseSuccessor(reports);
-        var routes = RoutesBy(reports);
+        var routes = IsLinked ? RoutesOf(node.State.Link!) : RoutesBy(reports);
         if (!routes.Equals(Routes))
         {
             Routes = routes;
@@ -47,19 +49,24 @@ internal sealed class ClientRouting(NodeContext node)
 
     public SessionRoute ForSessions() => node.State.Current is not { } epoch
         ? SessionRoute.None
-        : new SessionRoute(node.State.ClusterId, epoch.Number, epoch.Closed, epoch.Established, Routes.Writer)
+        : new SessionRoute(node.State.ClusterId, epoch.Number, epoch.Closed, epoch.Established, IsLinked ? null : Routes.Writer)
         {
             Step = node.Drain.Step,
             Round = node.Drain.Round,
             Next = node.Switchover.Current?.Target is { } next ? Target(next) : null,
         };
 
+    /// <summary>R21: clients use the source, whatever happens to the cluster's epochs, and wait while the direction changes.</summary>
+    private static ClientRoutes RoutesOf(LinkRecord link) => LinkPolicy.IsChanging(link) ? ClientRoutes.None
+        : new ClientRoutes(long.MaxValue, new RouteTarget(default, link.Source.Host, link.Source.Address, link.Source.Port), [], [default]);
+
     private ClientRoutes RoutesBy(ImmutableSortedDictionary<NodeId, MemberReport> reports)
     {
         var open = node.State.Current is { Closed: false } current ? current : null;
         var leader = open is null ? null : reports.GetValueOrDefault(open.Leader);
         var stopped = leader is { Demoted: true };
-        var writable = leader is { Leading: true, Status.Writable: true } && leader.RoleEpoch == open!.Number && Serves(leader);
+        var writable = leader is { Leading: true, Status.Writable: true } && leader.RoleEpoch == open!.Number && Serves(leader)
+            && !(node.State.Link is not null && leader.Status.ReadOnlyToClients);
         var writer = writable ? Target(leader!.Node) : node.Options.Rules.RouteOnlyToLeader ? null : Routes.Writer;
         return new ClientRoutes(
             stopped ? 0 : open?.Number ?? 0,

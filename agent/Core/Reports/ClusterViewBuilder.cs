@@ -40,6 +40,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             Established = current?.Established ?? false,
             Leader = open ? current!.Leader : null,
             LeaderWritable = open && members.Any(m => m.Id == current!.Leader && m is { Writable: true, Role: MemberRole.Leader }),
+            LeaderServes = open && members.Any(m => m.Id == current!.Leader && _members.LeadsForLink(m)),
+            Link = LinkView.Of(state.Link, open ? node.Reports.Fresh.GetValueOrDefault(current!.Leader)?.Link : null),
             Ackers = current is null ? [] : [.. current.Ackers],
             AcksNeeded = current?.AcksNeeded ?? 0,
             AckersVersion = current?.Number ?? 0,

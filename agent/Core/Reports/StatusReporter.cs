@@ -89,6 +89,7 @@ internal sealed class StatusReporter(NodeContext node)
             Mysqld = mysqld.ShownState(node.Now),
             Status = mysqld.Status,
             Promise = local.Promise,
+            Link = node.Link.Progress,
             Led = local.Led,
             Released = local.Released,
             RoleEpoch = mysqld.Role is MysqldRole.Following or MysqldRole.Leading ? mysqld.RoleEpoch : 0,
@@ -163,6 +164,11 @@ internal sealed class StatusReporter(NodeContext node)
         if (node.Local.Defect is { } defect)
         {
             yield return defect.ToReason();
+        }
+
+        if (node.Link.Progress?.Problem is { } link)
+        {
+            yield return new Reason("link", link);
         }
 
         if (node.Receiver.Error is { } error)

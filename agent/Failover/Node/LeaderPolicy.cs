@@ -40,16 +40,19 @@ internal static class LeaderPolicy
 
     /// <summary>
     /// Makes a leader writable again that a person or a tool made read-only. Its agent still leads and keeps its lease, so no other node
-    /// could take writes. While the cluster is paused, the server is left as it is.
+    /// could take writes. While the cluster is paused, the server is left as it is. A link changes read_only the same way.
     /// </summary>
     internal static MysqldAction.Promote? OpenAgain(MysqldInput seen) =>
-        seen is { Mysqld: { Role: MysqldRole.Leading, RoleEpoch: var epoch, Status: { Writable: false } or { ReadOnlyToClients: true } } }
-        && seen.State is { Paused: false, Current: { Closed: false } open }
+        seen is { Mysqld: { Role: MysqldRole.Leading, RoleEpoch: var epoch, Status: { } status } }
+        && (!status.Writable || LinkPolicy.NeedsOtherMode(seen, status))
+        && seen.State.Current is { Closed: false } open && (!seen.State.Paused || (status.Writable && seen.State.Link is not null))
         && open.Number == epoch && open.Leader == seen.Self && seen.Local.Released < epoch && seen.State.Switchover?.Epoch != epoch
         && seen.Rules.ReopenLeader
             ? new MysqldAction.Promote(
                 epoch, open.AcksNeeded, ReplicationAccess.Of(seen, open),
-                new Reason("read-only", $"somebody made the leader of epoch {epoch} read-only"))
+                status.Writable && seen.State.Link is { } link ? new Reason("promote", LinkView.SummaryOf(link))
+                    : new Reason("read-only", $"somebody made the leader of epoch {epoch} read-only"))
+            { ReadOnly = LinkPolicy.KeepsReadOnly(seen) }
             : null;
 
     /// <summary>
@@ -133,6 +136,7 @@ internal static class LeaderPolicy
                 new Reason("promote", $"epoch {open.Number} is open for this node and the lease is held"))
             {
                 After = last,
+                ReadOnly = LinkPolicy.KeepsReadOnly(seen),
                 ClosedToClients = !Settled(seen, open, last),
                 Settled = seen.Rules.HideUnsettled ? mysqld.Status!.Holds.Union(last ?? GtidSet.Empty) : null,
             }
@@ -184,7 +188,8 @@ internal static class LeaderPolicy
                 "open", $"a commit of epoch {open.Number} has the acknowledgements that it needs ({open.AcksNeeded})"));
         }
 
-        if (seen.MarkerAcknowledged && !seen.Mysqld.EventsHandled && seen.Rules.EnableEventsAlways)
+        if (seen.MarkerAcknowledged && !seen.Mysqld.EventsHandled && seen.Rules.EnableEventsAlways
+            && !(LinkPolicy.KeepsReadOnly(seen) && seen.Rules.EventsAfterSwitch))
         {
             return new MysqldAction.EnableEvents(new Reason("events", "the scheduled events of the previous leader run here from now on"));
         }
@@ -222,6 +227,7 @@ internal static class LeaderPolicy
                 ? new MysqldAction.Promote(
                     open.Number, open.AcksNeeded, ReplicationAccess.Of(seen, open),
                     new Reason("switchover-dropped", "the switchover was dropped, and this node continues to lead"))
+                { ReadOnly = LinkPolicy.KeepsReadOnly(seen) }
                 : Hold("waiting-for-lease", "the switchover was dropped; waiting for the lease");
         }
 

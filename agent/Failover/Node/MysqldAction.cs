@@ -72,6 +72,9 @@ public abstract record MysqldAction(Reason Why)
         /// <summary>In a hand-over: the old leader's final GTID set, which is applied first. Null: everything is applied.</summary>
         public GtidSet? After { get; init; }
 
+        /// <summary>R21: only the agent and the link can write.</summary>
+        public bool ReadOnly { get; init; }
+
         /// <summary>Ordinary clients are locked out before the server becomes writable, until a commit is acknowledged.</summary>
         public bool ClosedToClients { get; init; }
 

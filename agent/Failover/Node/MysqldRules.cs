@@ -80,6 +80,15 @@ public sealed record MysqldRules
     /// <summary>A leader that somebody made read-only by hand is opened again.</summary>
     public bool ReopenLeader { get; init; } = true;
 
+    /// <summary>R21: a leader stays read-only for clients while the source of the link takes the writes.</summary>
+    public bool ReadOnlyForLink { get; init; } = true;
+
+    /// <summary>R21: a restarted agent opens nothing by an older revision of the link than it has seen.</summary>
+    public bool RememberLink { get; init; } = true;
+
+    /// <summary>R21: scheduled events run only after the switch.</summary>
+    public bool EventsAfterSwitch { get; init; } = true;
+
     /// <summary>A leader that followed before forgets its source.</summary>
     public bool ForgetOldSource { get; init; } = true;
 

@@ -10,6 +10,7 @@ namespace MySqlHa.Failover;
 [JsonDerivedType(typeof(CloseEpoch), "close")]
 [JsonDerivedType(typeof(EstablishEpoch), "establish")]
 [JsonDerivedType(typeof(SetPaused), "pause")]
+[JsonDerivedType(typeof(SetLink), "link")]
 [JsonDerivedType(typeof(StartSwitchover), "switchover")]
 [JsonDerivedType(typeof(DropSwitchover), "drop-switchover")]
 [JsonDerivedType(typeof(RecordArchive), "archive")]
@@ -44,6 +45,9 @@ public sealed record CloseEpoch(long Epoch, string Reason, long At) : ClusterCom
 public sealed record EstablishEpoch(long Epoch, GtidSet? FirstSet = null) : ClusterCommand;
 
 public sealed record SetPaused(bool Paused) : ClusterCommand;
+
+/// <summary>R21: the next revision of the link. It is ignored unless the epoch in which it was proposed is still open.</summary>
+public sealed record SetLink(LinkRecord Next) : ClusterCommand;
 
 public sealed record StartSwitchover(long Epoch, NodeId? Target, string Reason) : ClusterCommand
 {

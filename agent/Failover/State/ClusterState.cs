@@ -156,6 +156,9 @@ public sealed record ClusterState
     public bool Paused { get; init; }
     public Switchover? Switchover { get; init; }
 
+    /// <summary>The last link to a server outside of the cluster; null: there never was one.</summary>
+    public LinkRecord? Link { get; init; }
+
     /// <summary>The planned switchover; there is at most one.</summary>
     public PlannedSwitchover? Plan { get; init; }
 
@@ -235,6 +238,10 @@ public sealed record ClusterState
             ? this with { Switchover = s with { Target = s.Chosen ? null : s.Target, Behind = [] } }
             : this,
         SetPaused pause => this with { Paused = pause.Paused },
+        SetLink { Next: var link } =>
+            Current is { Closed: false } current && current.Number == link.Epoch && link.Revision == (Link?.Revision ?? 0) + 1
+                ? this with { Link = link }
+                : this,
         StartSwitchover start => Current is { Closed: false } current && current.Number == start.Epoch && Switchover is null
             && (start.Plan is null || start.Plan == Plan)
             ? this with

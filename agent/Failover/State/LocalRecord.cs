@@ -125,6 +125,10 @@ public sealed record LocalRecord
     /// </summary>
     public string Disbelieved { get => field ?? ""; init; }
 
+    /// <summary>R21: the newest revision of the link that this node has seen as the leader.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long LinkRevision { get; init; }
+
     /// <summary>What is wrong with this node's data, until it is repaired; null: nothing is known.</summary>
     public DataDefect? Defect { get; init; }
 

@@ -41,6 +41,7 @@ public sealed record MemberReport
     public required MysqldState Mysqld { get; init; }
     public MysqldStatus? Status { get; init; }
     public Promise? Promise { get; init; }
+    public LinkProgress? Link { get; init; }
     public long Led { get; init; }
     public long Released { get; init; }
 
@@ -176,7 +177,10 @@ public sealed record MemberReport
     /// <summary>Compares its data with the leader's and repairs it. As the leader it lets followers read its tables.</summary>
     public const int Repairs = 12;
 
-    public const int Present = Repairs;
+    /// <summary>Knows links to servers outside of the cluster.</summary>
+    public const int Links = 14;
+
+    public const int Present = Links;
 
     /// <summary>
     /// How long a GTID set may be, in characters, so that it fits into every message between agents: 4 Mi, which is more than 150,000 gaps.

@@ -1,0 +1,222 @@
+using MySqlHa.Model;
+using MySqlHa.Failover;
+
+namespace MySqlHa.Core;
+
+/// <summary>
+/// R21, on a leader: runs the link's steps one at a time, and has each result logged before the next step. A new leader, or a new run of
+/// its agent, first logs a revision of its own, so that no proposal of an earlier one can still be applied.
+/// </summary>
+internal sealed class LinkDriver(NodeContext node)
+{
+    private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestQueueing = TimeSpan.FromSeconds(10);
+    private RunLinkStep? _step;
+    private LinkRecord? _proposed;
+    private Call? _call;
+    private Instant _next = Instant.Zero;
+    private (long Epoch, LinkPhase Phase, Instant At, LinkProgress Seen)? _progress;
+
+    /// <summary>Null: this node does not lead, or has no recent result of this phase.</summary>
+    public LinkProgress? Progress => _progress is var (epoch, phase, at, seen) && Leads && epoch == node.CurrentEpoch
+        && phase == Link?.Phase && node.Now - at < TimeSpan.FromSeconds(30) ? seen : null;
+
+    public Instant NextDeadline => _next > node.Now ? _next : Instant.Never;
+
+    private LinkRecord? Link => node.State.Link;
+
+    private long Revision => Link?.Revision ?? 0;
+
+    private bool Leads => node.Mysqld.Role == MysqldRole.Leading && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch);
+
+    /// <summary>Without acknowledgements a commit of the channel would wait, and the channel could not be stopped.</summary>
+    private bool CanCommit => node.Mysqld.Status is { SourceHost: "" } status
+        && (status.AttachedAckers >= node.State.Current!.AcksNeeded || !node.Options.Rules.LinkNeedsAckers);
+
+    public void Requested(NodeId from, ForwardedRequest ask, LinkRequest request)
+    {
+        var older = node.State.Members.Keys.Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Links }).ToList();
+        if (request.Action == LinkAction.Start && older.Count > 0)
+        {
+            node.Server.Answer(from, ask, OperatorRequestHandler.Refused("older-agent", "a link has to wait for members that are not"
+                + $" heard or have an older agent: {string.Join(", ", older.Select(node.NameOf))}; start or upgrade them"));
+        }
+        else if (_call is not null || node.State.Switchover is not null)
+        {
+            node.Server.Answer(from, ask, Refused("another request about the link, or a switchover, is under way; try again"));
+        }
+        else
+        {
+            _call = new Call(from, ask, request, node.Now);
+        }
+    }
+
+    /// <summary>On the controller.</summary>
+    public void Proposed(NodeId from, LinkRecord next)
+    {
+        if (node.IsController && node.State.IsOpenFor(from, next.Epoch) && next.Revision == Revision + 1)
+        {
+            _ = node.Log.Propose(new SetLink(next));
+        }
+    }
+
+    /// <summary>Returns whether it has proposed something.</summary>
+    public bool Advance()
+    {
+        if (_proposed is { } proposed && (Revision >= proposed.Revision || !node.State.IsOpenFor(node.Self, proposed.Epoch)))
+        {
+            (_proposed, _next) = (null, Instant.Zero);
+        }
+
+        if (Leads && Revision > node.Local.LinkRevision)
+        {
+            node.KeepLocal(node.Local with { LinkRevision = Revision });
+        }
+
+        Settle();
+        if (_proposed is null && _step is null && (_call is not null || LinkPolicy.Next(Link) is not null) && Leads
+            && node.Leases.IsHeld && node.State.Current!.Established && node.Mysqld is { UnderWay: null, Status.Writable: true }
+            && !LinkPolicy.IsBehind(node.State, node.Local))
+        {
+            Proceed();
+        }
+
+        if (_proposed is null || node.Now < _next || node.Raft?.Leader is not { } controller)
+        {
+            return false;
+        }
+
+        _next = node.Now + node.Timing.Heartbeat;
+        node.Send(controller, new LinkProposal(_proposed));
+        return true;
+    }
+
+    /// <summary>Whether this result is that of <see cref="RunLinkStep"/>.</summary>
+    public bool Ended(EffectDone done)
+    {
+        if (_step is not { } step || step.Id != done.Id)
+        {
+            return false;
+        }
+
+        (_step, _next) = (null, node.Now + Every);
+        var (result, changes) = (done.Result, step.Step is LinkStep.Close or LinkStep.DrainSource or LinkStep.DrainCluster);
+        if (!node.State.IsOpenFor(node.Self, step.Epoch) || (step.Link?.Revision ?? 0) != Revision)
+        {
+            Answer(Unknown());
+        }
+        else if (result.Failure is { } refusal && step.Request is not null)
+        {
+            Answer(result.Answer ?? Refused(refusal.Text));
+        }
+        else if (result.Failure is { } failure && changes)
+        {
+            _call = _call is { Begun: true } ? _call with { Result = Refused($"{failure.Text}. Writes stay where they were") } : _call;
+            Propose(LinkPolicy.Undone(Link!));
+            node.Mysqld.ProbeNow(); // the step may have switched read_only on
+        }
+        else
+        {
+            Note(result.Failure is { Text: var why } ? new LinkProgress { Problem = why, WaitsFor = [why] } : result.LinkProgress);
+            _call = step.Request is null || _call is null ? _call : _call with { Since = node.Now, Findings = result.Answer?.Findings };
+            if (result is { Ok: true, Link: { } next })
+            {
+                Propose(LinkPolicy.After(step.Step, next));
+            }
+        }
+
+        return true;
+    }
+
+    private static OperatorAnswer Refused(string why) => OperatorRequestHandler.Refused("link", why);
+
+    private static OperatorAnswer Unknown() => new(
+        OperatorOutcome.Unknown, new Reason("link", "the step has not ended yet, and will be finished or undone; see 'mysqlha link status'"));
+
+    private void Proceed()
+    {
+        if (Link is { Phase: not LinkPhase.Ended } link && (link.Epoch, link.Life) != (node.CurrentEpoch, node.Local.Life)
+            && node.Options.Rules.ClaimLink)
+        {
+            Propose(LinkPolicy.Undone(link));
+        }
+        else if (_call is { Begun: false, Request: var request } && CanCommit)
+        {
+            _call = _call with { Begun = true };
+            if (LinkPolicy.Refusal(Link, request) is { } why)
+            {
+                Answer(Refused(why));
+            }
+            else if (LinkPolicy.FirstStep(request.Action) is { } first)
+            {
+                Begin(first, request);
+            }
+            else
+            {
+                Propose(Link! with { Phase = LinkPhase.Copying });
+            }
+        }
+        else if (node.Now >= _next && LinkPolicy.Next(Link) is { } step && (CanCommit || LinkPolicy.IsChanging(Link))
+            && !(step == LinkStep.Lead && node.Mysqld.Status!.ReadOnlyToClients))
+        {
+            Begin(step, null);
+        }
+    }
+
+    private void Begin(LinkStep step, LinkRequest? request) =>
+        node.Out.Begin(_step = new RunLinkStep(node.Mysqld.NextId(), node.CurrentEpoch, step, Link, request));
+
+    private void Propose(LinkRecord next) =>
+        (_proposed, _next) = (next with { Revision = Revision + 1, Epoch = node.CurrentEpoch, Life = node.Local.Life }, Instant.Zero);
+
+    private void Note(LinkProgress? seen)
+    {
+        if (seen is { Problem: { } problem } && problem != Progress?.Problem)
+        {
+            node.Out.Event("link", problem);
+        }
+
+        _progress = seen is null ? null : (node.CurrentEpoch, Link!.Phase, node.Now, seen);
+    }
+
+    private void Settle()
+    {
+        if (_call is not { } call || _step?.Request is not null)
+        {
+            return;
+        }
+
+        if (!Leads || node.Now - call.Since > LongestQueueing)
+        {
+            Answer(call.Begun ? Unknown() : Refused("the leader is changing, lacks followers or waits for the source; try again"));
+        }
+        else if (call.Begun && _proposed is null && Link is { } link && !LinkPolicy.IsChanging(link)
+            && (link.KeepsClusterReadOnly() || node.Mysqld.Status is { ReadOnlyToClients: false }))
+        {
+            var paused = call.Request.Action is LinkAction.Switch or LinkAction.Back
+                ? FormattableString.Invariant($"; writes paused for {(node.Now - call.Since).TotalSeconds:0.00} s")
+                : "";
+            Answer(call.Result ?? OperatorRequestHandler.Done("link", LinkView.SummaryOf(link) + paused) with { Findings = call.Findings });
+        }
+    }
+
+    private void Answer(OperatorAnswer answer)
+    {
+        if (_call is { } call)
+        {
+            _call = null;
+            node.Server.Answer(call.From, call.Ask, answer);
+        }
+    }
+
+    /// <param name="Since">When it arrived, or when its first step ended.</param>
+    private sealed record Call(NodeId From, ForwardedRequest Ask, LinkRequest Request, Instant Since)
+    {
+        public bool Begun { get; init; }
+
+        public LinkFindings? Findings { get; init; }
+
+        /// <summary>The answer to give when the change is undone.</summary>
+        public OperatorAnswer? Result { get; init; }
+    }
+}
