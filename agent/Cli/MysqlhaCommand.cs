@@ -64,6 +64,7 @@ public static class MysqlhaCommand
         QueriesCommand.Build(),
         QueriesCommand.BuildKill(),
         CompareCommand.Build(),
+        LinkCommand.Build(),
         RestartCommand.Build(),
         ReinitCommand.Build(),
         VotersCommand.Build(),
@@ -83,6 +84,7 @@ public static class MysqlhaCommand
     private static Command InSandbox()
     {
         var sandbox = SandboxCommand.Build(new SandboxQuestion(Confirmation.Yes, Confirmation.IsAgreed));
+        LinkCommand.AddTo(sandbox);
         sandbox.Subcommands.Add(DrillCommand.BuildForSandbox());
         sandbox.Subcommands.Add(ElectionCommand.BuildForSandbox());
         sandbox.Subcommands.Add(UserCommand.BuildForSandbox());

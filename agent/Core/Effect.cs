@@ -169,7 +169,9 @@ public sealed record RunRequest(long Id, ServerRequest Request) : Effect(Id);
 /// </summary>
 public sealed record EnableEvents(long Id) : Effect(Id);
 
-/// <summary>R21. A <see cref="DemoteServer"/> cancels the step, and removes the link's channel before the server becomes read-only.</summary>
+/// <summary>
+/// R21. A <see cref="DemoteServer"/> cancels the step, and removes the link's channel before the server becomes read-only.
+/// </summary>
 /// <param name="Request">The request whose first step it is.</param>
 public sealed record RunLinkStep(long Id, long Epoch, LinkStep Step, LinkRecord? Link, LinkRequest? Request) : Effect(Id);
 

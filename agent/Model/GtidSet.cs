@@ -202,6 +202,9 @@ public sealed class GtidSet : IEquatable<GtidSet>
         }
     }
 
+    public IEnumerable<(string Source, GtidInterval Interval)> Intervals() =>
+        _sources.SelectMany(source => source.Intervals.Select(interval => (source.Name, interval)));
+
     public bool Equals(GtidSet? other)
     {
         if (other is null || ReferenceEquals(this, other) || _sources.Length != other._sources.Length)

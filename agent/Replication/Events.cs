@@ -25,19 +25,19 @@ internal static class Events
     /// <summary>There is no list if no event was ever disabled, or if the agent still has the rights of an earlier version.</summary>
     private const string State =
         """
-        SELECT @@global.super_read_only AS closed,
+        SELECT @@global.read_only AS closed,
           EXISTS (SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysqlha' AND TABLE_NAME = 'disabled_event') AS kept
         """;
 
-    private const string NotEnabled =
+    internal const string All =
         """
         SELECT EVENT_SCHEMA AS event_schema, EVENT_NAME AS event_name, DEFINER AS definer, STATUS = 'DISABLED' AS disabled,
-            CHARACTER_SET_CLIENT AS character_set, COLLATION_CONNECTION AS collation
-          FROM information_schema.EVENTS WHERE STATUS <> 'ENABLED'
+            CHARACTER_SET_CLIENT AS character_set, COLLATION_CONNECTION AS collation, STATUS = 'ENABLED' AS enabled
+          FROM information_schema.EVENTS
         """;
 
     /// <summary>The driver sends its statements in this character set.</summary>
-    private const string UseDriversCharacterSet = "SET NAMES utf8mb4";
+    internal const string UseDriversCharacterSet = "SET NAMES utf8mb4";
 
     private const string Written = "SELECT event_schema, event_name FROM mysqlha.disabled_event";
 
@@ -66,10 +66,10 @@ internal static class Events
         }
 
         HashSet<(string Schema, string Name)> written = state.Flag("kept")
-            ? [.. (await connection.QueryAsync(Written)).Select(r => (r.Text("event_schema"), r.Text("event_name")))]
+            ? [.. (await connection.QueryAsync(Written)).Select(NameOf)]
             : [];
         var (disabled, enabled, failed) = (new HashSet<(string, string)>(), 0, new List<string>());
-        var off = await connection.QueryAsync(NotEnabled);
+        var off = await connection.QueryAsync($"{All} WHERE STATUS <> 'ENABLED'");
         foreach (var row in off)
         {
             var (schema, name) = (row.Text("event_schema"), row.Text("event_name"));
@@ -82,7 +82,7 @@ internal static class Events
 
             try
             {
-                await connection.ExecuteAsync(WithCharacterSetOf(row, Switch(schema, name, row.Text("definer"), on: !stays)));
+                await connection.ExecuteAsync(Switch(row, on: !stays));
                 enabled += stays ? 0 : 1;
             }
             catch (DbException e) when (MysqlSession.IsServersAnswer(e))
@@ -101,6 +101,18 @@ internal static class Events
             : throw new RefusedException(RefusalReason.Unfit, $"These events could not be switched on: {string.Join(", ", failed)}.");
     }
 
+    /// <summary>Adds rows of <see cref="All"/> to the events that users disabled, and removes others.</summary>
+    internal static async Task<Nothing> KeepDisabledAsync(DbConnection connection, IEnumerable<Row> disabled, IEnumerable<Row> enabled)
+    {
+        await connection.ExecuteAsync(MakeTable);
+        await WriteAsync(connection, [.. disabled.Select(NameOf)], [.. enabled.Select(NameOf)]);
+        return default;
+    }
+
+    /// <summary>It changes the session's character set.</summary>
+    internal static string Switch(Row row, bool on) =>
+        WithCharacterSetOf(row, Switch(row.Text("event_schema"), row.Text("event_name"), row.Text("definer"), on));
+
     internal static string Switch(string schema, string name, string definer, bool on)
     {
         var at = definer.LastIndexOf('@');
@@ -118,6 +130,8 @@ internal static class Events
         var (characterSet, collation) = (Ascii.IsValid(statement) ? row.Text("character_set") : "utf8mb4", row.Text("collation"));
         return $"SET character_set_client = {Sql.Quoted(characterSet)}, collation_connection = {Sql.Quoted(collation)}; {statement}";
     }
+
+    private static (string Schema, string Name) NameOf(Row row) => (row.Text("event_schema"), row.Text("event_name"));
 
     private static async Task WriteAsync(
         DbConnection connection, HashSet<(string Schema, string Name)> disabled, HashSet<(string Schema, string Name)> written)

@@ -350,6 +350,13 @@ public sealed class LocalServer : IAsyncDisposable
     public Task<Outcome<bool>> PassKnownEndAsync(Func<string, bool?> endOf, bool force, CancellationToken cancellation) =>
         RunAsync(_errant, connection => Errant.PassKnownEndAsync(connection, endOf, force), cancellation);
 
+    /// <summary>R21: starts the link's channel, unless a demotion has begun.</summary>
+    internal async Task StartLinkAsync(string statements, CancellationToken cancellation)
+    {
+        await using var aside = new MysqlSession(_access);
+        _ = await aside.UseAsync(connection => LinkChannel.StartAsync(connection, statements, _writing, cancellation), cancellation);
+    }
+
     /// <summary>The names of all schemas.</summary>
     public Task<Outcome<IReadOnlyList<string>>> SchemasAsync(CancellationToken cancellation) =>
         RunAsync<IReadOnlyList<string>>(

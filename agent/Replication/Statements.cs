@@ -64,13 +64,13 @@ internal static class Statements
         SELECT c.HOST AS host, c.PORT AS port, c.USER AS user, CONCAT(s.SOURCE_UUID, ' ') AS source_uuid, s.SERVICE_STATE AS state,
           s.LAST_ERROR_NUMBER AS error_number, s.LAST_ERROR_MESSAGE AS error_text,
           TIMESTAMPDIFF(SECOND, '2000-01-01', s.LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP) AS queued_at, TIMESTAMPDIFF(
-            MICROSECOND, s.LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP,
+            MICROSECOND, s.LAST_QUEUED_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP,
               s.LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP) AS queued_after
           FROM performance_schema.replication_connection_configuration c
           JOIN performance_schema.replication_connection_status s USING (CHANNEL_NAME) WHERE CHANNEL_NAME = '';
         SELECT a.SERVICE_STATE AS state, COALESCE(NULLIF(w.error_number, 0), c.LAST_ERROR_NUMBER, 0) AS error_number,
           COALESCE(NULLIF(w.error_text, ''), c.LAST_ERROR_MESSAGE, '') AS error_text,
-          TIMESTAMPDIFF(MICROSECOND, c.PROCESSING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP, NOW(6)) AS queued_age,
+          TIMESTAMPDIFF(MICROSECOND, c.PROCESSING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6)) AS queued_age,
           w.applying_age, w.applied_age, IF(w.applying_age > 1000000, (SELECT CONCAT(COALESCE(PROCESSLIST_DB, ''), '\0', PROCESSLIST_INFO)
             FROM performance_schema.threads WHERE NAME = 'thread/sql/replica_worker'
               AND PROCESSLIST_INFO NOT IN ('BEGIN', 'COMMIT') LIMIT 1), NULL) AS applying
@@ -78,8 +78,8 @@ internal static class Statements
           LEFT JOIN performance_schema.replication_applier_status_by_coordinator c USING (CHANNEL_NAME)
           LEFT JOIN (SELECT CHANNEL_NAME, MAX(IF(LAST_ERROR_NUMBER = 3030, 0, LAST_ERROR_NUMBER)) AS error_number,
               MAX(IF(LAST_ERROR_NUMBER = 3030, '', LAST_ERROR_MESSAGE)) AS error_text, -- 3030: it stopped for the error of another worker
-              MAX(TIMESTAMPDIFF(MICROSECOND, APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP, NOW(6))) AS applying_age,
-              MIN(TIMESTAMPDIFF(MICROSECOND, LAST_APPLIED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP, NOW(6))) AS applied_age
+              MAX(TIMESTAMPDIFF(MICROSECOND, APPLYING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6))) AS applying_age,
+              MIN(TIMESTAMPDIFF(MICROSECOND, LAST_APPLIED_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6))) AS applied_age
             FROM performance_schema.replication_applier_status_by_worker WHERE CHANNEL_NAME = ''
             GROUP BY CHANNEL_NAME) w USING (CHANNEL_NAME)
           WHERE CHANNEL_NAME = '';
@@ -123,7 +123,7 @@ internal static class Statements
     // -- receiving ----------------------------------------------------------------------------------------------------
 
     /// <summary>Sent alone, never after STOP SQL_THREAD, which may hang.</summary>
-    public const string StopReceiver = "STOP REPLICA IO_THREAD";
+    public const string StopReceiver = "STOP REPLICA IO_THREAD FOR CHANNEL ''";
 
     public const string Receiver =
         "SELECT SERVICE_STATE AS receiver FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = ''";
@@ -133,9 +133,9 @@ internal static class Statements
     /// receiver uses it for reconnects too.
     /// </summary>
     public static string StartReceiver(FollowOrder order) =>
-        $"START REPLICA IO_THREAD USER = {Sql.Quoted(order.User)} PASSWORD = {Sql.Quoted(order.Password)}";
+        $"START REPLICA IO_THREAD USER = {Sql.Quoted(order.User)} PASSWORD = {Sql.Quoted(order.Password)} FOR CHANNEL ''";
 
-    public const string StopApplier = "STOP REPLICA SQL_THREAD";
+    public const string StopApplier = "STOP REPLICA SQL_THREAD FOR CHANNEL ''";
 
     /// <summary>The applier's coordinator thread, if it or a worker is in the middle of a transaction.</summary>
     public const string ApplierAtWork =
@@ -146,9 +146,9 @@ internal static class Statements
               WHERE w.CHANNEL_NAME = '' AND w.APPLYING_TRANSACTION <> ''))
         """;
 
-    public const string StartApplier = "START REPLICA SQL_THREAD";
+    public const string StartApplier = "START REPLICA SQL_THREAD FOR CHANNEL ''";
 
-    public const string ForgetSource = "RESET REPLICA ALL";
+    public const string ForgetSource = "RESET REPLICA ALL FOR CHANNEL ''";
 
     /// <summary>
     /// What may be shown about clients' sessions. A statement's digest contains no values. Times are relative to the start of this
@@ -196,11 +196,13 @@ internal static class Statements
     /// skips what is applied. GTID_ONLY requires that the source logs rows only (<see cref="FollowOrder.RowsOnly"/>).
     /// </summary>
     public static string Follow(FollowOrder order) =>
-        $"{MoveTo(order)}, SOURCE_AUTO_POSITION = 1,"
-        + $" REQUIRE_ROW_FORMAT = {(order.RowsOnly ? 1 : 0)}, GTID_ONLY = {(order.RowsOnly ? 1 : 0)}";
+        $"{Source(order)}, SOURCE_AUTO_POSITION = 1,"
+        + $" REQUIRE_ROW_FORMAT = {(order.RowsOnly ? 1 : 0)}, GTID_ONLY = {(order.RowsOnly ? 1 : 0)} FOR CHANNEL ''";
 
     /// <summary>Keeps the relay log only while the applier runs. Otherwise MySQL deletes transactions that are not applied yet.</summary>
-    public static string MoveTo(FollowOrder order) => string.Create(
+    public static string MoveTo(FollowOrder order) => $"{Source(order)} FOR CHANNEL ''";
+
+    private static string Source(FollowOrder order) => string.Create(
         CultureInfo.InvariantCulture,
         $"""
         CHANGE REPLICATION SOURCE TO SOURCE_HOST = {Sql.Quoted(order.Host)}, SOURCE_PORT = {order.Port},
@@ -230,12 +232,13 @@ internal static class Statements
     /// Sets W (0: it is set already) and makes the server writable, then reads <see cref="SemiSync"/>. The check and the change are one
     /// statement: without the lock, or with another W, the server stays read-only. (read_only = 0 also clears super_read_only.)
     /// </summary>
-    public static string Open(int count) => string.Create(
+    /// <param name="readOnly">Only super_read_only is switched off.</param>
+    public static string Open(int count, bool readOnly = false) => string.Create(
         CultureInfo.InvariantCulture,
         $"""
         {(count > 0 ? $"{RequireAcknowledgements(count)};" : "")}
         SELECT @@global.read_only AS was_read_only;
-        SET GLOBAL read_only = IF(IS_USED_LOCK('{LockName}') = CONNECTION_ID()
+        SET GLOBAL {(readOnly ? "read_only = ON, GLOBAL super_read_only" : "read_only")} = IF(IS_USED_LOCK('{LockName}') = CONNECTION_ID()
           AND ({count} = 0 OR (@@global.rpl_semi_sync_source_enabled AND @@global.rpl_semi_sync_source_wait_for_replica_count = {count})),
             0, 1);
         {SemiSync}

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
+using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
@@ -9,9 +10,9 @@ using MySqlHa.Verification;
 
 namespace MySqlHa.Runtime;
 
-/// <summary>Connects the loops of backups and checks to this node's server and core.</summary>
+/// <summary>Connects the loops of backups, checks and the link to this node's server and core.</summary>
 internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, MysqldHost host, DeferredLoop loop, ILogger logger)
-    : IBackupNode, IVerifiedNode
+    : IBackupNode, IVerifiedNode, ILinkNode
 {
     public string Name => options.Name;
 
@@ -38,6 +39,12 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
     public ServerAccess Agent => setup.Agent;
 
     public MysqlAccount Cloning => setup.Accounts.Cloning;
+
+    public MysqlAccount OnSource => setup.Accounts.OnSource(loop.View!.ClusterId);
+
+    public MysqlAccount WayBack => setup.Accounts.WayBack;
+
+    public string ClientUser => options.ClientUser;
 
     public CancellationToken Life => host.Life;
 

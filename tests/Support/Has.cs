@@ -31,6 +31,8 @@ public static class Has
 
     public static bool Minio => Programs.Minio is not null;
 
+    public static bool Mysql80 => Programs.Mysql80 is not null;
+
     public static bool PulumiCli => Programs.Pulumi is not null;
 
     public static bool Applications => Programs.Tool("fetch-applications --short") is not null;

@@ -21,6 +21,8 @@ internal static class Programs
 
     public static string? Minio => Tool("fetch-conda minio");
 
+    public static string? Mysql80 => Tool("fetch-conda mysql80");
+
     public static string? Pulumi => Tool("fetch-conda pulumi");
 
     public static string? Haproxy => Tool("fetch-balancer haproxy --where");

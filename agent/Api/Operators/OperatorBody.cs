@@ -19,6 +19,7 @@ internal static class OperatorBody
         ["failover"] = [SeenEpoch, BodyProperty.To, BodyProperty.Flag("acceptDataLoss")],
         ["step-down"] = [SeenEpoch, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
         ["pause"] = [SeenEpoch, Paused],
+        ["link"] = [SeenEpoch, .. BodyProperty.Link],
         ["reinit"] = [SeenEpoch, BodyProperty.Node, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
         ["voters"] = [SeenEpoch, BodyProperty.Count],
         ["remove"] = [SeenEpoch, BodyProperty.Node, DryRun],

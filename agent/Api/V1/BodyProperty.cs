@@ -29,6 +29,22 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         "inMilliseconds", e => IsNull(e) || (IsNumber(e) && e.TryGetInt64(out _)), "a whole number of milliseconds",
         """{"type":["integer","null"]}""");
 
+    /// <summary>The properties of a <see cref="LinkRequest"/>.</summary>
+    public static BodyProperty[] Link { get; } =
+    [
+        new("action", e => IsText(e) && e.GetString() is "check" or "start" or "recopy" or "switch" or "back" or "skip" or "end",
+            "check, start, recopy, switch, back, skip or end",
+            """{"type":"string","enum":["check","start","recopy","switch","back","skip","end"]}""", Needed: true),
+        Optional("from", text => LinkLogin.Read(text) is not null, LinkLogin.Allowed),
+        Optional("password", _ => true, "a text"),
+        Optional("ca", text => text.Length <= LinkRequest.LongestCa, "certificates as PEM, at most 12,000 characters"),
+        Optional("transaction", text => text.Length <= 300 && !text.Any(char.IsControl), "the link's stoppedAt"),
+        Flag("force"),
+    ];
+
+    private static BodyProperty Optional(string name, Func<string, bool> fits, string allowed) =>
+        new(name, e => IsNull(e) || (IsText(e) && fits(e.GetString()!)), allowed, """{"type":["string","null"]}""");
+
     public static BodyProperty Count { get; } = new(
         "count", e => IsNumber(e) && e.TryGetInt32(out _), "3, 5 or 7", """{"type":"integer","enum":[3,5,7]}""", Needed: true);
 

@@ -153,6 +153,8 @@ internal static class V1
             BodyProperty.Flag("all"), DryRun, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")),
         Asks("cancelRollingRestart", HttpMethods.Delete, "/v1/restart", "Stops the rolling restart after its current step",
             "restart --rolling --cancel", a => new StopRollingRequest(a.SeenEpoch)),
+        Asks("link", HttpMethods.Post, "/v1/link", "Checks, starts, switches or ends the link to a server outside of the cluster",
+            "link", a => a.Link, BodyProperty.Link),
         Asks("drill", HttpMethods.Post, "/v1/drill", "Tests a failover: kills the leader's mysqld", "drill",
             a => new DrillRequest(a.SeenEpoch, a.DryRun), DryRun),
     ];

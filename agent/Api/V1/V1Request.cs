@@ -33,6 +33,10 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
         ? place
         : throw new FormatException($"address: use {BodyProperty.Address.Allowed}");
 
+    public LinkRequest Link => new(
+        SeenEpoch, Enum.Parse<LinkAction>(Given("action")!.Value.GetString()!, ignoreCase: true), Given("from")?.GetString(),
+        Given("password")?.GetString(), Given("ca")?.GetString(), Force, Given("transaction")?.GetString());
+
     public int Count => Given("count")!.Value.GetInt32();
 
     public long ForMilliseconds => Given("forMilliseconds")!.Value.GetInt64();

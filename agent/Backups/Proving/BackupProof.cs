@@ -56,7 +56,7 @@ public sealed class BackupProof
         var before = await ProofRecords.NewestAsync(_vault, cancellation);
         await using var follower = new TableReader(_order.Agent, cancellation);
         var taking = _order.Pausing is { } account
-            ? CommitPause.TakeAsync(_order.Agent, account, follower.BeginSnapshotAsync, CatalogAsync, cancellation)
+            ? CommitPause.TakeAsync(_order.Agent, account, () => follower.BeginSnapshotAsync(), CatalogAsync, cancellation)
             : ApplierPause.TakeAsync(_order.Agent, async control =>
             {
                 await follower.BeginSnapshotAsync();

@@ -131,7 +131,8 @@ internal sealed class LinkDriver(NodeContext node)
     private static OperatorAnswer Refused(string why) => OperatorRequestHandler.Refused("link", why);
 
     private static OperatorAnswer Unknown() => new(
-        OperatorOutcome.Unknown, new Reason("link", "the step has not ended yet, and will be finished or undone; see 'mysqlha link status'"));
+        OperatorOutcome.Unknown,
+        new Reason("link", "the step has not ended yet, and will be finished or undone; see 'mysqlha link status'"));
 
     private void Proceed()
     {

@@ -130,12 +130,20 @@ internal static class Rights
     public static string Procedures(string user, string schema) =>
         $"GRANT EXECUTE, CREATE TEMPORARY TABLES ON {Sql.Name(schema)}.* TO {user}";
 
-    private static IEnumerable<string> Restrictions(string user) =>
-    [
-        .. Without(Data, user, "mysql", "mysqlha"),
-        .. Without(Writes, user, Election, "sys"),
-        .. Without(PerformanceWrites, user, "performance_schema"),
-    ];
+    /// <summary>The global privileges that an account of an application may have.</summary>
+    public static string[] OfApplications { get; } =
+        $"{Data}, CREATE USER, PROCESS, REPLICATION CLIENT, FLUSH_PRIVILEGES, FLUSH_TABLES, SHOW_ROUTINE, XA_RECOVER_ADMIN".Split(", ");
+
+    /// <param name="held">The account's global privileges; null: all on data.</param>
+    public static IEnumerable<string> Restrictions(string user, IEnumerable<string>? held = null)
+    {
+        return [.. Held(Data, "mysql", "mysqlha"), .. Held(Writes, Election, "sys"), .. Held(PerformanceWrites, "performance_schema")];
+
+        IEnumerable<string> Held(string privileges, params string[] schemas) =>
+            string.Join(", ", privileges.Split(", ").Intersect(held ?? OfApplications)) is { Length: > 0 } some
+                ? Without(some, user, schemas)
+                : [];
+    }
 
     /// <summary>Partial revokes (https://dev.mysql.com/doc/refman/8.4/en/partial-revokes.html).</summary>
     private static IEnumerable<string> Without(string privileges, string user, params string[] schemas) =>

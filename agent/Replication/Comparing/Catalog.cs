@@ -61,7 +61,8 @@ internal static class Catalog
             from part in Parts
             where only is null || only.Kind == part.Kind
             let columns = $"{part.Facts} {(texts ? part.Texts : "")}".Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            select part.Select(TableSumStatements.Hash(columns.Select(c => $"IFNULL(SHA2({c}, 256), 'N')")), only?.Schema, only?.Name);
+            select part.Select(
+                TableSumStatements.Hash(columns.Select(c => $"IFNULL(SHA2({Modern(c)}, 256), 'N')")), only?.Schema, only?.Name);
         return (await connection.QueryAllAsync(string.Join("; ", queries))).SelectMany(rows => rows).GroupBy(
             ObjectOf).ToImmutableDictionary(
             rows => rows.Key,
@@ -132,6 +133,10 @@ internal static class Catalog
         new(kind, "PARAMETERS", "ORDINAL_POSITION PARAMETER_MODE PARAMETER_NAME DATA_TYPE")
         { Schema = "SPECIFIC_SCHEMA", Name = "SPECIFIC_NAME", Where = $"ROUTINE_TYPE = '{kind.ToUpperInvariant()}'" },
     ];
+
+    /// <summary>Before MySQL 8.0.30, the collations of utf8mb3 have other names.</summary>
+    private static string Modern(string column) =>
+        column.Contains("COLLATION", StringComparison.Ordinal) ? $"REPLACE({column}, 'utf8_', 'utf8mb3_')" : column;
 
     /// <summary>MySQL may keep the semicolon after a body that was one of several statements in a query.</summary>
     private static string Body(string column) => $"TRIM(TRAILING(';')FROM({column}))";

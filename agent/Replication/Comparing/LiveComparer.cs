@@ -33,7 +33,9 @@ public sealed record TablePosition(string Definition, string After);
 /// there. What is equal then is done. What is not may only have changed meanwhile, so it is read again, and at last under a lock on the
 /// leader. Only that reading can show a difference.
 /// </summary>
-internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, CancellationToken cancellation) : IAsyncDisposable
+/// <param name="acrossLink">One server is outside of the cluster: definitions cannot be locked, and no table is too large.</param>
+internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, CancellationToken cancellation, bool acrossLink = false)
+    : IAsyncDisposable
 {
     private const int Attempts = 3;
     private const int KeysAtOnce = 500;
@@ -42,8 +44,8 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     /// <summary>In seconds. Clients wait for the follower while a lock is held.</summary>
     private const int WaitWithLock = 1, WaitWithoutLock = 60;
 
-    private readonly TableReader _leader = new(leader, cancellation);
-    private readonly TableReader _follower = new(follower, cancellation);
+    private readonly TableReader _leader = new(leader, cancellation) { LimitsScans = !acrossLink };
+    private readonly TableReader _follower = new(follower, cancellation) { LimitsScans = !acrossLink };
     private readonly Stopwatch _work = Stopwatch.StartNew();
     private bool? _sameVersion;
 
@@ -52,6 +54,9 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
 
     /// <summary>Called after each step with the time for which the servers worked. The comparison goes on when it returns.</summary>
     public Func<TimeSpan, Task> Pause { get; set; } = _ => Task.CompletedTask;
+
+    /// <summary>Asks the leader for the statement with which the follower waits, for these seconds, until it has caught up.</summary>
+    public Func<TableReader, int, Task<string>> WaitStatement { get; set; } = (server, seconds) => server.WaitStatementAsync(seconds);
 
     /// <summary>How many rows of the leader were compared.</summary>
     public long Rows { get; private set; }
@@ -118,7 +123,7 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     {
         var texts = _sameVersion ??= await _leader.HasVersionOfAsync(_follower);
         var (theirs, ours) = await BothAsync(s => s.DefinitionAsync(what, texts), WaitWithoutLock);
-        if (theirs != ours)
+        if (theirs != ours && !acrossLink)
         {
             (theirs, ours) = await LockedAsync(LeaderLock.Definitions, _ => BothAsync(s => s.DefinitionAsync(what, texts), WaitWithLock));
         }
@@ -212,8 +217,8 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
         var (theirs, ours) = await BothAsync(s => s.SumAsync(table, KeyRange.All), WaitWithoutLock);
         if (theirs != ours)
         {
-            await using var source = new TableReader(leader, cancellation);
-            await using var copy = new TableReader(follower, cancellation);
+            await using var source = new TableReader(leader, cancellation) { LimitsScans = !acrossLink };
+            await using var copy = new TableReader(follower, cancellation) { LimitsScans = !acrossLink };
             _ = await source.HasVersionOfAsync(copy); // both log in before clients have to wait
             _ = await LockedAsync(LeaderLock.Tables([table.Name], urgent: false), async _ =>
             {
@@ -251,10 +256,9 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
 
     private async Task CatchUpAsync(int seconds)
     {
-        var written = Sql.Quoted((await _leader.WrittenAsync()).ToString());
+        var wait = await WaitStatement(_leader, seconds);
         _work.Stop();
-        var waited =
-            await _follower.RunAsync(FormattableString.Invariant($"SELECT WAIT_FOR_EXECUTED_GTID_SET({written}, {seconds}) AS late"));
+        var waited = await _follower.RunAsync(wait);
         _work.Start();
         if (waited[0].Flag("late"))
         {

@@ -48,16 +48,19 @@ internal sealed class TableCopier(TableReader source, TableReader local, TableNa
         Require(definition == await local.DefinitionAsync(what, texts), "its definition");
     }
 
-    /// <summary>Passes the rows on as statements.</summary>
-    private static Task<Nothing> ReadAsync(TableReader server, TableShape table, string condition, Func<string, Task> take) =>
+    /// <summary>Passes the rows on as statements, and returns their number.</summary>
+    internal static Task<long> ReadAsync(
+        TableReader server, TableShape table, string condition, Func<string, Task> take, string verb = "REPLACE") =>
         server.UseAsync(async connection =>
         {
-            var (sql, statement) = (new TableSumStatements(table), new StringBuilder());
+            var (sql, statement, rows) = (new TableSumStatements(table), new StringBuilder(), 0L);
             await foreach (var row in connection.StreamAsync(sql.Rows(condition)))
             {
-                _ = statement.Append(statement.Length == 0 ? sql.Replace : ", ").Append(
-                    row["literals"]
-                        ?? throw new RefusedException(RefusalReason.Unfit, $"A row of {table.Name} is too long for a statement."));
+                rows++;
+                _ = statement.Append(statement.Length == 0 ? verb + sql.Into : ", ").Append(JsonLiteral.Expand(
+                    row["literals"] ?? throw new RefusedException(
+                        RefusalReason.Unfit,
+                        $"A row of {table.Name} is too long for a statement; raise max_allowed_packet on both servers.")));
                 if (statement.Length >= StatementLength)
                 {
                     await take(statement.ToString());
@@ -66,7 +69,7 @@ internal sealed class TableCopier(TableReader source, TableReader local, TableNa
             }
 
             await (statement.Length == 0 ? Task.CompletedTask : take(statement.ToString()));
-            return default(Nothing);
+            return rows;
         });
 
     /// <summary>Null: the follower's table is missing, or has no tablespace.</summary>

@@ -19,7 +19,7 @@ internal sealed class TableReader : IAsyncDisposable
     /// <summary>With these, values and definitions read the same on every server.</summary>
     public const string Settings =
         $"SET SESSION time_zone = '+00:00', sql_mode = '{SqlMode}', lock_wait_timeout = 60, wait_timeout = 7200, long_query_time = 3600,"
-        + " net_write_timeout = 600, range_optimizer_max_mem_size = 0, show_gipk_in_create_table_and_information_schema = ON";
+        + " net_write_timeout = 600, range_optimizer_max_mem_size = 0 /*!80030 , show_gipk_in_create_table_and_information_schema = ON */";
 
     /// <summary>MySQL's error for a table without a key that could not be read in time.</summary>
     public const int TookTooLong = 3024;
@@ -69,10 +69,14 @@ internal sealed class TableReader : IAsyncDisposable
     public Task<ImmutableArray<Row>> RunAsync(string sql) => UseAsync(async connection => (await connection.QueryAllAsync(sql))[^1]);
 
     /// <summary>From now on, tables are read as they are at this moment.</summary>
-    public async Task BeginSnapshotAsync()
+    /// <param name="before">Statements for the same round trip, with their semicolons, like <paramref name="after"/>.</param>
+    public async Task<ImmutableArray<Row>> BeginSnapshotAsync(string before = "", string after = "")
     {
-        _ = await RunAsync("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT mysqlha");
+        var end = _inSnapshot ? "COMMIT;" : "";
+        _inSnapshot = false;
+        var rows = await RunAsync($"{end}{before}START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT mysqlha{after}");
         _inSnapshot = true;
+        return rows;
     }
 
     /// <summary>Null: there is no such table.</summary>
@@ -149,6 +153,10 @@ internal sealed class TableReader : IAsyncDisposable
             ? throw new RefusedException(RefusalReason.ReadOnly, "The leader is changing.")
             : Probe.Owned(answers[0][0].Text("owned")).Union(answers[1][0].Gtids("executed"));
     });
+
+    /// <summary>A statement with which a follower waits for <see cref="WrittenAsync"/>.</summary>
+    public async Task<string> WaitStatementAsync(int seconds) => FormattableString.Invariant(
+        $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted((await WrittenAsync()).ToString())}, {seconds}) AS late");
 
     /// <summary>A statement that was cancelled would keep its table locked, so its session is killed.</summary>
     public async ValueTask DisposeAsync()

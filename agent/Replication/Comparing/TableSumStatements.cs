@@ -10,8 +10,8 @@ internal sealed class TableSumStatements(TableShape table)
 
     public string LastKey => $"SELECT {Key} AS k FROM {From} ORDER BY {Order(backwards: true)} LIMIT 1";
 
-    /// <summary>The beginning of a statement that takes what <see cref="Rows"/> returns.</summary>
-    public string Replace => $"REPLACE INTO {Sql.Name(table.Name)} ({string.Join(", ", Written.Select(c => c.Quoted))}) VALUES ";
+    /// <summary>What follows INSERT or REPLACE in a statement that takes what <see cref="Rows"/> returns.</summary>
+    public string Into => $" INTO {Sql.Name(table.Name)} ({string.Join(", ", Written.Select(c => c.Quoted))}) VALUES ";
 
     private IEnumerable<TableColumn> Written => table.Columns.Where(c => !c.IsGenerated);
 
@@ -36,7 +36,7 @@ internal sealed class TableSumStatements(TableShape table)
     public string Digests(string condition) => $"SELECT {Key} AS k, {RowHash} AS digest FROM {From} WHERE {condition}";
 
     public string Rows(string condition) =>
-        $"SELECT CONCAT('(', {string.Join(", ',', ", Written.Select(c => c.Literal))}, ')') AS literals FROM {From} WHERE {condition}";
+        $"SELECT CONCAT('(', {string.Join(", ',', ", Written.Select(Literal))}, ')') AS literals FROM {From} WHERE {condition}";
 
     public string Describe(string key) => "SELECT CONCAT_WS(', ', " + string.Join(", ", table.Key.Zip(
         key.Split(','), (part, literal) => $"CONCAT({Sql.Quoted($"{part.Column.Name} = ")}, {part.Column.Shown(literal)})")) + ") AS k";
@@ -45,6 +45,8 @@ internal sealed class TableSumStatements(TableShape table)
         + (range.Last is { } last ? $" AND ({Beyond(last, later: false)} OR {Among([last])})" : "");
 
     public string Among(IEnumerable<string> keys) => string.Join(" OR ", keys.Select(key => $"({string.Join(" AND ", Equal(key))})"));
+
+    private static string Literal(TableColumn column) => column.Kind == "json" ? JsonLiteral.Select(column) : column.Literal;
 
     private IEnumerable<string> Equal(string key) => table.Key.Zip(key.Split(','), (part, literal) => $"{part.Column.Quoted} = {literal}");
 

@@ -1,4 +1,7 @@
 using System.Data.Common;
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using MySqlConnector;
 
 namespace MySqlHa.Replication;
@@ -19,18 +22,28 @@ internal static class MysqlDriver
         return new MySqlConnection(text.ConnectionString);
     }
 
-    /// <summary>A connection (not yet open) over TCP, always encrypted. The server's own certificate is not verified.</summary>
-    public static DbConnection Remote(string host, int port, string user, string password)
+    /// <summary>A connection (not yet open) over TCP, always encrypted.</summary>
+    /// <param name="authority">PEM that verifies the server, and its name unless that is an address; null: it is not verified.</param>
+    public static DbConnection Remote(string host, int port, string user, string password, string? authority = null)
     {
         var text = Common(user, password);
         text.Server = host;
         text.Port = (uint)port;
         text.SslMode = MySqlSslMode.Required;
-        return new MySqlConnection(text.ConnectionString);
+        return new MySqlConnection(text.ConnectionString) { RemoteCertificateValidationCallback = authority is null ? null : IsTrusted };
+
+        bool IsTrusted(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+        {
+            chain!.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+            chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+            chain.ChainPolicy.CustomTrustStore.ImportFromPem(authority);
+            return shown is X509Certificate2 certificate && chain.Build(certificate)
+                && (IPAddress.IsValid(host) || !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch));
+        }
     }
 
     public static DbConnection To(ServerAccess access) => access.Remote is var (host, port)
-        ? Remote(host, port, access.User, access.Password)
+        ? Remote(host, port, access.User, access.Password, access.Authority)
         : Local(access.Socket, access.User, access.Password);
 
     /// <summary>Gives a connection that is not open another destination.</summary>

@@ -13,6 +13,8 @@ internal sealed class Row(Dictionary<string, string?> values)
     public string? this[string column] =>
         values.TryGetValue(column, out var value) ? value : throw new FormatException($"the answer has no column '{column}'");
 
+    public string First => values.Values.First() ?? "";
+
     public bool Has(string column) => values.ContainsKey(column);
 
     public string Text(string column) => this[column] ?? "";

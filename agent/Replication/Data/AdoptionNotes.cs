@@ -7,6 +7,10 @@ namespace MySqlHa.Replication;
 /// <summary>Lists what would not work as before in adopted data, each with what to do.</summary>
 internal static class AdoptionNotes
 {
+    /// <summary>A condition on information_schema.COLUMNS.</summary>
+    public const string UsesOldHash =
+        $"EXTRA LIKE '%GENERATED%' AND (GENERATION_EXPRESSION REGEXP {OldHash} OR CAST(COLUMN_DEFAULT AS CHAR) REGEXP {OldHash})";
+
     private const string IsUser = "u.account_locked = 'N' AND u.User NOT LIKE 'mysqlha%' AND u.User NOT LIKE 'mysql.%'";
 
     private const string Name = "CONCAT(QUOTE(u.User), '@', QUOTE(u.Host))";
@@ -78,8 +82,7 @@ internal static class AdoptionNotes
         ($"""
             SELECT CONCAT('the column ', TABLE_SCHEMA, '.', TABLE_NAME, '.', COLUMN_NAME,
               ' is computed with MD5() or SHA1(), which MySQL 9.6 and newer do not allow') AS note FROM information_schema.COLUMNS
-              WHERE EXTRA LIKE '%GENERATED%'
-                AND (GENERATION_EXPRESSION REGEXP {OldHash} OR CAST(COLUMN_DEFAULT AS CHAR) REGEXP {OldHash})
+              WHERE {UsesOldHash}
             """,
             "use SHA2() or a trigger, before such a version opens the data"),
     ];

@@ -8,7 +8,7 @@ namespace MySqlHa.Replication;
 /// <summary>Operations on a leader: promote, open to clients, change W, demote, lock accounts.</summary>
 internal static class Leading
 {
-    private const int UnknownThread = 1094;
+    public const int UnknownThread = 1094;
 
     /// <summary>
     /// Makes the server writable in two round trips, because clients wait: one reads which transactions it holds, one sets W and opens it.
@@ -40,10 +40,10 @@ internal static class Leading
         }
 
         await RequireAllowedAsync(order);
-        var answers = await connection.QueryAllAsync(Statements.Open(order.AcknowledgementsPerCommit));
+        var answers = await connection.QueryAllAsync(Statements.Open(order.AcknowledgementsPerCommit, order.ReadOnly));
         var (before, after) = (answers[^2][0], answers[^1][0]);
         RequireInForce(after, order.AcknowledgementsPerCommit);
-        if (after.Flag("super_read_only") || after.Flag("read_only"))
+        if (after.Flag("super_read_only") || after.Flag("read_only") != order.ReadOnly)
         {
             throw new RefusedException(RefusalReason.LockLost, "Not made writable: another agent holds the effects lock of this mysqld.");
         }
@@ -192,7 +192,7 @@ internal static class Leading
     }
 
     /// <summary>
-    /// Makes the server read-only in one round trip, because the next leader waits for the GTID set. Clients keep their connections and can
+    /// Makes the server read-only in one round trip, as the next leader waits for the GTID set. Clients keep their connections and can
     /// read until this server follows another one. Scheduled events that run until then are refused like any other write.
     /// </summary>
     public static async Task<Demoted> DemoteAsync(DbConnection connection)
@@ -200,6 +200,7 @@ internal static class Leading
         var started = Stopwatch.GetTimestamp();
         // The order matters: when the SET has returned, no commit is under way, but a session within an XA transaction could still prepare
         // it. Statements that do not need writes stopped run first.
+        _ = await LinkChannel.RemoveAsync(connection);
         var answers = await connection.QueryAllAsync(
             $"{Statements.SeesXa}; {Statements.CloseToWrites}; {Statements.WithinXa}; {Statements.Sets}");
         var suspects = answers[0][0].Flag("sees") ? Statements.WithinXa : Statements.Clients;

@@ -217,6 +217,7 @@ internal static class Receiving
 
     private static async Task<Following> FinishAsync(DbConnection connection, FollowOrder order, bool keptRelayLog)
     {
+        _ = await LinkChannel.RemoveAsync(connection);
         var timeout = Task.Delay(order.ConnectTimeout);
         Row channel;
         bool acknowledging;

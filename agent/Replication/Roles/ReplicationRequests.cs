@@ -9,6 +9,9 @@ public sealed record ServerAccess(string Socket, string User, string Password)
     /// <summary>The address of another server; null: the socket is used.</summary>
     public (string Host, int Port)? Remote { get; init; }
 
+    /// <summary>The certificates that verify the other server, as PEM; null: it is not verified.</summary>
+    public string? Authority { get; init; }
+
     /// <summary>Returns the loopback port of the administrative interface, which max_connections does not limit; null: none.</summary>
     public Func<int?> AdminPort { get; init; } = () => null;
 
@@ -65,6 +68,9 @@ public sealed record PromoteOrder(int AcknowledgementsPerCommit, Func<Task<bool>
 {
     /// <summary>Completes when the agent has recorded on its disk that this server may be writable. Nothing is written before.</summary>
     public Task Recorded { get; init; } = Task.CompletedTask;
+
+    /// <summary>R21: read_only stays on.</summary>
+    public bool ReadOnly { get; init; }
 
     /// <summary>Transactions that have to be applied before it becomes writable; null: everything received is applied.</summary>
     public GtidSet? After { get; init; }

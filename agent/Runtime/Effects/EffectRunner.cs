@@ -3,6 +3,7 @@ using MySqlHa.Backups;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
 using MySqlHa.Failover;
+using MySqlHa.Linking;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
@@ -22,6 +23,7 @@ internal sealed class EffectRunner : IAsyncDisposable
     private readonly DataOwnership _ownership;
     private readonly DataEffects _data;
     private readonly ServerEffects _server;
+    private readonly LinkRunner _link;
     private readonly DeferredLoop _loop;
     private readonly ILogger _logger;
     private readonly Lock _deleting = new();
@@ -37,7 +39,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         _ownership = new DataOwnership(options, self);
         _data = new DataEffects(options, self, _setup, _host, _ownership, local, loop, logger);
         var node = new RunningNode(options, _setup, _host, loop, logger);
-        (Backups, Verifier) = (new BackupKeeper(node, logger), new Verifier(node));
+        (Backups, Verifier, _link) = (new BackupKeeper(node, logger), new Verifier(node), new LinkRunner(node));
         _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
         ProxyAnswers = new ProxyAnswers(options, self, _setup, _host);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
@@ -110,13 +112,18 @@ internal sealed class EffectRunner : IAsyncDisposable
             _setup.Taken = start.Settings;
         }
 
-        var life = _host.Life;
+        if (effect is DemoteServer)
+        {
+            _link.Stop();
+        }
+
+        var (life, leads) = (_host.Life, _link.Leads);
         _ = Task.Run(async () =>
         {
             EffectResult result;
             try
             {
-                result = await DoAsync(effect, kept ?? Task.CompletedTask, life);
+                result = await DoAsync(effect, kept ?? Task.CompletedTask, leads, life);
             }
             catch (Exception e) when (e is SupervisionException or IOException or UnauthorizedAccessException or InvalidOperationException
                 or OperationCanceledException)
@@ -158,12 +165,13 @@ internal sealed class EffectRunner : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _link.Dispose();
         await Backups.DisposeAsync();
         await _host.DisposeAsync();
         await ProxyAnswers.DisposeAsync();
     }
 
-    private async Task<EffectResult> DoAsync(Effect effect, Task kept, CancellationToken life)
+    private async Task<EffectResult> DoAsync(Effect effect, Task kept, CancellationToken leads, CancellationToken life)
     {
         if (effect is InitialiseData or DiscardData or ReadOwnLog or RewindBinlog or PurgeLogs { Stopped: true } or StartMysqld)
         {
@@ -201,6 +209,14 @@ internal sealed class EffectRunner : IAsyncDisposable
         if (_host.Server is not { } server)
         {
             return EffectResults.Failed("mysqld-down", "mysqld does not run");
+        }
+
+        if ((effect is RunRequest { Request: LinkRequest check } ? new RunLinkStep(0, 0, LinkStep.Enrol, null, check) : effect)
+            is RunLinkStep step)
+        {
+            var done = await _link.RunAsync(server, step.Step, step.Link, step.Request, leads, life);
+            var failure = done.Answer is { Outcome: not OperatorOutcome.Done } refused ? refused.Reason : null;
+            return new EffectResult { Link = done.Link, LinkProgress = done.Progress, Answer = done.Answer, Failure = failure };
         }
 
         if (effect is PromoteServer)

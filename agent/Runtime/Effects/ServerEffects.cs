@@ -143,6 +143,7 @@ internal sealed class ServerEffects(
         var order = new PromoteOrder(promote.AcksNeeded, async () => await guarded && loop.LeaseRuns())
         {
             Recorded = recorded,
+            ReadOnly = promote.ReadOnly,
             After = promote.After,
             ClosedToClients = promote.ClosesWith,
             LockedOut = [.. promote.Access.LockedOut.Select(m => setup.Accounts.Replication(m).User)],

@@ -18,6 +18,12 @@ internal sealed class ClusterAccountNames(byte[] secret, string clientUser)
 
     public MysqlAccount Election => Account("mysqlha_election", "election");
 
+    /// <summary>The source of a link follows the cluster with it. An underscore would mark it as a member, which may acknowledge.</summary>
+    public MysqlAccount WayBack => Account("mysqlha-link", "way back");
+
+    /// <summary>The cluster's account on the source of a link.</summary>
+    public MysqlAccount OnSource(string clusterId) => Account($"mysqlha_link_{clusterId[..8]}", "link");
+
     /// <summary>R5: each node has a replication account of its own, so the leader can lock out a single node.</summary>
     public MysqlAccount Replication(NodeId node) => Account($"mysqlha_r_{node.Hex[..16]}", $"replication {node.Hex}");
 

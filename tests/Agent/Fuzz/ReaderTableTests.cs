@@ -37,6 +37,8 @@ public sealed partial class ReaderTableTests
         ["Supervision/Damage/BinlogCheck"] = [Carries + "logs to BinlogReader; names in the index are only looked up"],
         ["Supervision/Damage/DamageLog"] = [nameof(CheckInputTests)],
         ["Supervision/Damage/PageFile"] = [nameof(CheckInputTests)],
+        ["Cli/Linking/LinkOptions"] = [Carries + "a password to the source, and certificates to the runtime's PEM reader"],
+        ["Replication/Comparing/JsonLiteral"] = [Carries + "JSON that MySQL printed to the runtime's reader"],
         ["Verification/CheckLedger"] = [nameof(CheckInputTests)],
         ["Verification/ReplacedRows"] = [Carries + "what it writes"],
         ["Backups/Objects/LogObjectFormat"] = ["objects of the archived log"],

@@ -1,0 +1,148 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using System.Text.Json;
+using MySqlHa.ApiClient;
+using MySqlHa.Model;
+using static System.FormattableString;
+
+namespace MySqlHa.Cli;
+
+/// <summary><c>mysqlha link</c>: moves a live server into the cluster, and back.</summary>
+internal static class LinkCommand
+{
+    private static readonly Option<string?> From = new("--link-from")
+    {
+        Description = "Copy this server into the new sandbox and follow it, as 'link start' does", HelpName = "USER@HOST[:PORT]",
+    };
+
+    private delegate Command Connect(Command command, Func<ParseResult, ClusterClient, CancellationToken, Task<int>> run);
+
+    public static Command Build() => Build((command, run) => command.Client(run));
+
+    /// <summary>Adds <c>./sandbox link</c> and <c>./sandbox up --link-from</c>.</summary>
+    public static void AddTo(Command sandbox)
+    {
+        sandbox.Subcommands.Add(Build((command, run) => command.Client(NodeAddresses.OfSandbox, run)));
+        var up = sandbox.Subcommands.Single(c => c.Name == "up");
+        var start = (AsynchronousCommandLineAction)up.Action!;
+        Array.ForEach([From, LinkOptions.PasswordFile, LinkOptions.Ca], up.Options.Add);
+        up.SetAction(async (parse, cancellation) =>
+        {
+            try
+            {
+                var request = parse.GetValue(From) is { } from ? LinkOptions.Request(parse, LinkAction.Start, from) : null;
+                if (await start.InvokeAsync(parse, cancellation) is var code && (code != ExitCodes.Ok || request is null))
+                {
+                    return code;
+                }
+
+                var addresses = NodeAddresses.OfSandbox(parse, []);
+                using var client = new ClusterClient(addresses, Credentials.Find(null, null, null, plain: false, addresses));
+                return (await client.ViewAsync(cancellation)).Link is null ? await AskAsync(parse, client, request, cancellation)
+                    : await StatusAsync(parse, client, cancellation);
+            }
+            catch (ClientException e)
+            {
+                await parse.InvocationConfiguration.Error.WriteLineAsync($"sandbox: {PlainText.OneLine(e.Message)}");
+                return e.ExitCode;
+            }
+        });
+    }
+
+    internal static IEnumerable<string> Lines(LinkView link)
+    {
+        var (left, change) =
+            (link.SecondsLeft is { } s ? $", about {TimeSpan.FromSeconds(s):c} left" : "", link.ReadOnly ? "switch" : "back");
+        string?[] lines =
+        [
+            $"{link.Phase.ToString().ToLowerInvariant()}: {link.Summary}",
+            link.Copied is { } copied ? $"copied: {Share(copied)}" : null,
+            link.Compared is null ? null : link.LagSeconds is { } lag ? Invariant($"lag: {lag:0.00} s") : "lag: not known",
+            link.Compared is not { } compared ? null
+                : $"compared: {Share(compared)}{(link.EqualAt is { } at ? Invariant($", equal at {at.UtcDateTime:s}Z") : "")}",
+            link.Problem is { } problem ? $"PROBLEM: {problem}" : null,
+            .. link.WaitsFor.Where(w => w != link.Problem).Select(w => $"'link {change}' waits: {w}"),
+            link.WaitsFor.IsEmpty ? $"'mysqlha link {change}' has nothing to wait for" : null,
+        ];
+        return lines.OfType<string>().Select(PlainText.OneLine);
+
+        string Share(double share) => share >= 1 ? "all rows" : Invariant($"about {share * 100:0} % of the rows{left}");
+    }
+
+    private static Command Build(Connect connect)
+    {
+        var source = new Argument<string?>("USER@HOST[:PORT]")
+        {
+            Description = "An administrator of the source, such as the master user of RDS", Arity = ArgumentArity.ZeroOrOne,
+        };
+        var transaction = new Argument<string>("TRANSACTION") { Description = "As 'link status' names it" };
+        var again = new Option<bool>("--again") { Description = "Drop the cluster's copy, and copy the linked source again" };
+        var noWayBack = new Option<bool>("--no-way-back") { Description = "Do not let the source follow the cluster afterwards" };
+        var unverified = new Option<bool>("--unverified") { Description = "Do not wait for a clean comparison" };
+        var abandon = new Option<bool>("--abandon")
+        {
+            Description = "End before the switch: both sides take writes, and the proxy ports lead to the cluster",
+        };
+        return new Command("link", "Moves a live MySQL server into the cluster, with a way back")
+        {
+            Asking(
+                new("check", "Names what is in the way of a link; only reads") { source, LinkOptions.PasswordFile, LinkOptions.Ca },
+                parse => LinkOptions.Request(parse, LinkAction.Check, parse.GetValue(source))),
+            Asking(
+                new("start", "Makes the empty cluster read-only, copies the source into it, and follows the source")
+                {
+                    source, LinkOptions.PasswordFile, LinkOptions.Ca, again,
+                },
+                parse => !parse.GetValue(again) ? LinkOptions.Request(parse, LinkAction.Start, parse.GetValue(source))
+                    : parse.GetValue(source) is null ? new LinkRequest(0, LinkAction.Recopy)
+                    : throw new ClientException(ExitCodes.Usage, "--again copies the source that is linked; name none")),
+            connect(new("status", "Shows progress, lag, the comparison, and what a switch would wait for") { ClientOptions.Json },
+                StatusAsync),
+            Asking(
+                new("switch", "Locks the source's accounts and moves the writes to the cluster") { noWayBack },
+                parse => new LinkRequest(0, LinkAction.Switch, Force: parse.GetValue(noWayBack))),
+            Asking(
+                new("back", "Moves the writes back to the source") { unverified },
+                parse => new LinkRequest(0, LinkAction.Back, Force: parse.GetValue(unverified))),
+            Asking(
+                new("skip", "Leaves out the transaction at which the link has stopped, and compares again") { transaction },
+                parse => new LinkRequest(0, LinkAction.Skip, Transaction: parse.GetValue(transaction))),
+            Asking(
+                new("end", "Ends the link and the way back; the source keeps its data") { abandon, Confirmation.Yes },
+                parse => Confirmation.IsGiven(
+                    parse, "whether the link may end", ["Neither side will get the other's changes any more."], "the word", "end")
+                    ? new LinkRequest(0, LinkAction.End, Force: parse.GetValue(abandon))
+                    : null),
+        };
+
+        Command Asking(Command command, Func<ParseResult, LinkRequest?> requestOf)
+        {
+            command.Options.Add(ClientOptions.Json);
+            return connect(command, async (parse, client, cancellation) =>
+                requestOf(parse) is { } request ? await AskAsync(parse, client, request, cancellation) : ExitCodes.Refused);
+        }
+    }
+
+    private static async Task<int> AskAsync(ParseResult parse, ClusterClient client, LinkRequest request, CancellationToken cancellation)
+    {
+        var answer = await client.AskAsync(request, cancellation);
+        foreach (var line in answer.Findings is not { } found || parse.GetValue(ClientOptions.Json) ? []
+            : found.Obstacles.Select(f => $"obstacle: {f}").Concat(found.BeforeSwitch.Select(f => $"before the switch: {f}"))
+                .Concat(found.WayBack.Select(f => $"no way back: {f}")).Concat(found.Notes.Select(f => $"note: {f}")))
+        {
+            await parse.InvocationConfiguration.Output.WriteLineAsync(PlainText.OneLine(line));
+        }
+
+        return await OperatorCall.PrintAsync(parse, answer);
+    }
+
+    private static async Task<int> StatusAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var link = (await client.ViewAsync(cancellation)).Link
+            ?? throw new ClientException(ExitCodes.Refused, "there is no link; begin with 'mysqlha link check'");
+        await parse.InvocationConfiguration.Output.WriteLineAsync(
+            parse.GetValue(ClientOptions.Json) ? JsonSerializer.Serialize(link, ViewJson.Default.LinkView)
+                : string.Join('\n', Lines(link)));
+        return link.Problem is null ? ExitCodes.Ok : ExitCodes.Error;
+    }
+}

@@ -1,0 +1,91 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Linking;
+
+/// <summary>A replication channel of the link, on either side.</summary>
+internal sealed partial class ChannelState(Row channel, Row? error)
+{
+    /// <summary>A channel that has stopped is created again after this time.</summary>
+    public static readonly TimeSpan Retry = TimeSpan.FromSeconds(20);
+
+    public string Name => channel.Text("name");
+
+    public string Host => channel.Text("host");
+
+    public bool Receives => channel["receiver"] == "ON";
+
+    public bool HasStopped => channel["receiver"] == "OFF" || channel["applier"] == "OFF";
+
+    /// <summary>Where the event ends that could not be applied.</summary>
+    public (string File, long Offset)? FailedAt => Place().Match(error?.Text("said") ?? "") is { Success: true, Groups: var parts }
+        ? (parts[1].Value, long.Parse(parts[2].Value, CultureInfo.InvariantCulture))
+        : null;
+
+    /// <summary>The GTID of the transaction that could not be applied, or else its place.</summary>
+    public string? StoppedAt => Gtid().Match(error?.Text("said") ?? "") is { Success: true } gtid && !IsAssigned(gtid.Groups[1].Value)
+        ? gtid.Groups[1].Value
+        : FailedAt is var (file, offset) ? FormattableString.Invariant($"{file}:{offset}") : null;
+
+    /// <summary>The uuid that the channel gives to transactions without a GTID.</summary>
+    public string? Assigns { get; init; }
+
+    /// <summary>Null: there is no such channel.</summary>
+    /// <param name="where">A condition on its configuration c.</param>
+    public static async Task<ChannelState?> ReadAsync(TableReader server, string where, string? assigns = null)
+    {
+        const string Tables = "performance_schema.replication";
+        var answers = await server.UseAsync(connection => connection.QueryAllAsync(
+            $"""
+            SELECT CHANNEL_NAME AS name, c.HOST AS host, s.SERVICE_STATE AS receiver, a.SERVICE_STATE AS applier,
+              s.LAST_ERROR_NUMBER AS number, s.LAST_ERROR_MESSAGE AS said,
+              (SELECT MAX(TIMESTAMPDIFF(MICROSECOND, APPLYING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6)))
+                FROM {Tables}_applier_status_by_worker w WHERE w.CHANNEL_NAME = c.CHANNEL_NAME) AS age
+              FROM {Tables}_connection_configuration c JOIN {Tables}_connection_status s USING (CHANNEL_NAME)
+              JOIN {Tables}_applier_status a USING (CHANNEL_NAME) WHERE {where};
+            SELECT LAST_ERROR_NUMBER AS number, LAST_ERROR_MESSAGE AS said FROM {Tables}_connection_configuration c
+              JOIN {Tables}_applier_status_by_worker USING (CHANNEL_NAME) WHERE {where} AND LAST_ERROR_NUMBER NOT IN (0, 3030)
+              ORDER BY APPLYING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP;
+            SELECT LAST_ERROR_NUMBER AS number, LAST_ERROR_MESSAGE AS said FROM {Tables}_connection_configuration c
+              JOIN {Tables}_applier_status_by_coordinator USING (CHANNEL_NAME) WHERE {where} AND LAST_ERROR_NUMBER <> 0
+            """));
+        return answers[0] is [var found, ..]
+            ? new ChannelState(found, answers[1].Concat(answers[2]).FirstOrDefault()) { Assigns = assigns }
+            : null;
+    }
+
+    /// <param name="who">The side that follows.</param>
+    /// <param name="catchUp">Waits a second for what the other side has now. The time that it takes is the lag.</param>
+    public async Task<LinkProgress> ProgressAsync(string who, Func<Task<bool>> catchUp)
+    {
+        var problem = error is not null
+            ? $"{who} cannot apply a transaction ({MysqlWords.OfApplier((int)error.Number("number"), error.Text("said"))});"
+                + " remove the cause" + (StoppedAt is { } at ? $", or run 'mysqlha link skip {at}'" : "")
+            : !Receives && channel.Number("number") != 0
+                ? $"{who} cannot receive from {Host} ({Quoted.Of(channel.Text("said"))}); check the network and the binary logs"
+            : null;
+        if (problem is not null || !Receives || HasStopped)
+        {
+            return new LinkProgress { Problem = problem, StoppedAt = StoppedAt, WaitsFor = [problem ?? $"{who} is connecting"] };
+        }
+
+        var begun = Stopwatch.GetTimestamp();
+        return await catchUp() ? new LinkProgress { LagSeconds = Math.Round(Stopwatch.GetElapsedTime(begun).TotalSeconds, 3) }
+            : new LinkProgress
+            {
+                LagSeconds = channel["age"] is null ? null : Math.Max(1, Math.Round(channel.Number("age") / 1e6, 1)),
+                WaitsFor = [$"{who} lags by more than a second"],
+            };
+    }
+
+    private bool IsAssigned(string gtid) => Assigns is { } uuid && gtid.StartsWith(uuid, StringComparison.Ordinal);
+
+    [GeneratedRegex(@" log (\S*), end_log_pos ([0-9]{1,18})")]
+    private static partial Regex Place();
+
+    [GeneratedRegex(@"\A[^']*'([0-9a-f-]{36}(?::\w+)?:[0-9]+)'")]
+    private static partial Regex Gtid();
+}

@@ -1,0 +1,118 @@
+using System.Diagnostics;
+using System.Net;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using static System.FormattableString;
+
+namespace MySqlHa.Linking;
+
+/// <summary>
+/// The leader's channel from the source. It starts at a file and position, also if the source has GTIDs: otherwise all nodes and backups
+/// would need those from before the copy in gtid_purged.
+/// </summary>
+internal sealed class WayIn(LocalServer server)
+{
+    private static readonly TimeSpan LogEvery = TimeSpan.FromSeconds(30);
+    private readonly Stopwatch _sinceStart = new(), _sinceLogged = new();
+    private string? _proposed;
+    private string? _started;
+
+    /// <summary>A statement for the leader that waits for all that the source has written by now.</summary>
+    public static async Task<string> WaitStatementAsync(TableReader source, int seconds)
+    {
+        var end = await SourceLog.EndAsync(source);
+        return Invariant(
+            $"SELECT IFNULL(SOURCE_POS_WAIT({Sql.Quoted(end.File)}, {end.Offset}, {seconds}, '{LinkChannel.Name}'), -1) < 0 AS late");
+    }
+
+    public static async Task<bool> CatchUpAsync(LinkSessions both) =>
+        !(await both.Cluster.RowAsync(await WaitStatementAsync(both.Source, 1))).Flag("late");
+
+    public static async Task<LinkProgress> ProgressAsync(LinkSessions both, LinkRecord link) => await StateAsync(both, link) is { } state
+        ? await state.ProgressAsync("the cluster", () => CatchUpAsync(both))
+        : new LinkProgress { WaitsFor = ["the cluster is connecting"] };
+
+    public Task RemoveAsync(LinkSessions both)
+    {
+        (_proposed, _started) = (null, null);
+        return both.Cluster.UseAsync(LinkChannel.RemoveAsync);
+    }
+
+    /// <summary>Keeps the channel running. Returns a position that has to be logged first; null: none.</summary>
+    public async Task<LinkPosition?> KeepAsync(LinkSessions both, LinkRecord link)
+    {
+        var at = link.Position!;
+        if (_proposed == at.Uuid)
+        {
+            _proposed = null;
+            await StartAsync(both, link);
+            return null;
+        }
+
+        if (_started != at.Uuid || await StateAsync(both, link) is not { } state
+            || (state.HasStopped && _sinceStart.Elapsed > ChannelState.Retry))
+        {
+            return await RestAsync(both, at) with { Uuid = _proposed = SourceLog.NewUuid(), Counted = 0 };
+        }
+
+        if (_sinceLogged.Elapsed < LogEvery)
+        {
+            return null;
+        }
+
+        _sinceLogged.Restart();
+        return await SourceLog.AdvanceAsync(both.Source, at, await both.Cluster.ExecutedAsync()) is var moved && moved != at ? moved : null;
+    }
+
+    /// <summary>Returns the position after the transaction at which the channel has stopped.</summary>
+    public async Task<LinkPosition> SkipAsync(LinkSessions both, LinkRecord link, string? transaction)
+    {
+        var state = await StateAsync(both, link);
+        if (transaction is null || state is not { FailedAt: var (file, offset), HasStopped: true } || state.StoppedAt != transaction)
+        {
+            throw NotStoppedAt(transaction);
+        }
+
+        var start = await RestAsync(both, link.Position!);
+        var next = await SourceLog.AfterAsync(both.Source, start);
+        return start.File == file && start.Offset < offset && (next.File != file || offset <= next.Offset) ? next
+            : throw LinkSessions.Refused("earlier transactions are still to be applied; try again");
+    }
+
+    internal static RefusedException NotStoppedAt(string? transaction) =>
+        LinkSessions.Refused($"the link has not stopped at '{transaction}'; see 'mysqlha link status'");
+
+    private static Task<ChannelState?> StateAsync(LinkSessions both, LinkRecord link) =>
+        ChannelState.ReadAsync(both.Cluster, $"CHANNEL_NAME = '{LinkChannel.Name}'", link.Position?.Uuid);
+
+    /// <summary>Removes the channel, and returns where it has to go on.</summary>
+    private async Task<LinkPosition> RestAsync(LinkSessions both, LinkPosition at)
+    {
+        await RemoveAsync(both);
+        return await SourceLog.AdvanceAsync(both.Source, at, await both.Cluster.ExecutedAsync());
+    }
+
+    private async Task StartAsync(LinkSessions both, LinkRecord link)
+    {
+        var (source, at, account, verifying) = (link.Source, link.Position!, both.Node.OnSource, "");
+        if (source.Authority is { } pem)
+        {
+            var file = Path.Combine(Path.GetDirectoryName(both.Node.Agent.Socket)!, "link-ca.pem");
+            await File.WriteAllTextAsync(file, pem, both.Cancellation);
+            verifying = $"SOURCE_SSL_CA = {Sql.Quoted(file)}, SOURCE_SSL_VERIFY_SERVER_CERT = {(IPAddress.IsValid(source.Host) ? 0 : 1)},";
+        }
+
+        await server.StartLinkAsync(Invariant(
+            $"""
+            CHANGE REPLICATION SOURCE TO SOURCE_HOST = {Sql.Quoted(source.Host)}, SOURCE_PORT = {source.Port}, SOURCE_SSL = 1, {verifying}
+              SOURCE_LOG_FILE = {Sql.Quoted(at.File)}, SOURCE_LOG_POS = {at.Offset}, SOURCE_CONNECT_RETRY = 1, SOURCE_HEARTBEAT_PERIOD =
+                  0.5,
+              SOURCE_RETRY_COUNT = 1000000000, ASSIGN_GTIDS_TO_ANONYMOUS_TRANSACTIONS = {Sql.Quoted(at.Uuid)} {LinkChannel.For};
+            {LinkSessions.Filter(LinkChannel.Name)};
+            START REPLICA USER = {Sql.Quoted(account.User)} PASSWORD = {Sql.Quoted(account.Password)} {LinkChannel.For}
+            """), both.Cancellation);
+        _started = at.Uuid;
+        _sinceStart.Restart();
+        _sinceLogged.Restart();
+    }
+}

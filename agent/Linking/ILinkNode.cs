@@ -1,0 +1,24 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Linking;
+
+/// <summary>What the link needs from the agent of the leader.</summary>
+internal interface ILinkNode
+{
+    ServerAccess Agent { get; }
+
+    /// <summary>The link's account on the source.</summary>
+    MysqlAccount OnSource { get; }
+
+    /// <summary>The account with which the source follows the cluster.</summary>
+    MysqlAccount WayBack { get; }
+
+    string ClientUser { get; }
+
+    ClusterView? View { get; }
+
+    bool LeaseRuns();
+
+    void ReportEvent(Reason happened);
+}

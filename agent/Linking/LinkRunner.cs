@@ -1,0 +1,82 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Linking;
+
+/// <summary>How a step has ended.</summary>
+internal sealed record LinkResult
+{
+    /// <summary>The record to log; null: the step is repeated later.</summary>
+    public LinkRecord? Link { get; init; }
+
+    public LinkProgress? Progress { get; init; }
+
+    public OperatorAnswer? Answer { get; init; }
+}
+
+/// <summary>Carries out the steps of the link, and ends all their work when this node's server stops leading.</summary>
+internal sealed class LinkRunner(ILinkNode node) : IDisposable
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(25);
+
+    /// <summary>Clients wait meanwhile. The rest of two seconds is for the log entries and for opening a side.</summary>
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1.5);
+
+    private readonly Lock _gate = new();
+    private CancellationTokenSource _leads = new();
+    private LinkSteps? _steps;
+
+    /// <summary>Cancelled by the next <see cref="Stop"/>.</summary>
+    public CancellationToken Leads => _leads.Token;
+
+    /// <summary>The source is not ours, so an answer that cannot be read is a failure like any other.</summary>
+    public static async Task<Outcome<T>> OutcomeAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            return await Outcomes.OfAsync(work, () => "a step of the link");
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return new Outcome<T>.Refused(new Replication.Refusal(RefusalReason.Unfit, $"unexpected error {Quoted.Of(e.Message)}"));
+        }
+    }
+
+    /// <summary>Call it before a demotion begins.</summary>
+    public void Stop()
+    {
+        lock (_gate)
+        {
+            _ = _leads.CancelAsync();
+            (_leads, _steps) = (new CancellationTokenSource(), null);
+        }
+    }
+
+    public void Dispose() => Stop();
+
+    /// <param name="leads"><see cref="Leads"/> at the time when the step was ordered.</param>
+    public async Task<LinkResult> RunAsync(
+        LocalServer server, LinkStep step, LinkRecord? link, LinkRequest? request, CancellationToken leads, CancellationToken life)
+    {
+        var drains = step is LinkStep.DrainSource or LinkStep.DrainCluster;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(leads, life);
+        limit.CancelAfter(drains ? DrainTimeout : request is null ? TimeSpan.FromMinutes(2) : RequestTimeout);
+        var outcome = await OutcomeAsync(() => step == LinkStep.Enrol
+            ? Enrolment.RunAsync(node, request!, limit.Token)
+            : StepsOf(server, leads, life).RunAsync(step, link!, request, limit.Token));
+        var why = !limit.IsCancellationRequested ? ServerCalls.Sentence(outcome)
+            : drains ? "writes would have paused for more than 2 s; try again at a quieter moment"
+            : "the source or the leader did not answer in time; check that the nodes reach the source";
+        return outcome is Outcome<LinkResult>.Done done ? done.Value
+            : new LinkResult { Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("link", why)) };
+    }
+
+    private LinkSteps StepsOf(LocalServer server, CancellationToken leads, CancellationToken life)
+    {
+        lock (_gate)
+        {
+            leads.ThrowIfCancellationRequested();
+            return _steps = _steps?.Server == server ? _steps : new LinkSteps(node, server, leads, life);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Data.Common;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Linking;
+
+/// <summary>One session on the source and one on the leader. Each logs in when it is first used.</summary>
+internal sealed class LinkSessions(ILinkNode node, LinkSource source, MysqlAccount account, CancellationToken cancellation)
+    : IAsyncDisposable
+{
+    /// <summary>Patterns of the tables that stay on their side. The first one also keeps account statements there.</summary>
+    public static readonly string[] OwnTables = ["mysql.%", "sys.%", "mysqlha%.%"];
+
+    public ILinkNode Node => node;
+
+    public CancellationToken Cancellation => cancellation;
+
+    public TableReader Source { get; } = new(AccessTo(source, account), cancellation);
+
+    public TableReader Cluster { get; } = new(node.Agent, cancellation);
+
+    public static ServerAccess AccessTo(LinkSource source, MysqlAccount account) =>
+        ServerAccess.At(source.Host, source.Port, account) with { Authority = source.Authority };
+
+    public static string Filter(string channel) => "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE ="
+        + $" ({string.Join(", ", OwnTables.Select(Sql.Quoted))}) FOR CHANNEL {Sql.Quoted(channel)}";
+
+    public static RefusedException Refused(string why) => new(RefusalReason.Unfit, why);
+
+    /// <summary>
+    /// Call it before the source is changed. It ends the session of an earlier leader or agent, whose statement might otherwise arrive
+    /// late. One that comes later has no lease.
+    /// </summary>
+    public async Task FenceAsync()
+    {
+        var name = Sql.Quoted(account.User);
+        if ((await Source.RowAsync($"SELECT COALESCE(NULLIF(IS_USED_LOCK({name}), CONNECTION_ID()), 0) AS id"))
+            .Number("id") is > 0 and var id)
+        {
+            _ = await Source.TryAsync(Statements.Kill(id), Leading.UnknownThread);
+        }
+
+        if ((await Source.RowAsync($"SELECT GET_LOCK({name}, 5) AS taken"))["taken"] != "1" || !node.LeaseRuns())
+        {
+            throw Refused("another agent is changing the source, or the lease has ended; try again");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Source.DisposeAsync();
+        await Cluster.DisposeAsync();
+    }
+}
+
+/// <summary>Short forms of <see cref="TableReader.RunAsync"/>.</summary>
+internal static class Queries
+{
+    public static async Task<Row> RowAsync(this TableReader server, string sql) => (await server.RunAsync(sql))[0];
+
+    public static async Task<List<string>> ColumnAsync(this TableReader server, string sql) =>
+        [.. (await server.RunAsync(sql)).Select(row => row.First)];
+
+    public static async Task<GtidSet> ExecutedAsync(this TableReader server) =>
+        (await server.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
+
+    /// <summary>False: it ended with one of these errors.</summary>
+    public static async Task<bool> TryAsync(this TableReader server, string sql, params int[] errors)
+    {
+        try
+        {
+            _ = await server.RunAsync(sql);
+            return true;
+        }
+        catch (DbException e) when (errors.Contains(MysqlDriver.ErrorNumber(e)))
+        {
+            return false;
+        }
+    }
+}

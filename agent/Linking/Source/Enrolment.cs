@@ -1,0 +1,76 @@
+using System.Data.Common;
+using System.Net;
+using System.Net.Sockets;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Linking;
+
+/// <summary>The only use of the administrator's account: to check the source, and to create the link's own account there.</summary>
+internal static class Enrolment
+{
+    private static readonly string[] Useful =
+    [
+        "CONNECTION_ADMIN", "SYSTEM_USER", "SET_USER_ID", "SET_ANY_DEFINER", "REPLICATION_SLAVE_ADMIN", "SYSTEM_VARIABLES_ADMIN", "RELOAD",
+    ];
+
+    /// <summary>The record is null unless the request starts a link, and nothing is in its way.</summary>
+    public static async Task<LinkResult> RunAsync(ILinkNode node, LinkRequest request, CancellationToken cancellation)
+    {
+        var login = LinkLogin.Read(request.From) ?? throw LinkSessions.Refused($"the source is not named; use {LinkLogin.Allowed}");
+        var source = new LinkSource(login.Host, login.Port, await ResolveAsync(login.Host, null, cancellation), "", request.Ca);
+        await using var both = new LinkSessions(node, source, new MysqlAccount(login.User, request.Password ?? ""), cancellation);
+        var facts = await LoginAsync(both, source);
+        var findings = await new SourceCheck(both, facts, await ServerFacts.ReadAsync(both.Cluster)).RunAsync(request.Ca is not null);
+        if (!findings.Obstacles.IsEmpty)
+        {
+            var code = (await SourceCheck.ContentAsync(both.Cluster)).Count > 0 ? "not-empty" : "link";
+            return Answer(OperatorOutcome.Refused, code, $"{source} cannot be linked as it is; remove the obstacles");
+        }
+
+        if (request.Action == LinkAction.Check)
+        {
+            return Answer(OperatorOutcome.Done, "link", $"The check found no obstacle to copying {source}. Nothing was changed");
+        }
+
+        // The administrator's password stays valid for it, so that a person can unlock the source without the cluster.
+        var (user, own) = (AccountStatements.Account(node.OnSource.User, "%"), Sql.Quoted(node.OnSource.Password));
+        var first =
+            $"{user} IDENTIFIED WITH caching_sha2_password BY {(request.Password is { Length: > 0 } given ? Sql.Quoted(given) : own)}"
+            + " REQUIRE SSL PASSWORD EXPIRE NEVER PASSWORD HISTORY 0 PASSWORD REUSE INTERVAL 0 DAY ACCOUNT UNLOCK";
+        _ = await both.Source.RunAsync(
+            $"CREATE USER IF NOT EXISTS {first}; ALTER USER {first}; ALTER USER {user} IDENTIFIED BY {own} RETAIN CURRENT PASSWORD;"
+            + $" GRANT {string.Join(", ", SourceCheck.Needed.Concat(Useful.Where(facts.MayGrant)))} ON *.* TO {user}");
+        return Answer(OperatorOutcome.Done, "link", "") with { Link = new LinkRecord(source with { ServerUuid = facts["server_uuid"] }) };
+
+        LinkResult Answer(OperatorOutcome outcome, string code, string text) =>
+            new() { Answer = new OperatorAnswer(outcome, new Reason(code, text)) { Findings = findings } };
+    }
+
+    /// <param name="known">It is returned as long as the name has it.</param>
+    public static async Task<string> ResolveAsync(string host, string? known, CancellationToken cancellation)
+    {
+        try
+        {
+            var all = await Dns.GetHostAddressesAsync(host, cancellation);
+            return all.OrderBy(a => a.ToString() != known).ThenBy(a => a.AddressFamily).First().ToString();
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException or InvalidOperationException)
+        {
+            throw LinkSessions.Refused($"the leader cannot resolve '{host}'; check the name");
+        }
+    }
+
+    private static async Task<ServerFacts> LoginAsync(LinkSessions both, LinkSource source)
+    {
+        try
+        {
+            return await ServerFacts.ReadAsync(both.Source);
+        }
+        catch (DbException e)
+        {
+            throw LinkSessions.Refused($"the leader cannot use {source} ({Quoted.Of(e.GetBaseException().Message)}); check that it is MySQL"
+                + " 8.0 or newer with TLS, that the nodes can reach it, the password, and --source-ca");
+        }
+    }
+}

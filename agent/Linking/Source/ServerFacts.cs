@@ -1,0 +1,32 @@
+using MySqlHa.Replication;
+
+namespace MySqlHa.Linking;
+
+/// <summary>A server's global variables, the session's global privileges, and the procedures that RDS offers in place of others.</summary>
+internal sealed class ServerFacts(Dictionary<string, string> variables, List<Grant> grants, List<string> procedures)
+{
+    public Version Version { get; } = Version.Parse(variables["version"].Split('-')[0]);
+
+    public bool CanKill => May("CONNECTION_ADMIN");
+
+    public bool CanNameDefiners => May("SET_USER_ID") || May("SET_ANY_DEFINER");
+
+    public bool CanReplicate => May("REPLICATION_SLAVE_ADMIN") && May("SYSTEM_VARIABLES_ADMIN") && May("RELOAD")
+        && Version >= new Version(8, 0, 23);
+
+    /// <summary>Empty: there is no such variable.</summary>
+    public string this[string variable] => variables.GetValueOrDefault(variable, "");
+
+    public static async Task<ServerFacts> ReadAsync(TableReader server) => new(
+        (await server.RunAsync("SHOW GLOBAL VARIABLES")).ToDictionary(r => r.First, r => r.Text("Value")),
+        [.. (await server.ColumnAsync("SHOW GRANTS")).Select(Grant.Read).OfType<Grant>().Where(g => g.Schema is null)],
+        await server.ColumnAsync("SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'mysql'"));
+
+    public bool May(string privilege) => grants.Exists(g => g.Privileges.Contains(privilege));
+
+    public bool MayGrant(string privilege) => grants.Exists(g => g.IsGrantable && g.Privileges.Contains(privilege));
+
+    /// <summary>The name of a procedure, which has 'master' in place of 'source' before RDS 8.4; null: there is none.</summary>
+    public string? Procedure(string name) =>
+        procedures.Find(p => p == name) ?? procedures.Find(p => p == name.Replace("source", "master", StringComparison.Ordinal));
+}

@@ -1,0 +1,81 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Linking;
+
+/// <summary>Stops clients' writes on one side. RDS lets nobody set read_only by a statement, so the source's accounts are locked.</summary>
+internal static class Writers
+{
+    /// <summary>This includes logins under way, which may have passed the check of the lock, and events that are running.</summary>
+    private const string Sessions = "SELECT ID AS id, USER AS user FROM information_schema.PROCESSLIST"
+        + $" WHERE USER NOT REGEXP '{SourceAccount.Internal}' AND COMMAND NOT LIKE 'Binlog Dump%'";
+
+    /// <summary>Work that a change of direction would end, or that would make it too slow.</summary>
+    public static async Task<IEnumerable<string>> LongWorkAsync(TableReader writable, TableReader cluster)
+    {
+        var sessions = await writable.ColumnAsync(
+            "SELECT DISTINCT trx_mysql_thread_id FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id > 0"
+            + " AND trx_started < CONVERT_TZ(NOW(), '+00:00', 'SYSTEM') - INTERVAL 2 SECOND"
+            + " AND (trx_rows_modified > 0 OR trx_query REGEXP '^ *(ALTER|CREATE|OPTIMIZE) ')");
+        return
+        [
+            .. sessions.Count == 0 ? []
+                : (string[])[$"these sessions have long transactions: {NewNames.List(sessions)}; wait, or end them"],
+            .. (await cluster.RunAsync("XA RECOVER")).Take(1).Select(_ => "an XA transaction is prepared; commit it or roll it back"),
+        ];
+    }
+
+    /// <summary>When it returns, no client of the source can commit any more.</summary>
+    public static async Task LockSourceAsync(LinkSessions both, LinkRecord link, ServerFacts source)
+    {
+        await both.FenceAsync();
+        if (await ScheduledEvents.SwitchAsync(both.Source, link.Locks!.Events, on: false) is { Count: > 0 } failed)
+        {
+            throw LinkSessions.Refused($"the events {NewNames.List(failed)} cannot be disabled; set event_scheduler=OFF on the source");
+        }
+
+        await AlterAsync(both, link.Locks, "LOCK");
+        var left = (await both.Source.ColumnAsync(Sessions)).ToHashSet();
+        while (left.Count > 0)
+        {
+            foreach (var id in left)
+            {
+                _ = await both.Source.TryAsync(source.CanKill ? $"KILL {id}" : $"CALL mysql.rds_kill({id})", Leading.UnknownThread);
+            }
+
+            await Task.Delay(2, both.Cancellation);
+            left.IntersectWith(await both.Source.ColumnAsync(Sessions));
+        }
+
+        if ((await SourceAccount.NamesAsync(both.Source, "account_locked = 'N'"))
+                .Any(a => !link.Accounts.ContainsKey(a) || link.Locks.Accounts.Contains(a))
+            || (source["event_scheduler"] == "ON" && (await ScheduledEvents.EnabledAsync(both.Source)).Count > 0))
+        {
+            throw LinkSessions.Refused("an account or an event of the source has just changed; try again");
+        }
+    }
+
+    public static async Task UnlockSourceAsync(LinkSessions both, SourceLocks locks)
+    {
+        await both.FenceAsync();
+        await AlterAsync(both, locks, "UNLOCK");
+        if (await ScheduledEvents.SwitchAsync(both.Source, locks.Events, on: true) is { Count: > 0 } failed)
+        {
+            both.Node.ReportEvent(new Reason(
+                "link", $"these events are not enabled on the source: {NewNames.List(failed)}; enable them there as their definer"));
+        }
+    }
+
+    /// <summary>When it returns, no client of the cluster can commit any more.</summary>
+    public static async Task CloseClusterAsync(LinkSessions both)
+    {
+        _ = await both.Cluster.RunAsync(
+            $"SET SESSION lock_wait_timeout = 1; SET GLOBAL read_only = ON; {Statements.EventScheduler(on: false)}");
+        var suspects = (await both.Cluster.RowAsync(Statements.SeesXa)).Flag("sees") ? Statements.WithinXa : Statements.Clients;
+        var found = await both.Cluster.RunAsync(suspects);
+        _ = await both.Cluster.UseAsync(c => Leading.KillAllAsync(c, suspects, [.. found.Select(r => r.Number("id"))]));
+    }
+
+    private static Task AlterAsync(LinkSessions both, SourceLocks locks, string how) => locks.Accounts.IsEmpty ? Task.CompletedTask
+        : both.Source.RunAsync($"ALTER USER IF EXISTS {string.Join(", ", locks.Accounts)} ACCOUNT {how}");
+}

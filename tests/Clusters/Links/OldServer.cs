@@ -1,0 +1,100 @@
+using System.Data.Common;
+using System.Diagnostics;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.Acceptance;
+
+namespace MySqlHa.Tests.Clusters.Links;
+
+/// <summary>
+/// A real server to move in from. It can imitate RDS: a master user without SUPER, procedures in its place, and a heartbeat table.
+/// </summary>
+internal sealed class OldServer : IAsyncDisposable
+{
+    public const string Password = "it's a \\ long pass;word of more than 32 bytes";
+
+    private const string MasterUser =
+        "SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, RELOAD, PROCESS, REFERENCES, INDEX, ALTER, SHOW DATABASES, CREATE TEMPORARY TABLES,"
+        + " LOCK TABLES, EXECUTE, REPLICATION SLAVE, REPLICATION CLIENT, CREATE VIEW, SHOW VIEW, CREATE ROUTINE, ALTER ROUTINE,"
+        + " CREATE USER, EVENT, TRIGGER, ROLE_ADMIN, XA_RECOVER_ADMIN";
+
+    private static readonly string[] Rds =
+    [
+        "USE mysql", "CREATE TABLE rds_heartbeat2 (id INT PRIMARY KEY, value BIGINT)",
+        "CREATE EVENT rds_heartbeat ON SCHEDULE EVERY 1 SECOND DO REPLACE INTO rds_heartbeat2 VALUES (1, UNIX_TIMESTAMP())",
+        "CREATE PROCEDURE rds_run(what TEXT) BEGIN SET @what = what; PREPARE s FROM @what; EXECUTE s; END",
+        "CREATE PROCEDURE rds_kill(id BIGINT) KILL id",
+        "CREATE PROCEDURE rds_show_configuration() SELECT 'binlog retention hours' AS name, 24 AS value",
+        "CREATE PROCEDURE rds_start_replication() START REPLICA", "CREATE PROCEDURE rds_stop_replication() STOP REPLICA",
+        "CREATE PROCEDURE rds_reset_external_master() RESET REPLICA ALL",
+        "CREATE PROCEDURE rds_set_external_source_gtid_purged(u TEXT, a BIGINT, b BIGINT)"
+            + " CALL rds_run(CONCAT('SET GLOBAL gtid_purged = ', QUOTE(CONCAT('+', u, ':', a, '-', b))))",
+        "CREATE PROCEDURE rds_set_external_master_with_auto_position(h TEXT, p INT, u TEXT, pw TEXT, tls INT, delay INT)"
+            + " CALL rds_run(CONCAT('CHANGE REPLICATION SOURCE TO SOURCE_HOST = ', QUOTE(h), ', SOURCE_PORT = ', p, ', SOURCE_USER = ',"
+            + " QUOTE(u), ', SOURCE_PASSWORD = ', QUOTE(pw), ', SOURCE_SSL = ', tls, ', SOURCE_AUTO_POSITION = 1'))",
+        "CREATE ROLE rds_superuser_role", $"GRANT {MasterUser} ON *.* TO rds_superuser_role WITH GRANT OPTION",
+        "GRANT rds_superuser_role TO admin", "SET DEFAULT ROLE ALL TO admin",
+    ];
+
+    private readonly string _home = Directory.CreateTempSubdirectory("mha-old-").FullName;
+    private Process? _server;
+
+    public static string Host => SandboxCluster.AddressOf(9);
+
+    public string PasswordFile => Path.Combine(_home, "password");
+
+    public string CaFile => Path.Combine(_home, "data", "ca.pem");
+
+    private string Socket => Path.Combine(_home, "old.sock");
+
+    public async Task StartAsync(string mysqld, bool isRds, bool gtids, params string[] flags)
+    {
+        string[] common = ["--no-defaults", $"--user={Environment.UserName}", $"--datadir={_home}/data", $"--log-error={_home}/plain.err"];
+        using (var making = Process.Start(mysqld, [.. common, "--initialize-insecure"]))
+        {
+            await making.WaitForExitAsync();
+        }
+
+        _server = Process.Start(mysqld,
+        [
+            .. common, $"--socket={Socket}", $"--bind-address={Host}", "--mysqlx=OFF", "--skip-name-resolve", "--max-binlog-size=1M",
+            $"--gtid-mode={(gtids ? "ON" : "OFF_PERMISSIVE")}", "--enforce-gtid-consistency", "--default-time-zone=+02:00",
+            "--log-bin-trust-function-creators", "--loose-binlog-transaction-dependency-tracking=WRITESET",
+            "--loose-restrict-fk-on-non-standard-key=OFF", "--skip-innodb-doublewrite",
+            .. "mysql.% sys.% mysqlha%.%".Split(' ').Where(_ => isRds).Select(t => $"--replicate-wild-ignore-table={t}"), .. flags,
+        ]);
+        await using var root = MysqlDriver.Local(Socket, "root", "");
+        await PlainServer.OpenAsync(root, _server, _home);
+        await root.ExecuteAsync(
+            $"RENAME USER root@localhost TO rdsadmin@localhost; CREATE USER admin IDENTIFIED BY {Sql.Quoted(Password)}");
+        var definers = root.ServerVersion.StartsWith("8.0", StringComparison.Ordinal) ? "SET_USER_ID" : "SET_ANY_DEFINER";
+        await DoAsync(isRds ? [.. Rds, $"GRANT {definers} ON *.* TO rds_superuser_role WITH GRANT OPTION"]
+            : ["GRANT ALL ON *.* TO admin WITH GRANT OPTION"]);
+        await File.WriteAllTextAsync(PasswordFile, $"\uFEFF{Password}\r\n");
+    }
+
+    /// <summary>A session that no switch locks out.</summary>
+    public Task<DbConnection> ConnectAsync() => SandboxCluster.OpenAsync(MysqlDriver.Local(Socket, "rdsadmin", ""), within: 30);
+
+    public async Task DoAsync(params string[] statements)
+    {
+        await using var connection = await ConnectAsync();
+        foreach (var statement in statements)
+        {
+            await connection.ExecuteAsync(statement);
+        }
+    }
+
+    public async Task<string> AskAsync(string query)
+    {
+        await using var connection = await ConnectAsync();
+        return (await connection.RowAsync(query)).First;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _server?.Kill();
+        await (_server?.WaitForExitAsync() ?? Task.CompletedTask);
+        _server?.Dispose();
+        Directory.Delete(_home, recursive: true);
+    }
+}
