@@ -105,9 +105,9 @@ internal sealed class WayIn(LocalServer server)
         await server.StartLinkAsync(Invariant(
             $"""
             CHANGE REPLICATION SOURCE TO SOURCE_HOST = {Sql.Quoted(source.Host)}, SOURCE_PORT = {source.Port}, SOURCE_SSL = 1, {verifying}
-              SOURCE_LOG_FILE = {Sql.Quoted(at.File)}, SOURCE_LOG_POS = {at.Offset}, SOURCE_CONNECT_RETRY = 1, SOURCE_HEARTBEAT_PERIOD =
-                  0.5,
-              SOURCE_RETRY_COUNT = 1000000000, ASSIGN_GTIDS_TO_ANONYMOUS_TRANSACTIONS = {Sql.Quoted(at.Uuid)} {LinkChannel.For};
+              SOURCE_LOG_FILE = {Sql.Quoted(at.File)}, SOURCE_LOG_POS = {at.Offset}, SOURCE_CONNECT_RETRY = 1,
+              SOURCE_HEARTBEAT_PERIOD = 0.5, SOURCE_RETRY_COUNT = 1000000000,
+              ASSIGN_GTIDS_TO_ANONYMOUS_TRANSACTIONS = {Sql.Quoted(at.Uuid)} {LinkChannel.For};
             {LinkSessions.Filter(LinkChannel.Name)};
             START REPLICA USER = {Sql.Quoted(account.User)} PASSWORD = {Sql.Quoted(account.Password)} {LinkChannel.For}
             """), both.Cancellation);

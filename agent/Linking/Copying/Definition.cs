@@ -7,18 +7,14 @@ namespace MySqlHa.Linking;
 /// <summary>The statement that creates an object of the source, and the session in which it has the same meaning.</summary>
 internal sealed record Definition(SchemaObject What, string Session, string Create)
 {
-    private static readonly string[] Order = ["schema", "table", "function", "procedure", "view", "trigger", "event"];
     private static readonly string[] Kept = ["sql_mode", "time_zone", "collation_connection"];
-
-    /// <summary>The rows already show what triggers did, so everything else is created after them.</summary>
-    public bool PrecedesRows => What.Kind is "schema" or "table";
 
     public static async Task<List<Definition>> ReadAllAsync(TableReader source, IEnumerable<SchemaObject> objects)
     {
         var triggers = (await source.RunAsync("SELECT TRIGGER_SCHEMA, TRIGGER_NAME FROM information_schema.TRIGGERS ORDER BY ACTION_ORDER"))
             .Where(r => Catalog.IsUsers(r.First)).Select(r => new SchemaObject("trigger", r.First, r.Text("TRIGGER_NAME")));
         var all = new List<Definition>();
-        foreach (var what in objects.Order(SchemaObject.Order).Concat(triggers).OrderBy(o => Array.IndexOf(Order, o.Kind)))
+        foreach (var what in objects.Order(SchemaObject.Order).Concat(triggers))
         {
             var (schema, isSchema) = (Sql.Name(what.Schema), what.Name.Length == 0);
             var shown = await source.RowAsync($"SHOW CREATE {what.Kind} {schema}{(isSchema ? "" : $".{Sql.Name(what.Name)}")}");
@@ -32,8 +28,9 @@ internal sealed record Definition(SchemaObject What, string Session, string Crea
     }
 
     /// <summary>A view may use others, so what fails is tried again as long as something succeeds.</summary>
-    public static async Task CreateAllAsync(TableReader cluster, List<Definition> left)
+    public static async Task CreateAllAsync(TableReader cluster, List<Definition> all, params string[] kinds)
     {
+        var left = kinds.SelectMany(kind => all.Where(d => d.What.Kind == kind)).ToList();
         while (left.Count > 0)
         {
             var failed = new List<(Definition Definition, DbException Error)>();

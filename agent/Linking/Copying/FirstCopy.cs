@@ -20,6 +20,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     private const int Writers = 4, Attempts = 10, Deadlock = 1213;
     private readonly ServerAccess _source = LinkSessions.AccessTo(link.Source, node.OnSource);
     private readonly HashSet<TableName> _altered = [];
+    private ImmutableSortedDictionary<string, string> _accounts = link.Accounts;
     private TableName? _current;
 
     public RowCount Rows { get; private set; } = new(0);
@@ -41,15 +42,10 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
             if (await CopyOnceAsync() is { } position)
             {
                 await using var both = new LinkSessions(node, link.Source, node.OnSource, cancellation);
-                var facts = await ServerFacts.ReadAsync(both.Source);
                 await ScheduledEvents.NoteDisabledAsync(both, cannotEnable: false);
                 await WayBack.CreateAccountAsync(both);
-                var stale = link.Accounts.ToImmutableSortedDictionary(a => a.Key, _ => "");
-                return link with
-                {
-                    Position = position, Accounts =
-                        await AccountCopy.RunAsync(both, facts, await SourceAccount.ReadAllAsync(both.Source), stale),
-                };
+                await CopyAccountsAsync(both);
+                return link with { Position = position, Accounts = _accounts };
             }
 
             _ = _current is { } table && _altered.Add(table);
@@ -59,6 +55,11 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
 
         throw LinkSessions.Refused($"tables of the source were altered during each of {Attempts} copies; suspend changes of definitions");
     }
+
+    /// <summary>All are copied twice: a view needs its definer, and a grant needs its view.</summary>
+    private async Task CopyAccountsAsync(LinkSessions both) => _accounts = await AccountCopy.RunAsync(
+        both, await ServerFacts.ReadAsync(both.Source), await SourceAccount.ReadAllAsync(both.Source),
+        _accounts.ToImmutableSortedDictionary(a => a.Key, _ => ""));
 
     /// <summary>Null: a definition has changed.</summary>
     private async Task<LinkPosition?> CopyOnceAsync()
@@ -80,7 +81,9 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
                 return null;
             }
 
-            await Definition.CreateAllAsync(both.Cluster, definitions.FindAll(d => d.PrecedesRows));
+            await Definition.CreateAllAsync(both.Cluster, definitions, "schema", "table", "function", "procedure");
+            await CopyAccountsAsync(both);
+            await Definition.CreateAllAsync(both.Cluster, definitions, "view");
             _ = await Task.WhenAll(reader.RunAsync(Stay), both.Source.RunAsync(Stay), both.Cluster.RunAsync(Stay));
             Rows = await RowCount.OfAsync(both.Source);
             if (!await CopyRowsAsync(reader, tables, async what => await both.Source.DefinitionAsync(what, texts: true) == sums[what]))
@@ -88,7 +91,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
                 return null;
             }
 
-            await Definition.CreateAllAsync(both.Cluster, definitions.FindAll(d => !d.PrecedesRows));
+            await Definition.CreateAllAsync(both.Cluster, definitions, "trigger", "event"); // the rows already show what they did
             return position;
         }
         catch (DbException e) when (TableReader.IsAltered(e))

@@ -28,7 +28,7 @@ internal static class OldShop
     [
         "CREATE SCHEMA my_shop CHARSET utf8mb4", "CREATE SCHEMA `bulk é`", "USE my_shop", "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'",
         "CREATE ROLE reading", "GRANT SELECT ON `bulk%`.* TO reading", "CREATE USER shop IDENTIFIED BY 'shop' DEFAULT ROLE reading",
-        @"GRANT ALL ON `my\_shop`.* TO shop",
+        "GRANT ALL ON `my_shop`.* TO shop",
         $"CREATE TABLE kinds (id INT AUTO_INCREMENT PRIMARY KEY, {string.Join(", ", Kinds.Select((k, i) => $"c{i} {k.Type}"))},"
             + " s INT AS (c1 + 1) STORED, v INT AS (c1 * 2), KEY (v))",
         $"INSERT kinds (id, {Columns}) WITH RECURSIVE r (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM r WHERE n < 255)"
