@@ -47,7 +47,10 @@ internal static class Answers
 
         var (reason, status) = (answer.Reason, answer.Outcome == OperatorOutcome.Refused ? 409 : 504);
         return context.ProblemAsync(
-            new OutcomeProblem("about:blank", Title(status), status, reason.Text, reason.Code, answer.Outcome, reason),
+            new OutcomeProblem("about:blank", Title(status), status, reason.Text, reason.Code, answer.Outcome, reason)
+            {
+                Findings = answer.Findings,
+            },
             ApiJson.Default.OutcomeProblem);
     }
 
@@ -132,4 +135,8 @@ internal sealed record OutcomeProblem(
     string Code,
     [property: JsonConverter(typeof(CamelCaseEnum<OperatorOutcome>))] OperatorOutcome Outcome,
     Reason Reason)
-    : ProblemDocument(Type, Title, Status, Detail, Code);
+    : ProblemDocument(Type, Title, Status, Detail, Code)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LinkFindings? Findings { get; init; }
+}

@@ -94,7 +94,8 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         {
             await EndJobAsync();
             await _in.RemoveAsync(both);
-            await WayBack.RemoveAsync(both); // the copy drops schemas
+            await both.FenceAsync(); // the copy drops schemas, so no former leader may still start the way back
+            await WayBack.RemoveAsync(both);
             var stop = CancellationTokenSource.CreateLinkedTokenSource(leads, life);
             var begun = new FirstCopy(node, link, stop.Token);
             _copy = (link.Revision, begun, LinkRunner.OutcomeAsync(begun.RunAsync));
@@ -191,6 +192,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
             new LinkSessions(node, link.Source, node.OnSource, ServerCalls.Within(TimeSpan.FromSeconds(10), both.Cancellation));
         var removed = await LinkRunner.OutcomeAsync(async () =>
         {
+            await brief.FenceAsync();
             await WayBack.RemoveAsync(brief);
             return default(Nothing);
         });

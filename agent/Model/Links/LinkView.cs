@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace MySqlHa.Model;
 
@@ -71,4 +72,7 @@ public sealed record LinkView(LinkPhase Phase, string Source, bool ReadOnly, str
 /// <param name="BeforeSwitch">What prevents only the switch.</param>
 /// <param name="WayBack">What keeps the source from following after the switch.</param>
 public sealed record LinkFindings(
-    ImmutableArray<string> Obstacles, ImmutableArray<string> BeforeSwitch, ImmutableArray<string> WayBack, ImmutableArray<string> Notes);
+    ImmutableArray<string> Obstacles,
+    [property: JsonPropertyName("beforeSwitch")] ImmutableArray<string> BeforeSwitch, // a refusal would otherwise use snake case
+    [property: JsonPropertyName("wayBack")] ImmutableArray<string> WayBack,
+    ImmutableArray<string> Notes);

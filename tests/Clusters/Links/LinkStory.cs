@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Links;
 
-/// <summary>A test with an old server and a new cluster. The next test gets a new cluster too.</summary>
+/// <summary>A test with an old server and a new cluster.</summary>
 public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output) : IAsyncDisposable
 {
     private protected const int Refused = 4;
@@ -20,7 +20,6 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
     public async ValueTask DisposeAsync()
     {
         await Old.DisposeAsync();
-        cluster.Discard();
         GC.SuppressFinalize(this);
     }
 
@@ -28,7 +27,7 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
 
     private protected async Task NewClusterAsync(params string[] options)
     {
-        Say(await cluster.RecreateAsync(options));
+        await cluster.RecreateAsync(options);
         _ = await cluster.HealthyAsync(within: 120);
     }
 

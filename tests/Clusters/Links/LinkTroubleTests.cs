@@ -1,7 +1,6 @@
 using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
@@ -9,9 +8,9 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Links;
 
-[Collection(ClusterCollection.Name)]
+[Collection(LinkCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class LinkTroubleTests(SandboxCluster cluster, ITestOutputHelper output) : LinkStory(cluster, output)
+public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper output) : LinkStory(cluster, output)
 {
     [Fact(Skip = "needs micromamba", SkipUnless = nameof(Has.Mysql80), SkipType = typeof(Has))]
     public async Task Each_trouble_is_named_and_its_remedy_works()

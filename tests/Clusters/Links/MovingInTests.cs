@@ -1,7 +1,6 @@
 using System.Globalization;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
-using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
@@ -9,9 +8,9 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Links;
 
-[Collection(ClusterCollection.Name)]
+[Collection(LinkCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class MovingInTests(SandboxCluster cluster, ITestOutputHelper output) : LinkStory(cluster, output)
+public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output) : LinkStory(cluster, output)
 {
     [Fact(Skip = "needs micromamba", SkipUnless = nameof(Has.Mysql80), SkipType = typeof(Has))]
     public Task RDS_8_0_without_GTIDs_moves_in_and_back_five_times() => MoveAsync(Programs.Mysql80!, gtids: false);

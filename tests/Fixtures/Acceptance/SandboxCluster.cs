@@ -25,7 +25,6 @@ public class SandboxCluster : IAsyncLifetime
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(5) };
-    private bool _isDiscarded;
 
     /// <summary>The application account, or null if it is not known yet.</summary>
     internal SandboxStatus.Account? Client { get; private set; }
@@ -172,9 +171,9 @@ public class SandboxCluster : IAsyncLifetime
     /// </summary>
     internal async Task<SandboxStatus> ReadyAsync(double within = 40)
     {
-        if (CanBeRecreated && (RecordsFailuresAttribute.TakeFailure() || _isDiscarded))
+        if (CanBeRecreated && RecordsFailuresAttribute.TakeFailure())
         {
-            _ = await RecreateAsync();
+            await RecreateAsync();
         }
 
         await HealAsync();
@@ -197,15 +196,11 @@ public class SandboxCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>Makes the next test begin with a new cluster.</summary>
-    internal void Discard() => _isDiscarded = true;
-
-    /// <summary>Returns what "up" printed.</summary>
-    internal async Task<string> RecreateAsync(params string[] options)
+    internal async Task RecreateAsync(params string[] options)
     {
-        (_, _isDiscarded, Client) = (RecordsFailuresAttribute.TakeFailure(), false, null); // the new cluster has a new password
+        (_, Client) = (RecordsFailuresAttribute.TakeFailure(), null); // the new cluster has a new password
         await RunAsync("down");
-        return await RunAsync(["up", "--timing", Timing, .. options]);
+        await RunAsync(["up", "--timing", Timing, .. options]);
     }
 
     /// <summary>Removes the injected faults, but starts no dead process.</summary>

@@ -1,0 +1,16 @@
+using MySqlHa.Tests.Fixtures.Acceptance;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Links;
+
+/// <summary>Each test creates the cluster itself, because a link needs an empty one.</summary>
+public sealed class LinkCluster : SandboxCluster
+{
+    public override async ValueTask InitializeAsync() => await BuildAsync();
+}
+
+[CollectionDefinition(Name, DisableParallelization = true)]
+public sealed class LinkCollection : ICollectionFixture<LinkCluster>
+{
+    public const string Name = "links";
+}
