@@ -6,7 +6,9 @@ namespace MySqlHa.Linking;
 
 /// <summary>Compares all rows and definitions of both sides in the background, and again from time to time.</summary>
 /// <param name="isWayIn">The source takes the writes.</param>
-internal sealed class LinkComparison(ILinkNode node, LinkSource source, bool isWayIn, CancellationToken cancellation)
+/// <param name="equalAt">A clean result in the other direction, which counts until there is a new one.</param>
+internal sealed class LinkComparison(
+    ILinkNode node, LinkSource source, bool isWayIn, DateTimeOffset? equalAt, CancellationToken cancellation)
 {
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(30);
     private readonly ServerAccess _source = LinkSessions.AccessTo(source, node.OnSource);
@@ -14,10 +16,12 @@ internal sealed class LinkComparison(ILinkNode node, LinkSource source, bool isW
     private Queue<SchemaObject>? _left;
     private TablePosition? _position;
     private RowCount _rows = new(0);
-    private volatile LinkProgress _result = new();
+    private volatile LinkProgress _result = new() { EqualAt = equalAt, Compared = equalAt is null ? null : 1 };
     private volatile string? _interruption;
 
     public bool IsWayIn => isWayIn;
+
+    public DateTimeOffset? EqualAt => _result.EqualAt;
 
     /// <summary>Adds the state of the comparison to that of a channel.</summary>
     public LinkProgress AddTo(LinkProgress channel)
@@ -88,6 +92,7 @@ internal sealed class LinkComparison(ILinkNode node, LinkSource source, bool isW
                 : $"{what} differs between the source and the cluster{(keys.IsEmpty ? "" : $" at {Quoted.Of(keys[0])}")}";
             _ = _faults.Remove(what, out var earlier);
             _ = fault is not null && _faults.TryAdd(what, (earlier.Times + 1, fault));
+            _result = fault is null ? _result : _result with { EqualAt = null };
             (_, _position) = (_left.Dequeue(), null);
         }
 

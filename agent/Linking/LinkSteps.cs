@@ -206,14 +206,15 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
             ? FirstCopy.ClearAsync(both.Cluster) : Task.CompletedTask);
     }
 
-    /// <summary>A result counts only for one direction and one leader.</summary>
+    /// <summary>A result counts only for this leader, and until a transaction is skipped.</summary>
     private async Task<LinkComparison> ComparisonAsync(LinkRecord link, bool isWayIn)
     {
         if (_comparison?.IsWayIn != isWayIn)
         {
+            var equalAt = _comparison?.EqualAt;
             await EndJobAsync();
             var stop = CancellationTokenSource.CreateLinkedTokenSource(leads, life);
-            _comparison = new LinkComparison(node, link.Source, isWayIn, stop.Token);
+            _comparison = new LinkComparison(node, link.Source, isWayIn, equalAt, stop.Token);
             _job = (stop, LinkRunner.OutcomeAsync(_comparison.RunAsync));
         }
 
