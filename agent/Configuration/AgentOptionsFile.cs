@@ -307,7 +307,11 @@ public static class AgentOptionsFile
             }
             else if (SettingNames.IsOwned(name))
             {
-                given.Refuse(name, "can be set only by the agent", "settings that do not touch replication, durability, ports or files");
+                if (SettingNames.FixedValue(name) is null || !SettingNames.Holds(name, given.Line(name) ?? ""))
+                {
+                    given.Refuse(
+                        name, "can be set only by the agent", "settings that do not touch replication, durability, ports or files");
+                }
             }
             else if ((given.Line(name) ?? "") is var value
                 && SettingNames.Unsafe(name, value) is { } allowed)

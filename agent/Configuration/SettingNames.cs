@@ -26,6 +26,36 @@ internal static partial class SettingNames
 
     private static readonly string[] OwnedFamilies = ["defaults_", "mysqlx", "relay_log", "replicate_", "rpl_semi_sync_"];
 
+    /// <summary>The values on a leader of settings that the cluster's configuration cannot have, and parameter groups often do.</summary>
+    private static readonly Dictionary<string, string> Fixed = new()
+    {
+        ["autocommit"] = "ON", ["binlog_checksum"] = "CRC32", ["binlog_error_action"] = "ABORT_SERVER", ["binlog_format"] = "ROW",
+        ["binlog_order_commits"] = "ON", ["binlog_row_image"] = "FULL", ["binlog_transaction_compression"] = "OFF",
+        ["activate_all_roles_on_login"] = "OFF", ["default_password_lifetime"] = "0", ["enforce_gtid_consistency"] = "ON",
+        ["event_scheduler"] = "ON", ["explicit_defaults_for_timestamp"] = "ON", ["gtid_mode"] = "ON", ["innodb_doublewrite"] = "ON",
+        ["innodb_flush_log_at_trx_commit"] = "1", ["log_replica_updates"] = "ON", ["log_slave_updates"] = "ON",
+        ["lower_case_table_names"] = "0", ["max_user_connections"] = "0", ["partial_revokes"] = "ON", ["performance_schema"] = "ON",
+        ["replica_exec_mode"] = "STRICT", ["replica_preserve_commit_order"] = "ON", ["sync_binlog"] = "1",
+    };
+
+    /// <summary>Null: unknown, or it can be set for all nodes.</summary>
+    public static string? FixedValue(string name) => Fixed.GetValueOrDefault(Normal(name));
+
+    /// <summary>Whether the setting has a <see cref="FixedValue"/>, and this is a spelling of it.</summary>
+    /// <param name="own">The value in a node's own settings, which replaces that one; null: none.</param>
+    public static bool Holds(string name, string value, string? own = null)
+    {
+        // gtid_mode has four values, and 1 is not ON there.
+        var isSwitch = FixedValue(name) is "ON" or "OFF" && Normal(name) != "gtid_mode";
+        string Spelled(string text) => text.ToUpperInvariant() switch
+        {
+            "1" or "TRUE" when isSwitch => "ON",
+            "0" or "FALSE" when isSwitch => "OFF",
+            var other => other,
+        };
+        return FixedValue(name) is { } kept && Spelled(value) == Spelled(own ?? kept);
+    }
+
     /// <summary>The form that the agent uses: lower case, with underscores.</summary>
     public static string Normal(string name) => name.Replace('-', '_').ToLowerInvariant();
 

@@ -110,8 +110,8 @@ internal static partial class ValueText
 
     public static bool TrySwitch(string text, out bool value)
     {
-        value = text == "true";
-        return text is "true" or "false";
+        value = text is "true" or "True" or "TRUE";
+        return value || text is "false" or "False" or "FALSE";
     }
 
     public static bool TryReaders(string text, out bool value)

@@ -18,6 +18,12 @@ public sealed record CoreOptions
     /// </summary>
     public Func<string, string, Reason?> AgainstSetting { get; init; } = (_, _) => null;
 
+    /// <summary>Whether a setting that cannot be set for all nodes has this value anyway.</summary>
+    public Func<string, string, bool> SettingHolds { get; init; } = (_, _) => false;
+
+    /// <summary>See <see cref="ClusterView.BackupsConfigured"/>.</summary>
+    public bool? BackupsConfigured { get; init; }
+
     /// <summary>Ring addresses to gossip with first (<c>--peer</c>). Empty: this node waits to be added, or is alone.</summary>
     public required ImmutableArray<(string Host, int Port)> Seeds { get; init; }
 

@@ -37,8 +37,17 @@ internal sealed class DelegatedRequests(NodeContext node)
     public void Requested(NodeId from, ForwardedRequest ask, bool mayWait)
     {
         var (observed, entry, epoch) = (node.Observer.Observe(), node.Audit.EntryOf(from, ask), node.CurrentEpoch);
+        var wanted = (ask.Request as ConfigRequest)?.Set ?? SettingValues.Empty;
+        var held = wanted.Where(s => node.Options.SettingHolds(s.Key, s.Value)).Select(s => s.Key).ToImmutableArray();
+        ask = held.IsEmpty ? ask : ask with { Request = (ConfigRequest)ask.Request with { Set = wanted.RemoveRange(held) } };
         var against = Refusals(observed, ask.Request, epoch);
-        var call = new Call(from, ask.CallId, ask.Request, entry, ask.Caller, node.Now + TryTimeout);
+        var call = new Call(from, ask.CallId, ask.Request, entry, ask.Caller, node.Now + TryTimeout) { Held = held };
+        if (against is [{ Code: "nothing-changes" }] && !wanted.IsEmpty)
+        {
+            Answer(call, OperatorRequestHandler.Done("nothing-changes", "all settings have these values already"));
+            return;
+        }
+
         if (ask.Request is ConfigRequest { DryRun: true } look && ask.Caller is not { Name.Length: > 0 })
         {
             Answer(call, SettingsPolicy.ByRule(observed, look, against, node.Options.AgainstSetting));
@@ -109,6 +118,7 @@ internal sealed class DelegatedRequests(NodeContext node)
 
         var (set, unset) = (SettingValues.Ordered(config.Set ?? SettingValues.Empty), (ImmutableArray<string>)[.. config.Unset ?? []]);
         var what = $"version {node.State.Settings.Version + 1} of the configuration: {SettingValues.Describe(set, unset)}"
+            + (call.Held.IsEmpty ? "" : $"; already as requested: {string.Join(", ", call.Held)}")
             + (tried.AtStartOnly.IsEmpty
                 ? ""
                 : $"; {string.Join(", ", tried.AtStartOnly)}: mysqld applies that at its next start ('mysqlha restart --rolling')");
@@ -228,6 +238,9 @@ internal sealed class DelegatedRequests(NodeContext node)
         /// <summary>The command that was proposed for it; null: none yet, or none is needed.</summary>
         public ChangeSettings? Proposed { get; init; }
         public string WhenDone { get; init; } = "";
+
+        /// <summary>Settings that were taken out of the request, because they have the wanted value and cannot be changed.</summary>
+        public ImmutableArray<string> Held { get; init; } = [];
 
         /// <summary>For a restart: a sentence that names the busy sessions that it ended; empty: none.</summary>
         public string Ended { get; init; } = "";

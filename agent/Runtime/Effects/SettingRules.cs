@@ -14,6 +14,7 @@ internal static class SettingRules
         name,
         Configuration.SettingNames.IsOwned(name)
             ? "only the agents set this, because the cluster's safety depends on their value"
+                + (Configuration.SettingNames.FixedValue(name) is { } kept ? $", which is {kept}" : "")
             : SecretText.IsSetting(name) ? "this is a secret, and every node shows the settings of all nodes; set it in agent.yaml"
             : "this cannot be set for all nodes, because it describes one machine or could lock the agents out");
 

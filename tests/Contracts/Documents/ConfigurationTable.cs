@@ -65,7 +65,7 @@ internal static class ConfigurationTable
     }
 
     /// <summary>Whether the configuration refuses this mysqld setting.</summary>
-    public static bool IsRefused(string setting) => Problems($"settings: {{{setting}: 1}}").Count > 0;
+    public static bool IsRefused(string setting) => Problems($"settings: {{{setting}: 2}}").Count > 0;
 
     private static IEnumerable<(string, string)> Find()
     {
