@@ -59,21 +59,23 @@ internal sealed record DriverString(string Name, Func<DriverString.Wanted, strin
 
         // https://sidorares.github.io/node-mysql2/docs/documentation/ssl: one address
         new("node", w => $"mysql2.createPool({{ host: \"{w.Hosts[0]}\", port: {w.Port}, user: \"{w.User}\", password: \"PASSWORD\", "
-            + (w.Schema.Length > 0 ? $"database: \"{w.Schema}\", " : "") + "ssl: { "
-            + (w.Authority is { } ca ? $"ca: require(\"fs\").readFileSync(\"{ca}\"), verifyIdentity: true" : "rejectUnauthorized: false")
-            + " } })"),
+            + (w.Schema.Length > 0 ? $"database: \"{w.Schema}\", " : "") + NodeTls(w) + " })"),
         new("mysql", w => ($"mysql --host={w.Hosts[0]} --port={w.Port} --user={w.User} --password "
             + (w.Authority is { } ca ? $"--ssl-mode=VERIFY_IDENTITY --ssl-ca={ca} " : "--ssl-mode=REQUIRED ") + w.Schema).TrimEnd()),
     ];
 
+    public static string NodeTls(Wanted wanted) => wanted.Authority is { } ca
+        ? $"ssl: {{ ca: require(\"fs\").readFileSync(\"{ca}\"), verifyIdentity: true }}"
+        : "ssl: { rejectUnauthorized: false }";
+
     /// <summary>The account and the first address as named arguments.</summary>
-    private static string Named(Wanted wanted, string sign, string user) =>
+    public static string Named(Wanted wanted, string sign, string user) =>
         $"host{sign}\"{wanted.Hosts[0]}\", port{sign}{wanted.Port}, {user}{sign}\"{wanted.User}\", password{sign}\"PASSWORD\""
         + (wanted.Schema.Length > 0 ? $", database{sign}\"{wanted.Schema}\"" : "");
 
     private static string Addresses(Wanted wanted) => string.Join(',', wanted.Hosts.Select(h => $"{Bracketed(h)}:{wanted.Port}"));
 
-    private static string Bracketed(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
+    public static string Bracketed(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
 
     /// <param name="Schema">Empty: none.</param>
     /// <param name="Authority">PEM file with the CA of the servers' certificates; null: nothing is verified.</param>

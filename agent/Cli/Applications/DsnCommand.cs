@@ -12,9 +12,11 @@ internal static class DsnCommand
 {
     private const string UsualFile = "mysqlha-ca.pem";
 
+    private static readonly DriverString[] Forms = [.. DriverString.All, .. FrameworkSettings.All];
+
     private static readonly Option<string?> Driver = new("--driver")
     {
-        Description = "Print only the string for this driver, for scripts",
+        Description = "Print only the string for this driver, or the URL or settings for this framework",
         HelpName = "NAME",
     };
 
@@ -44,7 +46,7 @@ internal static class DsnCommand
     public static Command Build()
     {
         const string Description = "Prints connection strings with every member's address; replace PASSWORD in them";
-        Driver.MayTakeOneOf([.. DriverString.All.Select(d => d.Name)]);
+        Driver.MayTakeOneOf([.. Forms.Select(d => d.Name)]);
         var command = new Command("dsn", Description) { Driver, ReadOnly, Sessions, User, Schema, WriteAuthority };
         command.Validators.Add(result =>
         {
@@ -111,7 +113,7 @@ internal static class DsnCommand
         var output = parse.InvocationConfiguration.Output;
         if (only is not null)
         {
-            await output.WriteLineAsync(DriverString.All.Single(d => d.Name == only).Of(wanted));
+            await output.WriteLineAsync(Forms.Single(d => d.Name == only).Of(wanted));
             return ExitCodes.Ok;
         }
 
@@ -126,6 +128,8 @@ internal static class DsnCommand
             authority is null ? $"These strings encrypt, but do not verify the servers: {DescribeUnverifiable(others)}"
             : path is null ? $"These strings verify the servers with {UsualFile}: 'mysqlha dsn {WriteAuthority.Name} {UsualFile}' writes it"
             : $"These strings verify the servers with {authority}: copy this file to the clients");
+        await parse.InvocationConfiguration.Error.WriteLineAsync(
+            $"{Driver.Name} also takes: {string.Join(", ", FrameworkSettings.All.Select(f => f.Name))}");
         return ExitCodes.Ok;
     }
 

@@ -57,6 +57,28 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         }
     }
 
+    [Fact(Skip = "needs tools/fetch-applications --extras", SkipUnless = nameof(Has.ApplicationExtras), SkipType = typeof(Has))]
+    public async Task Django_runs_parallel_tests_with_the_printed_settings_and_option_file()
+    {
+        _ = await cluster.ReadyAsync();
+        using var terminal = ClusterTerminal.Of(cluster);
+        (terminal["HOME"], terminal["EXTRAS"]) = (terminal.Folder, Programs.Extras);
+        await SetAsync(terminal, "my.cnf");
+        _ = await terminal.RunAsync("echo \"$DSN\" > .my.cnf && mysql -e 'CREATE DATABASE IF NOT EXISTS site'");
+        await SetAsync(terminal, "django", "--database", "site", "--write-ca", Path.Combine(terminal.Folder, "ca.pem"));
+        await File.WriteAllTextAsync(Path.Combine(terminal.Folder, "both.py"), """
+            from django.contrib.contenttypes.models import ContentType
+            from django.test import TestCase
+            class One(TestCase):
+                def test_rows(self): self.assertEqual(1, ContentType.objects.count())
+            class Two(One): pass
+            """);
+        Assert.Contains("Ran 2 tests", await terminal.RunAsync("""
+            printf '%s\n' "$DSN" 'INSTALLED_APPS = ["django.contrib.contenttypes"]' > settings.py &&
+            ln -s "$EXTRAS"/usr/lib/python3/dist-packages/* . && python3 -m django test both --settings settings --parallel 2 --noinput 2>&1
+            """), StringComparison.Ordinal);
+    }
+
     private async Task SetAsync(Terminal terminal, string driver, params string[] more)
     {
         var client = cluster.Client!;
@@ -65,7 +87,8 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         Assert.True(exit == 0, errors);
         // MySQL's client would prompt for the password; without the option it reads the environment.
         terminal["DSN"] = printed.Trim().Replace(" --password", "", StringComparison.Ordinal)
-            .Replace("PASSWORD", client.Password, StringComparison.Ordinal);
+            .Replace("PASSWORD", client.Password, StringComparison.Ordinal)
+            .Replace($"\"{client.Password}\":", "\"PASSWORD\":", StringComparison.Ordinal); // Django's key
     }
 
     private static string AnotherAuthority()
