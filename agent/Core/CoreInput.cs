@@ -102,6 +102,9 @@ public sealed record DamageGone : CoreInput;
 /// <summary>How far this node's data is verified. Sent at each change.</summary>
 public sealed record ChecksNoted(DataChecks Checks) : CoreInput;
 
+/// <summary>The notes about this node's server have changed.</summary>
+public sealed record ServerNoted(ServerNotes Notes) : CoreInput;
+
 /// <summary>See <see cref="MemberView.SyncMilliseconds"/>. Sent at each change.</summary>
 public sealed record SyncMeasured(int Milliseconds) : CoreInput;
 

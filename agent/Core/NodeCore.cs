@@ -185,6 +185,10 @@ public sealed class NodeCore
                 _node.Host.Checks = noted.Checks;
                 _node.Reporter.ReportSoon();
                 break;
+            case ServerNoted noted:
+                _node.Host.Notes = noted.Notes;
+                _node.Reporter.ReportSoon();
+                break;
             case SyncMeasured measured:
                 _node.Host.SyncMilliseconds = measured.Milliseconds;
                 break;

@@ -177,6 +177,16 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CertificateExpires { get; init; }
 
+    /// <summary>This and the next two are the member's <see cref="ServerNotes"/>; null: none, or unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TimeZones { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PasswordRotation? PasswordRotation { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TlsRefusals? TlsRefusals { get; init; }
+
     /// <summary>Since when all its data is verified: the pages, and on a follower also the rows. Null: it is not.</summary>
     public DateTimeOffset? VerifiedAt() => Defect is not null || Checks is not { PagesAt: { } pages } ? null
         : Role == MemberRole.Leader || Checks.RowsAt > pages ? pages
@@ -314,6 +324,10 @@ public sealed record ClusterView
     /// <summary>The state of the cluster's backups; null: there are none, or nothing is known yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BackupsStatus? Backups { get; init; }
+
+    /// <summary>The configuration of the node that answers names a place for backups; null: unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? BackupsConfigured { get; init; }
 
     /// <summary>Oldest first.</summary>
     public ImmutableArray<EpochView> History { get; init; } = [];

@@ -30,6 +30,9 @@ namespace MySqlHa.Model;
 [JsonDerivedType(typeof(UserPasswordRequest), "user-password")]
 [JsonDerivedType(typeof(ListUsersRequest), "list-users")]
 [JsonDerivedType(typeof(RepairUserRequest), "repair-user")]
+[JsonDerivedType(typeof(RotatePasswordRequest), "rotate-password")]
+[JsonDerivedType(typeof(FinishRotationRequest), "finish-rotation")]
+[JsonDerivedType(typeof(SlowLogRequest), "slow-log")]
 [JsonDerivedType(typeof(QueriesRequest), "queries")]
 [JsonDerivedType(typeof(KillRequest), "kill")]
 [JsonDerivedType(typeof(BackupRequest), "backup")]
@@ -170,6 +173,9 @@ public abstract record ServerRequest(long SeenEpoch) : OperatorRequest(SeenEpoch
 /// <param name="Most">How many statements to return, 1 to <see cref="ServerLoad.MaxStatements"/>.</param>
 public sealed record QueriesRequest(long SeenEpoch, NodeId Node, string By, int Most) : ServerRequest(SeenEpoch);
 
+/// <summary>Reads the newest entries of the server's slow query log. Changes nothing, but needs a token.</summary>
+public sealed record SlowLogRequest(long SeenEpoch, NodeId Node, int Most) : ServerRequest(SeenEpoch);
+
 /// <summary>Ends a client's session; its transaction is rolled back.</summary>
 public sealed record KillRequest(long SeenEpoch, NodeId Node, long Session) : ServerRequest(SeenEpoch);
 
@@ -204,6 +210,12 @@ public sealed record RemoveUserRequest(long SeenEpoch, string Name) : UserReques
 
 /// <summary>Gives an account a new password, which is in the answer.</summary>
 public sealed record UserPasswordRequest(long SeenEpoch, string Name) : UserRequest(SeenEpoch);
+
+/// <summary>Gives the application's account a new password, which is in the answer. The old one still works.</summary>
+public sealed record RotatePasswordRequest(long SeenEpoch) : UserRequest(SeenEpoch);
+
+/// <summary>Ends the application's old password.</summary>
+public sealed record FinishRotationRequest(long SeenEpoch) : UserRequest(SeenEpoch);
 
 /// <summary>Lists the accounts. Changes nothing, but needs a token.</summary>
 public sealed record ListUsersRequest(long SeenEpoch) : UserRequest(SeenEpoch);
@@ -242,6 +254,14 @@ public sealed record OperatorAnswer(OperatorOutcome Outcome, Reason Reason)
     /// <summary>The server's load, if it was requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServerLoad? Load { get; init; }
+
+    /// <summary>The slow query log, if it was requested.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SlowLog? SlowLog { get; init; }
+
+    /// <summary>The rotation that was begun or finished.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PasswordRotation? Rotation { get; init; }
 
     /// <summary>The backups, if they were requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

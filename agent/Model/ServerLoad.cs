@@ -1,15 +1,26 @@
 namespace MySqlHa.Model;
 
-/// <summary>What the statements of one server cost, and which sessions wait for others.</summary>
-/// <param name="Since">
-/// When MySQL began to count: when mysqld started, or when the counters were reset. Null: nothing was counted yet.
-/// </param>
+/// <summary>What the recent statements of one server cost, which ones are running, and which sessions wait for others.</summary>
+/// <param name="Since">The beginning of the time that the costs are for. Null: no statement of a client ended in it.</param>
 public sealed record ServerLoad(DateTimeOffset? Since, IReadOnlyList<StatementCost> Statements, IReadOnlyList<BlockedSession> Blocked)
 {
     /// <summary>The possible orders of the statements.</summary>
     public static readonly IReadOnlyList<string> Orders = ["total", "mean", "count", "rows"];
 
     public const int MaxStatements = 100;
+
+    /// <summary>Clients' statements under way and idle open transactions, the oldest first; null: the agent is older.</summary>
+    public IReadOnlyList<SessionView>? Running { get; init; }
+
+    /// <summary>How many there are in all; the list is limited. The same for the next one.</summary>
+    public long RunningCount { get; init; }
+    public long BlockedCount { get; init; }
+
+    /// <summary>The share of the time of kinds that are known, but not in <see cref="Statements"/>.</summary>
+    public double OtherShare { get; init; }
+
+    /// <summary>The share of the time of statements whose kind is unknown.</summary>
+    public double UnlistedShare { get; init; }
 }
 
 /// <summary>Statements that differ only in their values.</summary>

@@ -21,6 +21,7 @@ public sealed class LocalServer : IAsyncDisposable
     private readonly MysqlSession _settings;
     private readonly MysqlSession _clients;
     private readonly MysqlSession _busy;
+    private readonly MysqlSession _inspections;
     private readonly PreparedBranches _branches = new();
     private readonly MysqlSession _errant;
     private readonly SemaphoreSlim _writing = new(1);
@@ -36,13 +37,8 @@ public sealed class LocalServer : IAsyncDisposable
     {
         _access = access;
         _effects = new MysqlSession(access) { OnOpen = _lock.RetakeAsync };
-        _fence = new MysqlSession(access);
-        _demotion = new MysqlSession(access);
-        _slow = new MysqlSession(access);
-        _settings = new MysqlSession(access);
-        _clients = new MysqlSession(access);
-        _busy = new MysqlSession(access);
-        _errant = new MysqlSession(access);
+        (_fence, _demotion, _slow, _settings) = (new(access), new(access), new(access), new(access));
+        (_clients, _busy, _inspections, _errant) = (new(access), new(access), new(access), new(access));
         _probe = new Probe(access);
         var readers = new ChangeReaders();
         _markers = new Markers(access, readers);
@@ -52,6 +48,8 @@ public sealed class LocalServer : IAsyncDisposable
     }
 
     internal AccountGate AccountGate { get; }
+
+    internal Loads Loads { get; } = new();
 
     /// <summary>MySQL waits for each client's thread in turn, which takes long on a busy machine.</summary>
     public bool IsDisconnectingClients => _effects.LastSql == "SET GLOBAL offline_mode";
@@ -371,20 +369,16 @@ public sealed class LocalServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await AccountGate.DisposeAsync();
-        await _effects.DisposeAsync();
-        await _fence.DisposeAsync();
-        await _demotion.DisposeAsync();
-        await _slow.DisposeAsync();
-        await _settings.DisposeAsync();
-        await _clients.DisposeAsync();
-        await _busy.DisposeAsync();
-        await _errant.DisposeAsync();
-        await _probe.DisposeAsync();
-        await _markers.DisposeAsync();
-        await _cloning.DisposeAsync();
-        await _accounts.DisposeAsync();
+        foreach (var part in (IAsyncDisposable[])[AccountGate, _effects, _fence, _demotion, _slow, _settings, _clients, _busy, _errant,
+            _probe, _markers, _cloning, _accounts, _inspections])
+        {
+            await part.DisposeAsync();
+        }
     }
+
+    /// <summary>Runs regular work that no effect waits for.</summary>
+    internal Task<Outcome<T>> InspectAsync<T>(Func<DbConnection, Task<T>> work, CancellationToken life) =>
+        RunAsync(_inspections, work, life);
 
     internal static Task<Outcome<T>> RunAsync<T>(MysqlSession session, Func<DbConnection, Task<T>> work, CancellationToken cancellation) =>
         Outcomes.OfAsync(() => session.UseAsync(work, cancellation), () => session.LastSql);

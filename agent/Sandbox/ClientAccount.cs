@@ -3,10 +3,10 @@ namespace MySqlHa.Sandbox;
 /// <summary>The ordinary account for applications, as the agent wrote it into client.cnf.</summary>
 public sealed record ClientAccount(string User, string Password)
 {
-    /// <summary>Reads the account from the first node that has it; null: no agent has created it yet.</summary>
+    /// <summary>Reads the account from the node with the newest password; null: no agent has created it yet.</summary>
     public static ClientAccount? Of(IEnumerable<SandboxNode> nodes, string file = "client.cnf") =>
         nodes.Select(node => Path.Combine(node.DataDirectory, file)).Where(File.Exists)
-            .Select(file => Parse(File.ReadAllLines(file))).FirstOrDefault(account => account is not null);
+            .Select(File.ReadAllLines).OrderByDescending(RotationOf).Select(Parse).FirstOrDefault(account => account is not null);
 
     /// <summary>Reads the [client] group of an option file; null: it has no user or no password.</summary>
     public static ClientAccount? Parse(IEnumerable<string> lines)
@@ -29,6 +29,9 @@ public sealed record ClientAccount(string User, string Password)
             ? new ClientAccount(user, password)
             : null;
     }
+
+    private static long RotationOf(string[] lines) =>
+        lines.LastOrDefault()?.Split(' ') is ["#", "rotation", var text] && long.TryParse(text, out var number) ? number : 0;
 
     private static string Unquoted(string value) =>
         value.Length >= 2 && value[0] is '"' or '\'' && value[^1] == value[0]

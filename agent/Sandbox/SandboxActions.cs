@@ -17,7 +17,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
         await output.WriteAsync(
             json
                 ? StatusDocument.Of(place.Nodes, processes, view, ClientAccount.Of(place.Nodes)).ToJson() + "\n"
-                : StatusTable.Of(place.Nodes, processes, view));
+                : StatusTable.Of(place.Nodes, processes, await census.WithQuotationsAsync(view, cancellation)));
         return view is { LeaderServes: true } && StatusDocument.LeaderOf(view) is not null ? SandboxExit.Fine : SandboxExit.NoLeader;
     }
 

@@ -96,5 +96,26 @@ public sealed class SandboxCensus(string? keyFile = null) : IDisposable
         }
     }
 
+    /// <summary>Reads the view again with the ring's token if it lacks quotations of mysqld, which only such callers get.</summary>
+    public async Task<ClusterView?> WithQuotationsAsync(ClusterView? view, CancellationToken cancellation)
+    {
+        if (keyFile is null || view?.Member(view.Self) is not { Address: var address }
+            || !view.Members.SelectMany(m => m.Problems).Concat(view.Reasons).Any(r => r.Text.Contains("‹…›", StringComparison.Ordinal)))
+        {
+            return view;
+        }
+
+        try
+        {
+            var access = new ClientAccess(RingKeys.Load(keyFile), null, null, plain: false);
+            using var client = new ClusterClient([new PeerAddress(address.Host, address.HttpPort)], access, ConnectSeconds);
+            return await client.ViewAsync(cancellation);
+        }
+        catch (Exception e) when (e is ClientException or RingKeyException)
+        {
+            return view;
+        }
+    }
+
     private static PeerAddress AddressOf(SandboxNode node) => new(node.Address.Host, node.Address.HttpPort);
 }

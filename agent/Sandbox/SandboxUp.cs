@@ -223,6 +223,7 @@ internal sealed class SandboxUp(SandboxPlace place, SandboxCensus census, TextWr
         var voters = place.Settings!.Voters;
         return unfit.Count > 0 ? $"{string.Join(", ", unfit.Select(n => n.Name))} {(unfit.Count == 1 ? "is" : "are")} not healthy yet"
             : view.VotersExpected != voters || view.Ackers.Length != voters - 1 ? $"{view.VotersExpected} of {voters} vote"
+            : view.Members.Any(m => ServerNotes.AwaitsTimeZones(view, m)) ? "the named time zones are not loaded yet"
             : File.Exists(LeaderNode(leader).ClientFile) ? ""
             : "the application account does not exist yet";
     }

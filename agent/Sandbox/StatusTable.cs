@@ -8,7 +8,7 @@ namespace MySqlHa.Sandbox;
 internal static class StatusTable
 {
     private static readonly string[] Heads =
-        ["NODE", "ADDRESS", "LIVENESS", "ROLE", "HEALTH", "EPOCH", "LAG", "GTID GAP", "AGENT", "MYSQLD"];
+        ["NODE", "ADDRESS", "RING", "ROLE", "HEALTH", "EPOCH", "LAG", "BEHIND", "AGENT", "MYSQLD"];
 
     public static string Of(IReadOnlyList<SandboxNode> nodes, IReadOnlyDictionary<SandboxNode, NodeProcesses> processes, ClusterView? view)
     {
@@ -22,9 +22,14 @@ internal static class StatusTable
             _ = text.Append("  ").AppendJoin("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).Append('\n');
         }
 
-        foreach (var problem in Problems(nodes, view))
+        foreach (var problem in Problems(nodes, view).Concat(view is null ? [] : OwnerHints.Of(view, DateTimeOffset.UtcNow)))
         {
             _ = text.Append("  ! ").Append(problem).Append('\n');
+        }
+
+        if (view is { BackupsConfigured: false })
+        {
+            _ = text.Append($"  backups: {OwnerHints.NoBackups}; './sandbox up --backup FOLDER' makes them\n");
         }
 
         return string.Join('\n', text.ToString().TrimEnd('\n').Split('\n').Select(line => line.TrimEnd())) + "\n";
@@ -53,7 +58,7 @@ internal static class StatusTable
         [
             node.Name,
             node.Ip,
-            member is null ? "unknown" : Word(member.Liveness),
+            member is null ? "unknown" : member.Liveness == MemberLiveness.Confirmed ? "dead" : Word(member.Liveness),
             member is null ? "none" : Word(member.Role),
             member is null ? "unknown" : Word(member.Health),
             member is { Epoch: > 0 } ? member.Epoch.ToString(CultureInfo.InvariantCulture) : "-",

@@ -80,7 +80,7 @@ public static partial class MysqldSettings
         ["table_definition_cache"] = "800",
         ["temptable_max_ram"] = "64M",
         ["performance_schema_digests_size"] = "200",
-        ["performance_schema_error_size"] = "0",
+        ["performance_schema_error_size"] = "1000", // the first thousand errors include 3159, a login without TLS
         ["max_connections"] = "300",
         ["log_bin_trust_function_creators"] = "ON", // the binary log has rows, so functions are no danger, and nobody has SUPER
         ["max_connect_errors"] = "4294967295", // a peer that dropped its connection too often would be locked out

@@ -105,7 +105,8 @@ internal sealed class Access(AccessOptions options, ILogger logger)
         {
             return changes || options.ReadNeedsToken
                 ? await RefuseAsync(context, 401, "token-missing", changes
-                    ? "a change needs a token of role admin: 'Authorization: Bearer TOKEN'; mysqlha sends one if you pass --ring-key FILE"
+                    ? "this request needs a token of role admin: 'Authorization: Bearer TOKEN';"
+                        + " mysqlha sends one if you pass --ring-key FILE, and not --plain"
                     : "this node requires a token (api.read: token): send 'Authorization: Bearer TOKEN'")
                 : new Caller("", "", from);
         }
@@ -124,7 +125,7 @@ internal sealed class Access(AccessOptions options, ILogger logger)
 
         if (changes && token.Role != Caller.Admin)
         {
-            var detail = $"a change needs the role admin; {token.Name} has the role {token.Role}";
+            var detail = $"this request needs the role admin; {token.Name} has the role {token.Role}";
             return await RefuseAsync(context, 403, "role-missing", detail);
         }
 

@@ -25,6 +25,11 @@ internal static class UserCommand
         HelpName = "NAME",
     };
 
+    private static readonly Option<bool> Finish = new("--finish")
+    {
+        Description = "End the old password for good; run this when all clients have the new one",
+    };
+
     static UserCommand() => _ = For.AcceptOnlyFromAmong([.. UserRules.Purposes]);
 
     public static Command Build() => Build((command, run) => command.Client(run));
@@ -64,7 +69,17 @@ internal static class UserCommand
             Asks(new Command("password", "Generates a new password for an account and prints it; the old one stops working") { Name },
                 parse => new UserPasswordRequest(0, parse.GetRequiredValue(Name))),
             Asks(new Command("repair", "Restores the application account's rights and the password that is in client.cnf"),
-                _ => new RepairUserRequest(0)),
+                _ => new RepairUserRequest(0),
+                parse => Confirmation.IsAgreed(
+                    parse,
+                    [
+                        "The password in client.cnf becomes valid, and one that was set with ALTER USER stops working.",
+                        "If others know the password in client.cnf, run 'mysqlha user rotate' first.",
+                    ],
+                    "the command's name",
+                    "repair")),
+            Asks(new Command("rotate", "Gives the application's account a new password; the old one works until --finish") { Finish },
+                parse => parse.GetValue(Finish) ? new FinishRotationRequest(0) : new RotatePasswordRequest(0)),
         };
 
         Command Asks(Command command, Func<ParseResult, UserRequest> requestOf, Func<ParseResult, bool>? agreed = null)

@@ -33,6 +33,11 @@ internal static class QueriesCommand
         Description = "Number of statements to show", HelpName = "N", DefaultValueFactory = _ => 10,
     };
 
+    private static readonly Option<bool> Slow = new("--slow")
+    {
+        Description = "Show the newest entries of the slow query log, with their values",
+    };
+
     private static readonly Argument<long> Session = new("SESSION")
     {
         Description = "Number of the session, as shown by 'mysqlha queries' and SHOW PROCESSLIST",
@@ -53,15 +58,30 @@ internal static class QueriesCommand
 
     public static Command Build()
     {
-        var command = new Command("queries", "Shows a server's most expensive statements, and the sessions that wait for another session")
+        var command = new Command("queries", "Shows what a server runs now, what was expensive in the last minutes, and who waits")
         {
-            Node, By, Top, ClientOptions.Json,
+            Node, By, Top, Slow, ClientOptions.Json,
         };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(Slow) && result.GetResult(By) is { Implicit: false })
+            {
+                result.AddError("--slow shows the newest entries first: leave --by out");
+            }
+        });
         return command.Client(async (parse, client, cancellation) =>
         {
             var member = MemberOf(await client.ViewAsync(cancellation), parse.GetValue(Node));
-            var request = new QueriesRequest(0, member.Id, parse.GetRequiredValue(By), parse.GetValue(Top));
+            OperatorRequest request = parse.GetValue(Slow)
+                ? new SlowLogRequest(0, member.Id, parse.GetValue(Top))
+                : new QueriesRequest(0, member.Id, parse.GetRequiredValue(By), parse.GetValue(Top));
             var answer = await client.AskAsync(request, cancellation);
+            if (!parse.GetValue(ClientOptions.Json) && answer.SlowLog is { } log)
+            {
+                Print(parse.InvocationConfiguration.Output, member.Name, log);
+                return ExitCodes.Ok;
+            }
+
             if (parse.GetValue(ClientOptions.Json) || answer.Load is not { } load)
             {
                 return await OperatorCall.PrintAsync(parse, answer);
@@ -86,7 +106,7 @@ internal static class QueriesCommand
     {
         if (load.Since is not { } since)
         {
-            output.WriteLine($"{node} has run no statements of clients since its counters began");
+            output.WriteLine($"{node} has finished no statements of clients lately");
         }
         else
         {
@@ -105,8 +125,12 @@ internal static class QueriesCommand
             }
 
             table.WriteTo(output);
+            PrintShare(output, load.OtherShare, "is in other kinds of statements; --top shows more");
+            PrintShare(output, load.UnlistedShare,
+                "is not itemised: prepared statements, those outside of your schemas, or too many kinds; --slow shows all slow ones");
         }
 
+        PrintRunning(output, load);
         foreach (var (waits, blocks, on) in load.Blocked)
         {
             output.WriteLine();
@@ -116,9 +140,59 @@ internal static class QueriesCommand
                 $"session {blocks.Id} ({blocks.Account}) holds it, for {Time(blocks.Milliseconds)}: {Short(blocks.Doing)}"));
         }
 
-        if (load.Blocked.Count > 0)
+        if (load.BlockedCount > load.Blocked.Count)
+        {
+            output.WriteLine($"\nand {Count(load.BlockedCount - load.Blocked.Count)} more waits");
+        }
+
+        if (load.Blocked.Count > 0 || load.RunningCount > 0)
         {
             output.WriteLine($"\n'mysqlha kill SESSION --node {PlainText.OneLine(node)}' ends a session");
+        }
+    }
+
+    private static void PrintShare(TextWriter output, double share, string what)
+    {
+        if (share > 0)
+        {
+            output.WriteLine($"{(share < 0.01 ? "less than 1" : Count((long)Math.Round(share * 100)))} % of the time {what}");
+        }
+    }
+
+    private static void PrintRunning(TextWriter output, ServerLoad load)
+    {
+        output.WriteLine("\nrunning now: " + (load.Running is null ? "unknown, because the agent is older"
+            : load.RunningCount == 0 ? "nothing"
+            : Count(load.RunningCount) + (load.RunningCount > load.Running.Count ? $", the oldest {load.Running.Count} of them" : "")));
+        if (load.Running is { Count: > 0 } running)
+        {
+            var table = new TextTable("SESSION", "ACCOUNT", "FOR", "STATEMENT");
+            foreach (var one in running)
+            {
+                table.Add(one.Id.ToString(CultureInfo.InvariantCulture), one.Account, Time(one.Milliseconds), one.Doing);
+            }
+
+            table.WriteTo(output);
+        }
+    }
+
+    private static void Print(TextWriter output, string node, SlowLog log)
+    {
+        output.WriteLine(PlainText.OneLine(log.Enabled
+            ? $"{node} logs statements that take more than {Time(log.ThresholdSeconds * 1000)}"
+                + (log.Entries.Count > 0 ? "; newest first" : log.More ? "" : "; there were none")
+            : $"{node} writes no slow log; start it with 'mysqlha config set slow_query_log=ON long_query_time=1 log_output=FILE'"));
+        foreach (var one in log.Entries)
+        {
+            output.WriteLine("\n" + PlainText.OneLine(
+                $"{ViewText.Time(one.At)}: {Time(one.Milliseconds)} ({Time(one.LockMilliseconds)} for locks), {Count(one.RowsExamined)}"
+                + $" rows read, {Count(one.RowsSent)} sent; session {one.Session} ({one.Account}), schema {one.Schema ?? "-"}"));
+            output.WriteLine("  " + PlainText.OneLine(one.Text));
+        }
+
+        if (log.More)
+        {
+            output.WriteLine("\n" + PlainText.OneLine($"There are older entries: raise --top, or read {log.File}* on {node}"));
         }
     }
 

@@ -73,7 +73,7 @@ internal static class StatusCommand
 
         output.WriteLine("backups: " + view.Backups switch
         {
-            null => "none, so deleted data cannot be restored",
+            null when view.BackupsConfigured != true => $"{OwnerHints.NoBackups}; set 'backup' in agent.yaml",
             { Copied: { } copied } => $"base copy of {ViewText.Time(copied)}; " + view.Backups.Proof switch
             {
                 { Holds: false } => "the proof failed",
@@ -82,6 +82,11 @@ internal static class StatusCommand
             },
             _ => "no base copy is known yet",
         });
+        foreach (var hint in OwnerHints.Of(view, DateTimeOffset.UtcNow))
+        {
+            output.WriteLine(hint);
+        }
+
         if (view.Proxy is { } proxy)
         {
             var host = IPAddress.TryParse(proxy.Host, out var ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any))

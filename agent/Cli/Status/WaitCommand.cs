@@ -62,7 +62,10 @@ internal static class WaitCommand
         // No failover is ever possible with fewer than three voters, and a pause is the operator's wish.
         var obstacles = selfOnly || view.VotersExpected < 3 ? [] : (view.Explanation?.Obstacles ?? []).Where(o => o.Code != "paused")
             .Select(o => o with { Text = $"no failover is possible: {o.Text}" });
-        return [.. view.Leader == view.Self ? [] : FollowerWaitReasons(view, me), .. obstacles];
+        var zones = view.Members.Where(m => m.Id == me.Id || (!selfOnly && m is { Role: MemberRole.Follower, Health: MemberHealth.Ok }))
+            .Where(m => m.Readable && ServerNotes.AwaitsTimeZones(view, m))
+            .Select(m => new Reason("busy", $"{m.Name} does not have the named time zones yet"));
+        return [.. view.Leader == view.Self ? [] : FollowerWaitReasons(view, me), .. obstacles, .. zones];
     }
 
     private static IEnumerable<Reason> FollowerWaitReasons(ClusterView view, MemberView me)

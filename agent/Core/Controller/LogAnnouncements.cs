@@ -58,7 +58,8 @@ internal static class LogAnnouncements
                 Agreed("vote-wished", $"{node.NameOf(member.Id)} will {role}", member.Id);
                 break;
             case NoteRequest { Entry: var asked }:
-                Agreed("asked", $"{asked.Caller.Name} ({asked.Caller.From}) asks for: {asked.Request}");
+                var who = asked.Caller.Name == Caller.Ring ? "an operator with the ring key" : asked.Caller.Name;
+                Agreed("asked", $"{who} ({asked.Caller.From}) asks for: {asked.Request}");
                 break;
             case SetLink { Next: var link } when before.Link is not { } old || LinkView.SummaryOf(old) != LinkView.SummaryOf(link):
                 Agreed("link", LinkView.SummaryOf(link));

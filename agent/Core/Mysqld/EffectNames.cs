@@ -1,8 +1,13 @@
+using MySqlHa.Model;
+
 namespace MySqlHa.Core;
 
 /// <summary>What an effect does, for messages: "cloning this node failed: …".</summary>
 internal static class EffectNames
 {
+    public static readonly Reason SlowCleanup = new(
+        "unknown", "the cleanup after the change of leader is slow; clients do not wait for it, and the agent tries again, so do nothing");
+
     public static string Of(Effect effect) => effect switch
     {
         InitialiseData => "creating the data directory",
@@ -36,5 +41,13 @@ internal static class EffectNames
         RewindBinlog => "removing unacknowledged transactions",
         StartMysqld => "starting mysqld",
         _ => "",
+    };
+
+    /// <summary>The failure of an effect as the status shows it. One without a known outcome gets its purpose and advice.</summary>
+    public static Reason? ProblemOf(Effect effect, Reason? failure) => failure switch
+    {
+        not { Code: "unknown" } => failure,
+        _ when effect is ForgetSource => SlowCleanup,
+        _ => failure with { Text = $"{Of(effect)}: {failure.Text.TrimEnd('.')}. If this stays, check the node's load and disk" },
     };
 }

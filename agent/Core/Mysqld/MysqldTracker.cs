@@ -43,7 +43,7 @@ internal sealed class MysqldTracker(Timing timing)
     /// <summary>When mysqld last ended, as far as this agent saw.</summary>
     public Instant StoppedAt { get; private set; } = Instant.Zero;
     public int Pid { get; private set; }
-    public Reason? Problem { get; private set; }
+    public Reason? Problem { get => field == EffectNames.SlowCleanup && Status?.SourceHost is "" ? null : field; private set; }
 
     public Effect? UnderWay { get; private set; }
 
@@ -226,7 +226,7 @@ internal sealed class MysqldTracker(Timing timing)
         _nextProbe = result.Status is not null ? now + ProbeInterval
             : ended is PromoteServer or DemoteServer && Status is not null ? now + timing.SwitchoverProbe
             : Instant.Zero;
-        Problem = result.Failure;
+        Problem = EffectNames.ProblemOf(ended, result.Failure);
         Settle(ended, result, now);
         return ended;
     }

@@ -17,6 +17,7 @@ internal sealed class ServerRequests(NodeContext node)
         var (destination, needed) = request switch
         {
             QueriesRequest queries => (queries.Node, MemberReport.Loads),
+            SlowLogRequest slow => (slow.Node, MemberReport.Rotations),
             KillRequest kill => (kill.Node, MemberReport.Loads),
             BackupRequest backup => (backup.Node, MemberReport.Backups),
             ListBackupsRequest list => (list.Node, MemberReport.Backups),
@@ -24,7 +25,8 @@ internal sealed class ServerRequests(NodeContext node)
             VerifyBackupsRequest verify => (verify.Node, MemberReport.Proofs),
             CompareRequest compare => (compare.Node, MemberReport.Repairs),
             _ => (node.State.Current is { Closed: false } open ? open.Leader : default(NodeId?),
-                request is LinkRequest ? MemberReport.Links : MemberReport.Users),
+                request is LinkRequest ? MemberReport.Links
+                : request is RotatePasswordRequest or FinishRotationRequest ? MemberReport.Rotations : MemberReport.Users),
         };
         if (Obstacle(destination, needed) is { } against)
         {
@@ -108,6 +110,13 @@ internal sealed class ServerRequests(NodeContext node)
                 "too-few-followers", "too few followers are connected to acknowledge a change of accounts; see 'mysqlha status'");
         }
 
+        // An older agent would keep the first password in its client.cnf, and restore it in a repair.
+        if (request is RotatePasswordRequest && node.State.Members.Keys
+            .Where(m => node.Reports.Of(m) is { Understands: < MemberReport.Rotations }).Select(node.NameOf).FirstOrDefault() is { } name)
+        {
+            return OperatorRequestHandler.Refused("older-agent", $"the agent of {name} is too old for a rotation; upgrade it first");
+        }
+
         // The servers of older agents store the replication password, and an account for backups could read it.
         var older = request is not AddUserRequest { For: UserRules.Backup } ? []
             : node.State.Members.Keys.Where(m => node.Reports.Of(m) is not { Understands: >= MemberReport.Users })
@@ -119,7 +128,7 @@ internal sealed class ServerRequests(NodeContext node)
 
     public void Answer(NodeId from, ForwardedRequest ask, OperatorAnswer answer)
     {
-        if (ask.Request is not (ListUsersRequest or QueriesRequest or ListBackupsRequest or CompareRequest))
+        if (ask.Request is not (ListUsersRequest or QueriesRequest or SlowLogRequest or ListBackupsRequest or CompareRequest))
         {
             node.Audit.Send(from, ask, answer);
         }

@@ -53,6 +53,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             LeaseSecondsLeft = node.Leases.Epoch == 0 ? -1 : (node.Leases.Until - now).TotalSeconds,
             Members = members,
             Backups = BackupsStatus.Of(node.Reports.All.Values.Select(r => r.Report.SeenOfBackups)),
+            BackupsConfigured = node.Options.BackupsConfigured,
             Reasons = [.. Reasons()],
             ExplanationWhenRead = Explain(members),
             History = [.. state.Epochs.Select(EpochViewOf)],

@@ -32,6 +32,8 @@ internal sealed class HostConditions(NodeContext node)
 
     public DataChecks? Checks { get; set; }
 
+    public ServerNotes? Notes { get; set; }
+
     public int? SyncMilliseconds { get; set; }
 
     public DateTimeOffset? CertificateExpires { get; private set; }

@@ -91,6 +91,9 @@ internal sealed class MemberViewBuilder(NodeContext node)
             Checks = report?.Checks,
             SyncMilliseconds = report?.SyncMilliseconds,
             CertificateExpires = report?.CertificateExpires,
+            TimeZones = report?.Notes?.TimeZones,
+            PasswordRotation = report?.Notes?.Password,
+            TlsRefusals = report?.Notes?.TlsRefusals,
             Problems =
                 [.. report?.Problems ?? [], .. report is null ? [] : LeaseProblem(report, current), .. StrangersProblem(info.Id, gossip)],
             Tags = [.. info.Tags.Words()],

@@ -151,6 +151,7 @@ internal sealed class StatusReporter(NodeContext node)
             Checks = host.Checks,
             SyncMilliseconds = host.SyncMilliseconds,
             CertificateExpires = host.CertificateExpires,
+            Notes = host.Notes,
             Unpacks = true,
             Datagrams = true,
             Run = node.Options.Run,

@@ -177,6 +177,9 @@ public sealed record MemberReport
     /// <summary>Compares its data with the leader's and repairs it. As the leader it lets followers read its tables.</summary>
     public const int Repairs = 12;
 
+    /// <summary>Follows rotations of the application's password, and reads the slow query log.</summary>
+    public const int Rotations = 13;
+
     /// <summary>Knows links to servers outside of the cluster.</summary>
     public const int Links = 14;
 
@@ -223,6 +226,9 @@ public sealed record MemberReport
 
     /// <summary>See <see cref="MemberView.CertificateExpires"/>.</summary>
     public DateTimeOffset? CertificateExpires { get; init; }
+
+    /// <summary>Null: the agent is older.</summary>
+    public ServerNotes? Notes { get; init; }
 
     /// <summary>The agent can read compressed frames; false if it is older.</summary>
     public bool Unpacks { get; init; }

@@ -57,7 +57,8 @@ public sealed record SessionProxyView(
     ImmutableSortedDictionary<string, long> Interrupted);
 
 /// <summary>Whether a login from the proxy's address stands for one from the client's.</summary>
-public sealed record AdmissionQuestion(string User, string Client, string Proxy);
+/// <param name="Insecure">The client uses no TLS, so it is refused if that is needed.</param>
+public sealed record AdmissionQuestion(string User, string Client, string Proxy, bool Insecure = false);
 
 /// <param name="SameAccount">The server would choose the same account for both addresses.</param>
 public sealed record Admission(bool SameAccount, bool NeedsTls);

@@ -8,7 +8,9 @@ namespace MySqlHa.Replication;
 /// <param name="OwnsRoot">The cluster created <c>root@localhost</c>; false: it belongs to the owner of adopted data.</param>
 /// <param name="TrustsCreators">Nobody has set log_bin_trust_function_creators.</param>
 /// <param name="NewPassword">Creates a long random password.</param>
-public sealed record AccountOrder(ClusterAccounts Accounts, bool OwnsRoot, bool TrustsCreators, Func<string> NewPassword);
+/// <param name="SaltedPassword">Derives the application's password from the salt of a rotation.</param>
+public sealed record AccountOrder(
+    ClusterAccounts Accounts, bool OwnsRoot, bool TrustsCreators, Func<string> NewPassword, Func<string, string> SaltedPassword);
 
 /// <summary>
 /// Keeps the accounts on a leader as the cluster needs them: each has the rights of this version, no account of a user locks followers out,
@@ -23,6 +25,7 @@ internal sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) 
     private readonly NewNames _limited = new();
     private MysqlSession _session = new(access);
     private bool _allowsComparisons;
+    private bool _allowsInspecting;
     private string _problem = "";
 
     /// <summary>Checks the accounts once and corrects them. Returns notices for operators.</summary>
@@ -54,7 +57,9 @@ internal sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) 
             AddUserRequest add => await ToolAccounts.AddAsync(connection, add, order.NewPassword()),
             RemoveUserRequest remove => await ToolAccounts.RemoveAsync(connection, remove.Name),
             UserPasswordRequest change => await ToolAccounts.ChangePasswordAsync(connection, change.Name, order.NewPassword()),
-            RepairUserRequest when order.Accounts.Application is { } application => await ToolAccounts.RepairAsync(connection, application),
+            RepairUserRequest => await ToolAccounts.RepairAsync(connection, await ApplicationPassword.CurrentAsync(connection, order)),
+            RotatePasswordRequest => await ApplicationPassword.RotateAsync(connection, order),
+            FinishRotationRequest => await ApplicationPassword.FinishAsync(connection, order),
             ListUsersRequest => await ToolAccounts.AnswerListAsync(connection),
             _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
         }, cancellation);
@@ -174,6 +179,11 @@ internal sealed class AccountKeeper(ServerAccess access, ChangeReaders readers) 
         {
             await readers.ReplicateAsync(connection);
             await AllowComparisonsAsync(connection, order.Accounts.Cloning.User);
+            if (!_allowsInspecting && order.Accounts.Application is { } application)
+            {
+                _allowsInspecting = true;
+                await ToolAccounts.AllowInspectingAsync(connection, application.User, always: false);
+            }
         }
 
         var answers = await connection.QueryAllAsync($"{AccountStatements.PatternGrants}; {AccountStatements.LimitedToAddresses}");

@@ -47,6 +47,11 @@ internal static class AccountStatements
         WHERE Host NOT IN ('%', '', 'localhost') AND account_locked = 'N' AND User NOT LIKE 'mysqlha\\_%'
         """;
 
+    /// <summary>Whether the account has <see cref="Rights.Inspecting"/>. No row: it is missing, or the agent cannot grant them.</summary>
+    public static string MayInspect(string user) =>
+        $"SELECT Show_db_priv = 'Y' AS granted FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%'"
+        + $" AND EXISTS (SELECT 1 FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'SHOW DATABASES' AND {Mine})";
+
     public static string MayCompare(string user) =>
         $"SELECT COUNT(*) AS n FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%' AND Event_priv = 'Y'";
 

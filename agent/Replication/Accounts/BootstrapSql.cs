@@ -76,6 +76,8 @@ public static class BootstrapSql
         if (accounts.Application is { } application)
         {
             statements.AddRange(ApplicationAccount(application));
+            statements.AddRange(Rights.Inspecting(Anywhere(application)));
+            Add(ApplicationPassword.Reset(accounts));
         }
 
         if (accounts.Election is { } election)

@@ -26,6 +26,13 @@ internal static class Rights
 
     private const string Election = BootstrapSql.ElectionSchema;
 
+    /// <summary>Tables of the schema mysql that administrators and frameworks read. They hold no state of replication.</summary>
+    private static readonly string[] ReadableTables =
+    [
+        "db", "tables_priv", "columns_priv", "procs_priv", "global_grants", "role_edges", "default_roles", "time_zone", "time_zone_name",
+        "time_zone_transition", "time_zone_transition_type", "innodb_table_stats", "innodb_index_stats", "slow_log",
+    ];
+
     /// <summary>
     /// The agent's own rights, with which it can grant the others. Only the agent may name definers that do not exist. Otherwise an account
     /// that somebody created under one of the cluster's names, and used as the definer of an object, could not be dropped.
@@ -33,7 +40,8 @@ internal static class Rights
     /// <param name="user">Quoted, with its host, as in all of these.</param>
     public static IReadOnlyList<string> Agent(string user) =>
     [
-        $"GRANT {Data}, CREATE USER, PROCESS, RELOAD, REPLICATION CLIENT, REPLICATION SLAVE ON *.* TO {user} WITH GRANT OPTION",
+        $"GRANT {Data}, CREATE USER, PROCESS, RELOAD, REPLICATION CLIENT, REPLICATION SLAVE, SHOW DATABASES ON *.* TO {user}"
+            + " WITH GRANT OPTION",
         "GRANT CONNECTION_ADMIN, FLUSH_PRIVILEGES, FLUSH_STATUS, FLUSH_TABLES, FLUSH_USER_RESOURCES, ROLE_ADMIN, SET_ANY_DEFINER,"
             + $" SHOW_ROUTINE, SYSTEM_USER, XA_RECOVER_ADMIN ON *.* TO {user} WITH GRANT OPTION",
         "GRANT ALLOW_NONEXISTENT_DEFINER, BINLOG_ADMIN, CLONE_ADMIN, REPLICATION_SLAVE_ADMIN, SESSION_VARIABLES_ADMIN,"
@@ -53,6 +61,9 @@ internal static class Rights
         .. Restrictions(user),
         $"GRANT SELECT ON mysql.user TO {user}", // SHOW GRANTS FOR another account
     ];
+
+    /// <summary>More rights of the application's account. The last one shows that all were granted.</summary>
+    public static IReadOnlyList<string> Inspecting(string user) => [.. SystemTables(user), $"GRANT SHOW DATABASES ON *.* TO {user}"];
 
     /// <summary>
     /// root is locked and has only an application's rights, so objects of a dump with <c>DEFINER=root@localhost</c> run, and can do no
@@ -118,6 +129,7 @@ internal static class Rights
         .. Without(Data, user, "mysql", "mysqlha"),
         .. Without(Writes, user, Election),
         $"GRANT SELECT ON mysql.user TO {user}",
+        .. SystemTables(user),
     ];
 
     /// <summary>Accounts without SYSTEM_USER can neither alter this account nor act as it.</summary>
@@ -144,6 +156,8 @@ internal static class Rights
                 ? Without(some, user, schemas)
                 : [];
     }
+
+    private static IEnumerable<string> SystemTables(string user) => ReadableTables.Select(t => $"GRANT SELECT ON mysql.{t} TO {user}");
 
     /// <summary>Partial revokes (https://dev.mysql.com/doc/refman/8.4/en/partial-revokes.html).</summary>
     private static IEnumerable<string> Without(string privileges, string user, params string[] schemas) =>

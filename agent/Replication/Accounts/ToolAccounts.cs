@@ -45,11 +45,22 @@ internal static class ToolAccounts
             await connection.ExecuteAsync(statement);
         }
 
+        await AllowInspectingAsync(connection, application.User, always: true);
         return Done(
             "user-repaired", $"the account {Shown(application.User)} has its rights and the password in client.cnf again") with
         {
             User = application.User,
         };
+    }
+
+    /// <summary>In a cluster of an earlier version, the agent can grant these rights after the next start of its mysqld.</summary>
+    /// <param name="always">Also if the account seems to have them.</param>
+    public static async Task AllowInspectingAsync(DbConnection connection, string application, bool always)
+    {
+        if (await connection.QueryAsync(AccountStatements.MayInspect(application)) is [var row] && (always || !row.Flag("granted")))
+        {
+            await connection.ExecuteAsync(string.Join("; ", Rights.Inspecting(AccountStatements.Account(application, "%"))));
+        }
     }
 
     /// <summary>The account is locked until it has all its rights, so that an incomplete one is recognised and created again.</summary>
@@ -143,7 +154,7 @@ internal static class ToolAccounts
     /// <summary>
     /// While a statement about accounts waits for its acknowledgement, nobody can log in, not even a follower that could acknowledge it.
     /// </summary>
-    private static async Task RequireAcknowledgementsAsync(DbConnection connection)
+    internal static async Task RequireAcknowledgementsAsync(DbConnection connection)
     {
         var seen = await connection.RowAsync(AccountStatements.State);
         if (seen.Number("rights") < Rights.Version)
@@ -162,7 +173,8 @@ internal static class ToolAccounts
     {
         var all = await ListAsync(connection);
         var there = all.IsEmpty ? "none" : string.Join(", ", all.Select(u => Shown(u.Name)));
-        return all.Any(u => u.Name == name) ? null : Refused("no-such-user", $"no tool has an account {Shown(name)}; there are: {there}");
+        return all.Any(u => u.Name == name) ? null : Refused("no-such-user", $"no tool has an account {Shown(name)}; there are: {there}."
+            + " For the application's password use 'mysqlha user rotate'");
     }
 
     private static bool IsOurs(Row row) => row["purpose"] is not null && row.Flag("shielded");

@@ -6,21 +6,30 @@ using MySqlHa.Model;
 namespace MySqlHa.Replication;
 
 /// <summary>
-/// Shows what a server is busy with: its most expensive statements, and sessions that wait for others. Also ends sessions.
+/// Shows what a server is busy with: running, expensive and slow statements, and sessions that wait for others. Also ends sessions.
 /// </summary>
-internal static class Loads
+internal sealed class Loads
 {
-    private const int MaxWaits = 50;
+    private const int MaxSessions = 50;
 
-    private const string SystemSchemas = "mysql|sys|performance_schema|information_schema|mysqlha";
-
-    /// <summary>
-    /// Agents query their servers all the time, in sessions without a schema. Clients without a schema name the schema before each table.
-    /// </summary>
-    private const string OfClients =
+    private const string Running =
         $"""
-        DIGEST IS NOT NULL AND IF(SCHEMA_NAME IS NOT NULL, NOT REGEXP_LIKE(SCHEMA_NAME, '^({SystemSchemas})$'),
-            REGEXP_LIKE(DIGEST_TEXT, '` [.] `') AND NOT REGEXP_LIKE(DIGEST_TEXT, '`({SystemSchemas})` [.] `'))
+        SELECT {Statements.Sessions}, LEFT(s.DIGEST_TEXT, 300) AS text, COUNT(*) OVER () AS n {Statements.OfClients}
+          AND t.PROCESSLIST_USER NOT LIKE 'mysqlha\\_%' AND (t.PROCESSLIST_COMMAND IN ('Query', 'Prepare', 'Execute', 'Fetch')
+            OR t.PROCESSLIST_ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX))
+          ORDER BY age DESC
+        """;
+
+    private const string SlowLogSettings =
+        """
+        SELECT @@global.slow_query_log AND FIND_IN_SET('FILE', @@global.log_output) AND NOT FIND_IN_SET('NONE', @@global.log_output)
+          AS enabled, @@global.long_query_time AS threshold, @@global.slow_query_log_file AS path, @@global.datadir AS folder
+        """;
+
+    private const string LostKinds =
+        """
+        SELECT VARIABLE_VALUE AS n FROM performance_schema.global_status
+          WHERE VARIABLE_NAME = 'Performance_schema_digest_lost' AND @@performance_schema
         """;
 
     private const string Waits =
@@ -34,19 +43,88 @@ internal static class Loads
           FROM {MetadataLocks.Conflicts} AND w.OWNER_THREAD_ID <> h.OWNER_THREAD_ID
         """;
 
+    private readonly StatementWindow _window = new();
+    private Task _windowFree = Task.CompletedTask;
+    private long _lost;
+
     /// <summary>Uses a connection of its own, so that it delays nothing else.</summary>
-    public static async Task<OperatorAnswer> HandleAsync(ServerAccess access, ServerRequest request, CancellationToken cancellation)
+    public async Task<OperatorAnswer> HandleAsync(ServerAccess access, ServerRequest request, CancellationToken cancellation)
     {
         await using var session = new MysqlSession(access);
         return await session.UseAsync(connection => request switch
         {
             QueriesRequest queries => ReportAsync(connection, queries),
+            SlowLogRequest slow => SlowLogAsync(connection, slow.Most),
             KillRequest kill => KillAsync(connection, kill.Session),
             _ => throw new InvalidOperationException($"unknown request type {request.GetType().Name}"),
         }, cancellation);
     }
 
-    private static async Task<OperatorAnswer> ReportAsync(DbConnection connection, QueriesRequest asked)
+    /// <summary>Call it every few seconds.</summary>
+    /// <param name="turns">A period of the <see cref="StatementWindow"/> is over.</param>
+    public Task KeepRecentAsync(DbConnection connection, bool turns) => WithWindowAsync(async () =>
+    {
+        if (await connection.QueryAsync(LostKinds) is [var row])
+        {
+            await (turns ? _window.TurnAsync(connection) : Task.CompletedTask);
+            if (row.Number("n") != _lost)
+            {
+                await _window.MakeRoomAsync(connection);
+                _lost = (await connection.RowAsync(LostKinds)).Number("n");
+            }
+        }
+
+        return default(Nothing);
+    });
+
+    /// <summary>Keeps one earlier file with the suffix .1. A log outside of the data directory is left to its owner.</summary>
+    public static async Task RotateSlowLogAsync(DbConnection connection, long longest)
+    {
+        var settings = await connection.RowAsync(SlowLogSettings);
+        var log = new FileInfo(PathOf(settings));
+        if (!settings.Flag("enabled") || !log.FullName.StartsWith(settings.Text("folder"), StringComparison.Ordinal)
+            || (log.Exists && log.Length < longest))
+        {
+            return;
+        }
+
+        if (log.Exists)
+        {
+            log.MoveTo($"{log.FullName}.1", overwrite: true);
+        }
+
+        await connection.ExecuteAsync("FLUSH NO_WRITE_TO_BINLOG SLOW LOGS");
+    }
+
+    private static string PathOf(Row settings) => Path.Combine(settings.Text("folder"), settings.Text("path"));
+
+    private static async Task<OperatorAnswer> SlowLogAsync(DbConnection connection, int most)
+    {
+        var settings = await connection.RowAsync(SlowLogSettings);
+        var (entries, more) = SlowLogFile.Newest(PathOf(settings), Math.Clamp(most, 1, ServerLoad.MaxStatements));
+        var threshold = double.Parse(settings.Text("threshold"), CultureInfo.InvariantCulture);
+        return new OperatorAnswer(OperatorOutcome.Done, new Reason("slow-log", $"{entries.Count} slow statements"))
+        {
+            SlowLog = new SlowLog(settings.Flag("enabled"), threshold, PathOf(settings), entries, more),
+        };
+    }
+
+    /// <summary>Runs the work after that of earlier calls.</summary>
+    private async Task<T> WithWindowAsync<T>(Func<Task<T>> work)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Interlocked.Exchange(ref _windowFree, done.Task);
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            done.SetResult();
+        }
+    }
+
+    private async Task<OperatorAnswer> ReportAsync(DbConnection connection, QueriesRequest asked)
     {
         if (!(await connection.RowAsync("SELECT @@performance_schema AS counts")).Flag("counts"))
         {
@@ -55,45 +133,37 @@ internal static class Loads
                 "performance_schema is off on this server, so there are no statistics of statements; remove that from 'settings'"));
         }
 
-        var costs = await connection.QueryAsync(Costs(asked.By, Math.Clamp(asked.Most, 1, ServerLoad.MaxStatements)));
-        var since = costs is [var any, ..] ? DateTimeOffset.FromUnixTimeSeconds(any.Number("since")) : default(DateTimeOffset?);
-        var load = new ServerLoad(since, [.. costs.Select(CostOf)], await BlockedAsync(connection));
+        var costs = await WithWindowAsync(async () =>
+        {
+            await _window.CollectAsync(connection);
+            return _window.Report(asked.By, Math.Clamp(asked.Most, 1, ServerLoad.MaxStatements));
+        });
+        var running = await connection.QueryAsync($"{Running} LIMIT {MaxSessions}");
+        var waits = await connection.QueryAsync($"SELECT *, COUNT(*) OVER () AS n FROM ({Waits}) both_kinds LIMIT {MaxSessions}");
+        var blocked = await BlockedAsync(connection, waits);
+        var load = costs with
+        {
+            Running = [.. running.Select(RunningOf)],
+            RunningCount = running.IsEmpty ? 0 : running[0].Number("n"),
+            Blocked = blocked,
+            BlockedCount = waits.Length < MaxSessions ? blocked.Length : waits[0].Number("n"),
+        };
         return new OperatorAnswer(OperatorOutcome.Done, new Reason("queries", string.Create(
             CultureInfo.InvariantCulture,
-            $"{load.Statements.Count} kinds of statements; {load.Blocked.Count} sessions wait for another one")))
+            $"{load.Statements.Count} kinds of statements; {load.BlockedCount} sessions wait for another one")))
         {
             Load = load,
         };
     }
 
-    private static string Costs(string by, int most) => string.Create(CultureInfo.InvariantCulture,
-        $"""
-        SELECT SCHEMA_NAME AS `schema`, DIGEST_TEXT AS text, COUNT_STAR AS count, SUM_TIMER_WAIT DIV 1000000 AS total,
-          QUANTILE_95 DIV 1000000 AS slow,
-            SUM_ROWS_EXAMINED AS examined, SUM_ROWS_SENT AS sent, SUM_ERRORS AS errors, SUM_NO_INDEX_USED AS unindexed,
-            SUM(SUM_TIMER_WAIT) OVER () DIV 1000000 AS whole, FLOOR(UNIX_TIMESTAMP(MIN(FIRST_SEEN) OVER ())) AS since
-          FROM performance_schema.events_statements_summary_by_digest
-          WHERE {OfClients}
-          ORDER BY {by switch { "mean" => "AVG_TIMER_WAIT", "count" => "COUNT_STAR", "rows" => "SUM_ROWS_EXAMINED", _ => "SUM_TIMER_WAIT" }}
-            DESC LIMIT {most}
-        """);
-
-    private static StatementCost CostOf(Row row) => new(
-        row["schema"],
-        row.Text("text"),
-        row.Number("count"),
-        row.Number("whole") is > 0 and var whole ? (double)row.Number("total") / whole : 0,
-        row.Number("total") / 1000.0,
-        row.Number("slow") / 1000.0,
-        row.Number("examined"),
-        row.Number("sent"),
-        row.Number("errors"),
-        row.Number("unindexed"));
-
-    private static async Task<ImmutableArray<BlockedSession>> BlockedAsync(DbConnection connection)
+    private static SessionView RunningOf(Row row) => SessionOf(row) with
     {
-        var waits = (await connection.QueryAsync($"SELECT * FROM ({Waits}) both_kinds LIMIT {MaxWaits}")).ToList();
-        if (waits.Count == 0)
+        Doing = row.Text("command") == "Sleep" ? "idle in a transaction" : row["text"] ?? row.Text("command"),
+    };
+
+    private static async Task<ImmutableArray<BlockedSession>> BlockedAsync(DbConnection connection, ImmutableArray<Row> waits)
+    {
+        if (waits.IsEmpty)
         {
             return [];
         }

@@ -41,8 +41,8 @@ internal sealed class EffectRunner : IAsyncDisposable
         var node = new RunningNode(options, _setup, _host, loop, logger);
         (Backups, Verifier, _link) = (new BackupKeeper(node, logger), new Verifier(node), new LinkRunner(node));
         _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
-        ProxyAnswers = new ProxyAnswers(options, self, _setup, _host);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
+        ProxyAnswers = new ProxyAnswers(options, self, _setup, _host, Upkeep.Notes);
     }
 
     /// <summary>Regular work on the running server that the core does not request.</summary>

@@ -215,6 +215,8 @@ internal sealed class ServerEffects(
         var outcome = await server.HandleAsync(request, setup.WantedAccounts(loop), Within(RequestTimeout, life));
         return outcome switch
         {
+            Outcome<OperatorAnswer>.Done { Value.Rotation: not null } done =>
+                new EffectResult { Answer = await NotesUpkeep.SpreadAsync(done.Value, loop, life) },
             Outcome<OperatorAnswer>.Done done => new EffectResult { Answer = done.Value },
             Outcome<OperatorAnswer>.Refused or Outcome<OperatorAnswer>.Failed =>
                 new EffectResult { Answer = new OperatorAnswer(OperatorOutcome.Refused, Of(outcome).Failure!) },

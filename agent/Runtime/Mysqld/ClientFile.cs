@@ -10,9 +10,10 @@ namespace MySqlHa.Runtime;
 /// </summary>
 internal static class ClientFile
 {
-    public static void Write(string path, MysqlAccount account)
+    /// <param name="rotation">Tells which of several nodes' files is the newest; null: this is the first password.</param>
+    public static void Write(string path, MysqlAccount account, long? rotation = null)
     {
-        var text = $"[client]\nuser={account.User}\npassword={account.Password}\n";
+        var text = $"[client]\nuser={account.User}\npassword={account.Password}\n" + (rotation is null ? "" : $"# rotation {rotation}\n");
         if (!File.Exists(path) || File.ReadAllText(path) != text)
         {
             DurableFile.WriteAtomically(path, Encoding.ASCII.GetBytes(text), DurableFile.Private);

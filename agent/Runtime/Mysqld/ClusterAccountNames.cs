@@ -14,6 +14,7 @@ internal sealed class ClusterAccountNames(byte[] secret, string clientUser)
 
     public MysqlAccount Cloning => Account("mysqlha_clone", "clone");
 
+    /// <summary>With its first password, which a rotation replaces by <see cref="SaltedPassword"/>.</summary>
     public MysqlAccount Application => Account(clientUser, "application");
 
     public MysqlAccount Election => Account("mysqlha_election", "election");
@@ -23,6 +24,8 @@ internal sealed class ClusterAccountNames(byte[] secret, string clientUser)
 
     /// <summary>The cluster's account on the source of a link.</summary>
     public MysqlAccount OnSource(string clusterId) => Account($"mysqlha_link_{clusterId[..8]}", "link");
+
+    public string SaltedPassword(string salt) => Passwords.Derive(secret, $"application {salt}");
 
     /// <summary>R5: each node has a replication account of its own, so the leader can lock out a single node.</summary>
     public MysqlAccount Replication(NodeId node) => Account($"mysqlha_r_{node.Hex[..16]}", $"replication {node.Hex}");

@@ -116,7 +116,11 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             }
 
             await RemoveUnownedFoldersAsync(server, timeout.Token);
-            ClientFile.Write(options.ClientFile, setup.Accounts.Application);
+            if (!File.Exists(options.ClientFile))
+            {
+                ClientFile.Write(options.ClientFile, setup.Accounts.Application); // NotesUpkeep follows rotations
+            }
+
             ClientFile.Write(options.ElectionFile, setup.Accounts.Election);
             return await probe.ProbeAsync(server, running.Pid, timeout.Token) with { MysqldPid = running.Pid };
         }

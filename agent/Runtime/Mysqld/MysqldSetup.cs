@@ -57,7 +57,8 @@ internal sealed class MysqldSetup(
         Accounts.All(self),
         OwnsRoot: !loop.BeganWithData(),
         TrustsCreators: WithCluster().Settings.Keys.All(k => Configuration.MysqldSettings.Bare(k) != TrustsCreators),
-        () => Passwords.Derive(RandomNumberGenerator.GetBytes(32), "account"));
+        () => Passwords.Derive(RandomNumberGenerator.GetBytes(32), "account"),
+        Accounts.SaltedPassword);
 
     /// <summary>The values of settings that nobody has set.</summary>
     public ImmutableSortedDictionary<string, string> Defaults => local().Collation is { } collation

@@ -8,7 +8,8 @@ using MySqlHa.Supervision;
 namespace MySqlHa.Runtime;
 
 /// <summary>Answers the questions of session proxies, from this node's server and its logs. Thread-safe.</summary>
-internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host) : IAsyncDisposable
+internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetup setup, MysqldHost host, NotesUpkeep notes)
+    : IAsyncDisposable
 {
     private const long MicrosPerTick = 10_000;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
@@ -24,11 +25,7 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
     public async Task<AgentMessage> AnswerAsync(ProxyMessage question, ClusterState state, SessionRoute route) => question switch
     {
         _ when host.Server is null || state.Current is null => new(),
-        { Admission: { } login } => new()
-        {
-            Admission =
-                await QueryAsync(_admissions, connection => ProxyQueries.AdmitAsync(connection, login, state.Current.Leader == self)),
-        },
+        { Admission: { } login } => new() { Admission = await AdmitAsync(login, state.Current.Leader == self) },
         { Outcome: { } lost } when route.Writer?.Node == self && route.Epoch == state.Current.Number =>
             new() { Outcome = await OutcomeAsync(lost, state) },
         { Hidden: true } => new() { Hidden = await ListAsync() },
@@ -42,6 +39,17 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
         {
             await session.Value.DisposeAsync();
         }
+    }
+
+    private async Task<Admission?> AdmitAsync(AdmissionQuestion login, bool leads)
+    {
+        var admission = await QueryAsync(_admissions, connection => ProxyQueries.AdmitAsync(connection, login, leads));
+        if (login.Insecure && admission is { SameAccount: true, NeedsTls: true })
+        {
+            notes.CountRefusals(1, DateTimeOffset.UtcNow);
+        }
+
+        return admission;
     }
 
     private async Task<CommitOutcome?> OutcomeAsync(OutcomeQuestion question, ClusterState state)

@@ -8,29 +8,40 @@ namespace MySqlHa.Runtime;
 
 /// <summary>
 /// Regular work on the running server besides the core's effects: accounts, scheduled events and time zones on a leader, and the
-/// certificate and the busy clients on every server.
+/// certificate, the busy clients, the statistics and the notes on every server.
 /// </summary>
 internal sealed class ServerUpkeep(
     AgentOptions options, MysqldSetup setup, MysqldHost host, CertificateKeeper certificate, DeferredLoop loop, ILogger logger)
 {
     private static readonly TimeSpan AccountsEvery = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LoadEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AwaitedEvery = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(30);
     private bool _anyBusy;
+
+    public NotesUpkeep Notes { get; } = new(options.ClientFile, setup, loop);
 
     /// <summary>Runs until cancelled.</summary>
     public Task RunAsync(CancellationToken cancellation)
     {
         var accounts = new AccountUpkeep(setup, loop);
-        var events = new EventUpkeep(setup.Options.Command);
+        var zones = new TimeZoneUpkeep(setup.Options.Command);
+        var load = new LoadUpkeep();
         var engines = new EngineUpkeep(options.MysqldDirectory, loop);
         var shown = new CertificateUpkeep(setup, host, certificate, loop);
         return Task.WhenAll(
             RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
-            RepeatAsync(Every, WhileLeading(WhenEstablished(events.CheckAsync)), EffectLog.EventsNotKept, cancellation),
+            RepeatAsync(Every, WhileLeading(WhenEstablished(SettleEventsAsync)), EffectLog.EventsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(engines.CheckAsync), EffectLog.EnginesNotKnown, cancellation),
-            RepeatAsync(Every, ClientsAsync, (to, why) => NodeLog.CheckFailed(to, "the client sessions", why), cancellation),
+            RepeatAsync(Every, ClientsAsync, Failed("the client sessions"), cancellation),
+            RepeatAsync(NotesEvery, WhileLeading(WhenEstablished(zones.CheckAsync)), Failed("the time zones"), cancellation),
+            RepeatAsync(
+                NotesEvery, () => Notes.CheckAsync(host.Server, zones.LoadedNothing, host.Life), Failed("client.cnf"), cancellation),
+            RepeatAsync(
+                LoadEvery, () => host.Server is { } server ? load.CheckAsync(server, host.Life) : Task.FromResult(""),
+                Failed("the statistics of statements"), cancellation),
             CertificateAsync(shown, cancellation));
     }
 
@@ -41,6 +52,17 @@ internal sealed class ServerUpkeep(
             _ = server.ReopenErrorLogAsync(ServerCalls.Within(LogTimeout, host.Life));
         }
     }
+
+    private static Action<ILogger, string> Failed(string what) => (to, why) => NodeLog.CheckFailed(to, what, why);
+
+    /// <summary>Keeps scheduled events as users left them. Errors are reported when the next leader enables events.</summary>
+    private static async Task<string> SettleEventsAsync(LocalServer server, CancellationToken life)
+    {
+        _ = await server.SettleEventsAsync(life);
+        return "";
+    }
+
+    private TimeSpan NotesEvery() => Notes.IsAwaited ? AwaitedEvery : Every;
 
     /// <summary>If the query fails, the last result stays valid.</summary>
     private async Task<string> ClientsAsync()
@@ -81,8 +103,12 @@ internal sealed class ServerUpkeep(
     private Func<LocalServer, CancellationToken, Task<string>> WhenEstablished(Func<LocalServer, CancellationToken, Task<string>> work) =>
         (server, life) => loop.View is { Established: true } ? work(server, life) : Task.FromResult("");
 
+    private Task RepeatAsync(TimeSpan every, Func<Task<string>> work, Action<ILogger, string> log, CancellationToken cancellation) =>
+        RepeatAsync(() => every, work, log, cancellation);
+
     /// <param name="work">Does the work and returns what is wrong; empty: nothing. The same problem is logged once.</param>
-    private async Task RepeatAsync(TimeSpan every, Func<Task<string>> work, Action<ILogger, string> log, CancellationToken cancellation)
+    private async Task RepeatAsync(
+        Func<TimeSpan> every, Func<Task<string>> work, Action<ILogger, string> log, CancellationToken cancellation)
     {
         var logged = "";
         while (!cancellation.IsCancellationRequested)
@@ -94,7 +120,7 @@ internal sealed class ServerUpkeep(
             }
 
             logged = problem;
-            await Task.Delay(every, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(every(), cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

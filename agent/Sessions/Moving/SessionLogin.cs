@@ -230,7 +230,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             return true;
         }
 
-        switch (await proxy.Cluster.AdmitAsync(new AdmissionQuestion(Request.UserName, $"{from}", $"{proxyAddress}")))
+        switch (await proxy.Cluster.AdmitAsync(new AdmissionQuestion(Request.UserName, $"{from}", $"{proxyAddress}", !isSecure)))
         {
             case null:
                 Problem = "no agent can check the account";

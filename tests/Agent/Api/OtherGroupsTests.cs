@@ -64,7 +64,7 @@ public sealed class OtherGroupsTests
 
         var one = await CommandLineRun.AgainstAsync(api, "services", "mysql.staging");
         one.Expect(0);
-        Assert.Contains("st2   127.0.61.22  confirmed  -", one.Output, StringComparison.Ordinal);
+        Assert.Contains("st2   127.0.61.22  dead  ", one.Output, StringComparison.Ordinal);
         Assert.Equal(3, one.Output.TrimEnd('\n').Split('\n').Length);
 
         (await CommandLineRun.AgainstAsync(api, "services", "nonsense")).Expect(1);

@@ -26,6 +26,10 @@ public sealed class RunbookCommandTests
         ["mysqlha restart --rolling --all"] = nameof(ConfigurationTests),
         ["mysqlha failover --to N --accept-data-loss"] = nameof(LastResortTests),
         ["mysqlha stop --yes"] = nameof(LastResortTests),
+        ["mysqlha config set slow_query_log=ON long_query_time=1"] = "SecondDayStoryTests",
+        ["mysqlha queries --slow --top 20"] = "SecondDayStoryTests",
+        ["mysqlha queries 2 --slow"] = "SecondDayStoryTests",
+        ["mysqlha user rotate"] = "SecondDayStoryTests",
         ["mysqlha ring new"] = "ProgramTests",
         ["mysqlha compare"] = "DifferingRowsTests",
     };

@@ -23,7 +23,8 @@ internal sealed class TestNode : IAsyncDisposable
         new(options.Socket, MysqldTemplate.Accounts.Agent.User, MysqldTemplate.Accounts.Agent.Password);
 
     /// <summary>The parameters for account maintenance on these servers.</summary>
-    public static AccountOrder Order(string password) => new(MysqldTemplate.Accounts, OwnsRoot: true, TrustsCreators: true, () => password);
+    public static AccountOrder Order(string password) =>
+        new(MysqldTemplate.Accounts, OwnsRoot: true, TrustsCreators: true, () => password, salt => $"salted {salt}");
 
     public static CancellationToken Within(double seconds) => new CancellationTokenSource(TimeSpan.FromSeconds(seconds)).Token;
 

@@ -1,0 +1,26 @@
+namespace MySqlHa.Model;
+
+/// <summary>What an agent reports about its server for the database's owner. No decision of the cluster depends on it.</summary>
+public sealed record ServerNotes(string TimeZones, PasswordRotation? Password = null, TlsRefusals? TlsRefusals = null)
+{
+    /// <summary><see cref="TimeZones"/>: the server knows named zones.</summary>
+    public const string Loaded = "loaded";
+
+    /// <summary><see cref="TimeZones"/>: it does not know them yet, or has not been asked yet.</summary>
+    public const string Pending = "pending";
+
+    /// <summary><see cref="TimeZones"/>: the node has tried to load them as the leader, and could not.</summary>
+    public const string Unavailable = "unavailable";
+
+    /// <summary>Whether the member's server lacks named time zones that the leader has, or is about to load.</summary>
+    public static bool AwaitsTimeZones(ClusterView view, MemberView member) =>
+        member.TimeZones == Pending && view.Leader is { } leader && view.Member(leader)?.TimeZones is Pending or Loaded;
+}
+
+/// <summary>The last rotation of the application's password that a node's server and its client.cnf have.</summary>
+/// <param name="Number">Counted from 1.</param>
+/// <param name="Finished">False: the old password works too.</param>
+public sealed record PasswordRotation(long Number, bool Finished);
+
+/// <summary>Logins that a node refused because the client used no TLS.</summary>
+public sealed record TlsRefusals(long Count, DateTimeOffset LastAt);

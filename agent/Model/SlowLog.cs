@@ -1,0 +1,20 @@
+namespace MySqlHa.Model;
+
+/// <summary>The newest entries of a server's slow query log, newest first.</summary>
+/// <param name="Enabled">The server writes to <paramref name="File"/> now.</param>
+/// <param name="More">The files have older entries too.</param>
+public sealed record SlowLog(bool Enabled, double ThresholdSeconds, string File, IReadOnlyList<SlowStatement> Entries, bool More);
+
+/// <param name="At">When the statement ended.</param>
+/// <param name="Schema">The last default schema that the log names; null: none.</param>
+/// <param name="Text">The statement with its values. A long one is cut, and ends with an ellipsis.</param>
+public sealed record SlowStatement(
+    DateTimeOffset At,
+    string Account,
+    long Session,
+    string? Schema,
+    double Milliseconds,
+    double LockMilliseconds,
+    long RowsExamined,
+    long RowsSent,
+    string Text);

@@ -1,0 +1,106 @@
+using MySqlHa.Core;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>On every node: reports the <see cref="ServerNotes"/>, and keeps client.cnf at the application's current password.</summary>
+internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, DeferredLoop loop)
+{
+    private static readonly TimeSpan FollowersTimeout = TimeSpan.FromSeconds(10);
+    private readonly Lock _lock = new();
+    private ServerNotes _notes = new(ServerNotes.Pending);
+    private ServerNotes? _posted;
+    private (LocalServer? Server, long Count) _refused;
+    private (LocalServer Server, ApplicationPassword Password)? _written;
+
+    /// <summary>Commands may be waiting for the next check.</summary>
+    public bool IsAwaited => loop.View is { Established: true } view && view.Member(view.Self) is { Readable: true } self
+        && ServerNotes.AwaitsTimeZones(view, self);
+
+    /// <summary>Thread-safe, because session proxies refuse logins before a server sees them.</summary>
+    public void CountRefusals(long count, DateTimeOffset at) =>
+        Change(notes => notes with { TlsRefusals = new TlsRefusals((notes.TlsRefusals?.Count ?? 0) + count, at) });
+
+    /// <param name="zonesFailed">This node could not load time zones.</param>
+    public async Task<string> CheckAsync(LocalServer? server, bool zonesFailed, CancellationToken life)
+    {
+        Post();
+        var outcome = server is null ? null : await server.InspectAsync(ServerFacts.ReadAsync, life);
+        if (outcome is not Outcome<ServerFacts>.Done { Value: { IsOpen: true } facts })
+        {
+            // The data of a closed server may be empty or outdated. A server that refuses the query must not keep commands waiting.
+            var refuses = outcome is Outcome<ServerFacts>.Failed;
+            Change(notes => notes with { TimeZones = refuses ? "" : ServerNotes.Pending });
+            return "";
+        }
+
+        var known = _refused.Server == server ? _refused.Count : 0;
+        _refused = (server, facts.TlsRefusals?.Count ?? 0);
+        if (facts.TlsRefusals is { } refusals && refusals.Count > known)
+        {
+            CountRefusals(refusals.Count - known, refusals.LastAt);
+        }
+
+        var zones = facts.HasTimeZones ? ServerNotes.Loaded : zonesFailed ? ServerNotes.Unavailable : ServerNotes.Pending;
+        Change(notes => notes with { TimeZones = zones });
+        if (_written != (server!, facts.Password))
+        {
+            await WriteClientFileAsync(server!, facts.Password, life);
+        }
+
+        Post();
+        return "";
+    }
+
+    /// <summary>Waits until all nodes that take clients have the answer's rotation, and names the members that do not have it.</summary>
+    public static async Task<OperatorAnswer> SpreadAsync(OperatorAnswer answer, DeferredLoop loop, CancellationToken life)
+    {
+        await UntilAllAsync(loop, m => m.PasswordRotation == answer.Rotation, FollowersTimeout * 1.5, life);
+        var late = string.Join(", ", from member in loop.View?.Members ?? []
+                                     where member.Standing is not (MemberStanding.Stranger or MemberStanding.Removed)
+                                     where member.PasswordRotation != answer.Rotation
+                                     select member.Name);
+        var text = $"{answer.Reason.Text}. This holds on {late} only after catching up; see 'mysqlha status'";
+        return late.Length == 0 ? answer : answer with { Reason = answer.Reason with { Text = text } };
+    }
+
+    private static async Task UntilAllAsync(DeferredLoop loop, Func<MemberView, bool> holds, TimeSpan timeout, CancellationToken life)
+    {
+        var limit = ServerCalls.Within(timeout, life);
+        while (!limit.IsCancellationRequested && loop.View?.Members.Where(m => m.Readable).All(holds) != true)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(50), CancellationToken.None);
+        }
+    }
+
+    private async Task WriteClientFileAsync(LocalServer server, ApplicationPassword password, CancellationToken life)
+    {
+        // The file is used with other nodes too, so it keeps the old password until they accept the new one.
+        if (password.Rotation is { Finished: false } && _written?.Server == server
+            && await server.InspectAsync(ServerFacts.ExecutedAsync, life) is Outcome<GtidSet>.Done { Value: var executed })
+        {
+            await UntilAllAsync(loop, m => m.Executed.Contains(executed), FollowersTimeout, life);
+        }
+
+        ClientFile.Write(clientFile, password.AccountOf(setup.WantedAccounts(loop)), password.Rotation?.Number);
+        _written = (server, password);
+        Change(notes => notes with { Password = password.Rotation });
+    }
+
+    private void Change(Func<ServerNotes, ServerNotes> change)
+    {
+        lock (_lock)
+        {
+            _notes = change(_notes);
+        }
+    }
+
+    private void Post()
+    {
+        if (Volatile.Read(ref _notes) is var notes && notes != _posted)
+        {
+            loop.PostOrWait(new ServerNoted(_posted = notes));
+        }
+    }
+}
