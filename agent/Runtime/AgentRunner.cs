@@ -311,6 +311,8 @@ public static class AgentRunner
         RelayLogSurvivesPowerLoss = options.Durability == Durability.Power,
         OwnSettings = [.. options.Settings.Keys.Select(Configuration.MysqldSettings.Bare)],
         AgainstSetting = SettingRules.Refusal,
+        SettingHolds = (name, value) => SettingNames.Holds(name, value, options.Settings.GetValueOrDefault(name)),
+        BackupsConfigured = options.Backup is not null,
     };
 
     private static ProxyOptions ProxyOptionsOf(ProxySettings proxy) =>

@@ -226,6 +226,8 @@ internal static class Metrics
         Each("defect", "1 while the member's data differs from the leader's or is damaged.", m => m.Defect is null ? 0 : 1);
         Each("verified_timestamp_seconds", "Unix time since which all data of the member is verified; 0: it is not; missing if unknown.",
             m => m.Checks is null ? null : m.VerifiedAt()?.ToUnixTimeSeconds() ?? 0);
+        Each("logins_refused_without_tls", "Logins that the member refused because the client used no TLS; missing if unknown.",
+            m => m.TimeZones is null ? null : m.TlsRefusals?.Count ?? 0);
         Each("sync_seconds", "Median time of a sync of the member's disk; missing if unknown.", m => m.SyncMilliseconds / 1000.0);
         Each("certificate_expiry_timestamp_seconds",
             "Unix time at which the certificate of the member's mysqld expires; missing if unknown.",

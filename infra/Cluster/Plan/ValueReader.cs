@@ -154,10 +154,13 @@ internal sealed class ValueReader(IReadOnlyDictionary<string, string> values, IR
             }
             else if (SettingNames.IsOwned(property.Name))
             {
-                Refuse(
-                    name,
-                    "can be set only by the agent",
-                    "use only settings that do not affect replication, durability, ports or files");
+                if (!SettingNames.Holds(property.Name, value ?? ""))
+                {
+                    Refuse(
+                        name,
+                        "can be set only by the agent",
+                        "use only settings that do not affect replication, durability, ports or files");
+                }
             }
             else if (value is null || value.Any(char.IsControl))
             {
