@@ -97,6 +97,9 @@ config:
   # latest, a time like 2026-03-08T14:20:00Z, or a transaction. A cluster that has data is not changed.
   # mysql-ha-stack:restoreFrom: s3://my-backups/mysql
   # mysql-ha-stack:restoreTo: latest
+  # Copies and follows a running MySQL server, once, if the cluster has no tables. Also run `pulumi config set --secret linkPassword`,
+  # and `pulumi config set linkCa < bundle.pem` to verify the server.
+  # mysql-ha-stack:linkFrom: admin@shop.example.com:3306
   # Tags of individual nodes (docs/switchover.md), like {node3: {nofailover: true, priority: 50}}.
   mysql-ha-stack:tags: {}
   # The MySQL account created for people and applications; its password is the output adminPassword.

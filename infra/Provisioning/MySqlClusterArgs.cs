@@ -230,6 +230,18 @@ public sealed class MySqlClusterArgs : ResourceArgs
     [Input("restoreKey")]
     public Input<string>? RestoreKey { get; set; }
 
+    /// <summary>USER@HOST or USER@HOST:PORT of a running MySQL server, which an empty cluster copies and follows.</summary>
+    [Input("linkFrom")]
+    public Input<string>? LinkFrom { get; set; }
+
+    /// <summary>Secret. The password of that user.</summary>
+    [Input("linkPassword")]
+    public Input<string>? LinkPassword { get; set; }
+
+    /// <summary>The certificates that verify that server, as PEM. By default it is not verified.</summary>
+    [Input("linkCa")]
+    public Input<string>? LinkCa { get; set; }
+
     /// <summary>Tags of individual nodes, by node name: node1, node2, …</summary>
     [Input("tags")]
     public InputMap<NodeTagsArgs> Tags

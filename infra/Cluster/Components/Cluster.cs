@@ -81,6 +81,11 @@ internal sealed class Cluster
             installations.ForEach(installation => installation.UnmountScratch(rollout.Members));
         }
 
+        if (plan.Settings.Link is { } link)
+        {
+            _ = machines[0].OncePerCluster("link", Output.CreateSecret(Steps.Link(plan, link)), rollout, [rollout.Members]);
+        }
+
         watch?.Install(machines, rollout.Members);
         var leader = Leader(census, plan, machines, rollout);
         LeaderIp = leader.Apply(node => node.Address);

@@ -173,6 +173,12 @@ public sealed class NodeMachine : ComponentResource
     public Remote.Command Once(string name, string command, Input<string> stdin, Resource parent, IEnumerable<Resource> after) =>
         Run(name, command, stdin, parent, after, [], ["stdin"]);
 
+    /// <summary>Runs a step until it has succeeded once. Neither a change nor a new machine reruns it.</summary>
+    internal Remote.Command OncePerCluster(string name, Input<string> text, Resource parent, IEnumerable<Resource> after) => new(
+        _plan.Resource(name),
+        new Remote.CommandArgs { Connection = Connection(), Create = Shell.Runner, Stdin = text, AddPreviousOutputInEnv = false },
+        new CustomResourceOptions { Parent = parent, DependsOn = After(after), IgnoreChanges = { "connection", "create", "stdin" } });
+
     /// <summary>Reads a secret from a command's output, once. Changing the command or the address does not rerun it.</summary>
     /// <param name="stdin">What the command reads; null: nothing.</param>
     /// <param name="of">Ids of the resources that the secret belongs to. It is reread if they change.</param>

@@ -115,6 +115,9 @@ public sealed record Settings
     /// <summary>The backups to restore into a new cluster; null: start empty.</summary>
     public Restore? Restore { get; init; }
 
+    /// <summary>The server that an empty cluster copies and follows; null: none.</summary>
+    internal Link? Link { get; init; }
+
     /// <summary>
     /// Whether the stack uses the current defaults. Others keep those that they were created with (<see cref="MadeVolumes"/>).
     /// </summary>

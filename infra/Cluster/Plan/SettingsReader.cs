@@ -12,7 +12,7 @@ public static partial class SettingsReader
         "group", "nodes", "zones", "network", "architecture", "instanceType", "rootGb", "dataGb", "sshFrom", "censusFrom", "ringFrom",
         "clientsFrom", "loadBalancer", "sshPublicKey", "sshPrivateKey", "timing", "durability", "mysqlSettings", "agent", "tags", "backup",
         "clientUser", "mysqlVersion", "ubuntu", "image", "loginUser", "protectData", "agentArchive", "waitSeconds", .. ExistingReader.Keys,
-        .. Restore.Keys, "dataGbMax", "alarmsTo",
+        .. Restore.Keys, .. Link.Keys, "dataGbMax", "alarmsTo",
     ];
 
     /// <summary>Stands in a preview for a value that is not known yet.</summary>
@@ -131,7 +131,7 @@ public static partial class SettingsReader
         };
         settings = ExistingReader.Read(read, settings);
         settings = BackupReader.Read(read, settings) with { MysqlSettings = WithBufferPool(settings), GroupsFrom = GroupsFrom(read) };
-        return settings with { Restore = Restore.Read(read, settings), Watch = Watch.Read(read, settings) };
+        return settings with { Restore = Restore.Read(read, settings), Watch = Watch.Read(read, settings), Link = Link.Read(read) };
     }
 
     private static void CheckRelations(ValueReader read, Settings settings)

@@ -119,6 +119,14 @@ public static class Steps
             ]);
     }
 
+    /// <summary>Runs on the first node. Starts the link, unless the cluster has one or has tables. The script is secret.</summary>
+    internal static string Link(ClusterPlan plan, Link link) => Shell.Step(
+        "link",
+        [
+            .. Common(plan, plan.Nodes[0]), ("AGENT", $"{Paths.Current}/mysqlha"), ("FROM", link.From), ("PASSWORD", link.Password),
+            ("CA", link.Ca),
+        ]);
+
     /// <summary>Which names a server's certificate is valid for, besides those that the agents know of each other.</summary>
     /// <param name="names">Public addresses, and the load balancer's name.</param>
     public static string ClientNames(ClusterPlan plan, PlannedNode node, IEnumerable<string> names) =>

@@ -18,6 +18,8 @@ internal static class Rows
     private static readonly (string Key, string? Value)[] Restore =
         [("restoreFrom", "s3://shop-backups/mysql"), ("restoreKey", "MYSQLHA-BACKUP-KEY-1 a a")];
 
+    private static readonly (string Key, string? Value)[] Link = [("linkFrom", "admin@shop.example.com"), ("linkPassword", "a")];
+
     public static IReadOnlyList<Row> All { get; } =
     [
         One("group", "another", "shop"),
@@ -88,6 +90,9 @@ internal static class Rows
         One("backup", "larger scratch volumes", """{"scratchGb": 80}""", ("backup", Scratch)) with { OneWay = true },
         One("backup", "smaller scratch volumes", """{"scratchGb": 20}""", ("backup", Scratch)),
         One("backup", "no scratch volumes any more", """{"scratchGb": 0}""", ("backup", Scratch)),
+        Many("linkFrom", "none any more", [("linkFrom", null), ("linkPassword", null)], Link),
+        One("linkPassword", "another", "b", Link),
+        One("linkCa", "a first one", "-----BEGIN CERTIFICATE-----", Link),
     ];
 
     private static Row One(string key, string title, string value, params (string Key, string? Value)[] before) =>

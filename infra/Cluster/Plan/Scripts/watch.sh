@@ -23,10 +23,10 @@ gib_of() { echo $(($(blockdev --getsize64 "$(source_of "$1")") >> 30)); }
 census() { timeout 20 "$AGENT" status --json; }
 
 report() {
-    local all metrics=() number=0 one answer
-    all=$(census | tr -d '[:space:]') || all=${all//\"writable\"/} # without a leader it prints the census and fails
+    local all leads='"(writable|leaderServes)":true' metrics=() number=0 one answer
+    all=$(census | tr -d '[:space:]') || leads=never # without a leader it prints the census and fails
     has() { if grep -Eq "[{,]$1" <<<"$all"; then echo 1; else echo 0; fi; }
-    for one in "Leader=$(has '"writable":true')" "FailoverPossible=$(has '"failoverPossible":true')" "Defect=$(has '"defect":[{]')" \
+    for one in "Leader=$(has "$leads")" "FailoverPossible=$(has '"failoverPossible":true')" "Defect=$(has '"defect":[{]')" \
         "BackupProblem=$(has '"code":"backup(s|-gap)"')" "DiskPercent=$(percent "$DATA")"; do
         number=$((number + 1))
         metrics+=("MetricData.member.$number."{"MetricName=${one%=*}","Value=${one#*=}"})
