@@ -158,6 +158,9 @@ public sealed record NodeRules
     /// <summary>R21: the link's channel is started only while enough followers are attached.</summary>
     public bool LinkNeedsAckers { get; init; } = true;
 
+    /// <summary>R21: the source is copied again after a failover that may have lost transactions.</summary>
+    public bool CopyAgainAfterLoss { get; init; } = true;
+
     /// <summary>Every node applies every command.</summary>
     public bool ApplyEveryCommand { get; init; } = true;
 }

@@ -93,6 +93,7 @@ internal sealed class Course
             AbandonClone => (33, ""),
             RepairTables e => (34, $"{e.Epoch} {e.Tables.Length}"),
             DiscardData e => (35, $"{e.Keep}"),
+            RunLinkStep e => (36, $"{e.Epoch} {(int)e.Step}"),
             _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);

@@ -63,7 +63,7 @@ internal sealed class FaultPlan(World world)
         return leader is not null && world.Random.Next(2) == 0 ? leader : world.Nodes[world.Random.Next(world.Nodes.Count)];
     }
 
-    private static void CrashAgent(World world, SimNode node)
+    public static void CrashAgent(World world, SimNode node)
     {
         world.Fault(node, "agents killed", "agent killed");
         node.StopAgent();
@@ -105,7 +105,7 @@ internal sealed class FaultPlan(World world)
             world.After(world.Random.Next(200_000, 6_000_000), node.StartAgent);
         }));
 
-    private static void KillMysqld(World world, SimNode node)
+    public static void KillMysqld(World world, SimNode node)
     {
         world.Fault(node, "mysqlds killed", "mysqld killed");
         node.KillMysqld("killed");

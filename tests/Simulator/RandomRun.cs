@@ -42,6 +42,11 @@ internal static class RandomRun
     public static void Settle(World world)
     {
         world.Heal();
+        if (world.Link is { } link)
+        {
+            LinkRun.Settle(world, link, Healing);
+        }
+
         End(world, Healing, world.Checkers.WhyNotConverged);
     }
 

@@ -246,6 +246,7 @@ internal sealed class SimNode
         Disk.Announced = Math.Max(Disk.Announced, core.AppliedIndex);
         ArmGuard(output.FenceAt);
         _world.Checkers.Kept(this, core);
+        _world.Link?.Checkers.Observe(core.State.Link);
         if (_world.Checkers.Violation is not null)
         {
             return; // the run is over

@@ -82,6 +82,9 @@ internal sealed class World
 
     /// <summary>The session proxy; null: this run has none.</summary>
     public SimProxy? Proxy { get; set; }
+
+    /// <summary>Null: this run has no server outside of the cluster.</summary>
+    public SimLink? Link { get; set; }
     public IReadOnlyList<SimNode> Nodes => _nodes;
     public IReadOnlyList<SimWriter> Writers { get; }
     public Instant Now { get; private set; } = Instant.Zero;

@@ -139,7 +139,8 @@ internal sealed class LinkDriver(NodeContext node)
         if (Link is { Phase: not LinkPhase.Ended } link && (link.Epoch, link.Life) != (node.CurrentEpoch, node.Local.Life)
             && node.Options.Rules.ClaimLink)
         {
-            Propose(LinkPolicy.Undone(link));
+            var undone = LinkPolicy.Undone(link);
+            Propose(node.Options.Rules.CopyAgainAfterLoss ? LinkPolicy.AfterLoss(node.State, undone) : undone);
         }
         else if (_call is { Begun: false, Request: var request } && CanCommit)
         {
@@ -177,7 +178,7 @@ internal sealed class LinkDriver(NodeContext node)
             node.Out.Event("link", problem);
         }
 
-        _progress = seen is null ? null : (node.CurrentEpoch, Link!.Phase, node.Now, seen);
+        _progress = seen is null || Link is null ? null : (node.CurrentEpoch, Link.Phase, node.Now, seen);
     }
 
     private void Settle()

@@ -89,6 +89,9 @@ public sealed record MysqldRules
     /// <summary>R21: scheduled events run only after the switch.</summary>
     public bool EventsAfterSwitch { get; init; } = true;
 
+    /// <summary>R21: transactions of the source that wait on the leader for an acknowledgement are no surplus of a follower.</summary>
+    public bool SpareWaitingLinkCommits { get; init; } = true;
+
     /// <summary>A leader that followed before forgets its source.</summary>
     public bool ForgetOldSource { get; init; } = true;
 

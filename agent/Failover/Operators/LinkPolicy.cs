@@ -40,7 +40,7 @@ public static class LinkPolicy
         LinkStep.PrepareSwitch => link with { Phase = LinkPhase.Switching },
         LinkStep.DrainSource => link with { Phase = LinkPhase.Leading },
         LinkStep.PrepareBack => link with { Phase = LinkPhase.Returning },
-        LinkStep.UnlockSource => link with { Locks = null },
+        LinkStep.UnlockSource => link with { Locks = null, Phase = link.Position is null ? LinkPhase.Copying : link.Phase },
         LinkStep.End => link with { Phase = LinkPhase.Ended },
         _ => link,
     };
@@ -53,6 +53,23 @@ public static class LinkPolicy
         LinkPhase.Returning => link with { Phase = LinkPhase.Leading },
         _ => link,
     };
+
+    /// <summary>
+    /// After an accepted loss the leader may lack transactions before the position. The source has them, so it is copied again, after it
+    /// was unlocked.
+    /// </summary>
+    public static LinkRecord AfterLoss(ClusterState state, LinkRecord link) => link.Phase == LinkPhase.Following
+        && state.Epochs.Any(e => e.Number > link.Epoch && e.OpenReason.StartsWith(LeaderSelection.AcceptedLoss, StringComparison.Ordinal))
+            ? link with { Position = null, Phase = link.Locks is null ? LinkPhase.Copying : link.Phase }
+            : link;
+
+    /// <summary>
+    /// Commits that wait on the leader of the open epoch. Those of the link do not have its server_uuid, and a follower that holds them
+    /// has to attach before they can complete.
+    /// </summary>
+    internal static GtidSet WaitingCommits(MysqldInput seen, EpochRecord open) => seen.State.Link is not null
+        && seen.Rules.SpareWaitingLinkCommits && seen.Reports.GetValueOrDefault(open.Leader) is { Status: { } status } leader
+        && leader.RoleEpoch == open.Number ? status.UnderWay : GtidSet.Empty;
 
     /// <summary>Whether the phase only lasts for one step.</summary>
     public static bool IsChanging(LinkRecord? link) => link is { Phase: LinkPhase.Starting or LinkPhase.Switching or LinkPhase.Returning }
@@ -67,6 +84,7 @@ public static class LinkPolicy
         (LinkAction.Back or LinkAction.Skip or LinkAction.End, LinkPhase.Leading) => null,
         (LinkAction.End, LinkPhase.Copying or LinkPhase.Following) => request.Force ? null
             : $"{link!.Source} still takes the writes; run 'mysqlha link switch' first, or 'mysqlha link end --abandon'",
+        (LinkAction.Recopy, LinkPhase.Copying) => null,
         (LinkAction.Switch or LinkAction.Skip or LinkAction.Recopy, LinkPhase.Following) when link!.Locks is null => null,
         _ => $"that is not possible now: {LinkView.SummaryOf(link!)}; see 'mysqlha link status'",
     };

@@ -12,6 +12,7 @@ internal sealed partial class Checkers
     {
         var routes = core.Routes;
         if ((routes.Writer ?? routes.Next) is { } writer
+            && !(writer.Name == SimSource.Address.Host && core.State.Link?.Phase is LinkPhase.Copying or LinkPhase.Following)
             && !(core.State.Current is { Closed: false } open && open.Leader == writer.Node && open.Number == routes.Epoch))
         {
             Fail("RoutesToTheOpen", $"n{node.Number} sends writers to {writer.Name} in epoch {routes.Epoch}, which is not open");

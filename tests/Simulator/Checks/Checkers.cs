@@ -35,6 +35,7 @@ internal sealed partial class Checkers(World world)
         "NothingCommittedIsCut", "OneLeaderPerEpoch", "OneWriter", "OneServing", "NotInMinority", "Converges", "CountsOnVoters",
         "VoterIsReady", "KeepsWhatItHolds", "EndsHold", "RoutesToTheOpen", "NothingWhilePaused", "OwnGroupOnly", "TheHealthyLive",
         "ArchivedAsCommitted", "NothingLeftBehind", "AnswersAreTrue", "NothingRunsTwice", "NoSessionInterrupted",
+        "OneSide", "EventsOnOneSide", "LinkIsFiltered",
 
         // Assertions of scenarios.
         "MajorityLeads", "WaitsForProof", "StaysDown", "Undisturbed", "Answered", "Applicable", "Rewound", "Copied",
@@ -48,6 +49,7 @@ internal sealed partial class Checkers(World world)
     public int Promotions { get; private set; }
 
     public int AcknowledgedCount => _acknowledged.Count;
+    public IEnumerable<long> AcknowledgedRows => _acknowledged.Keys;
 
     public void Fail(string checker, string text)
     {

@@ -76,4 +76,22 @@ internal sealed record EffectFaults
 
     /// <summary>R8: the agent's unit does not ask a leader to step down at a reboot.</summary>
     public bool RebootsAsLeader { get; init; }
+
+    /// <summary>R21: a follower ignores the link's channel, and its statements lack FOR CHANNEL.</summary>
+    public bool NamesNoChannel { get; init; }
+
+    /// <summary>R21: the link's channel is stopped and started, never removed and created.</summary>
+    public bool ReusesLinkChannel { get; init; }
+
+    /// <summary>R21: a demotion does not stop the link's channel.</summary>
+    public bool DemotesWithLinkChannel { get; init; }
+
+    /// <summary>R21: a follower's lag counts from the commit on the link's source.</summary>
+    public bool LagsFromOriginalCommit { get; init; }
+
+    /// <summary>R21: a step does not kill earlier steps' connections to the source.</summary>
+    public bool ChangesSourceWithoutLock { get; init; }
+
+    /// <summary>R21: a step does not check its lease after it got the source's named lock.</summary>
+    public bool ChangesSourceWithoutLease { get; init; }
 }

@@ -96,8 +96,13 @@ internal static partial class SimEffects
             return;
         }
 
-        // The variable reads 1 from here on, though the statement returns only when no commit waits any more, and no client writes.
-        mysqld.CloseForWrites();
+        world.Link?.Cancel(node);
+        if (world.Mutation.Effects.DemotesWithLinkChannel || mysqld.Channel.Remove())
+        {
+            // The variable reads 1 from here on, though the statement returns only when no commit waits any more, and no client writes.
+            mysqld.CloseForWrites();
+        }
+
         if (world.Now >= began + node.Timing.LongStatement && !world.Mutation.Effects.WaitsForStatements)
         {
             mysqld.EndStatement();

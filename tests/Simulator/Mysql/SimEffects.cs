@@ -11,6 +11,12 @@ internal static partial class SimEffects
 
     public static void Run(World world, SimNode node, Effect effect)
     {
+        if (effect is RunLinkStep step)
+        {
+            world.Link!.Run(node, step);
+            return;
+        }
+
         var (least, most) = effect switch
         {
             InitialiseData => (100_000, 300_000),
@@ -301,7 +307,7 @@ internal static partial class SimEffects
                 node.Mysqld.SetOffline(true);
             }
 
-            if (node.Mysqld.OpenForWrites(agent))
+            if (node.Mysqld.OpenForWrites(agent, promote.ReadOnly))
             {
                 world.Checkers.Promoted(node, promote.Epoch);
                 tell(new EffectResult { Set = began });

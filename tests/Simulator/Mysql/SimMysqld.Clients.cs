@@ -26,7 +26,7 @@ internal sealed partial class SimMysqld
     public Instant? StatementSince { get; private set; }
 
     /// <summary>Starts a client statement that never ends by itself, if the server accepts writes.</summary>
-    public void BeginStatement() => StatementSince = Running && !ReadOnly && !Offline ? StatementSince ?? world.Now : null;
+    public void BeginStatement() => StatementSince = TakesClientWrites ? StatementSince ?? world.Now : null;
 
     /// <summary>The statement has finished or was killed.</summary>
     public void EndStatement() => StatementSince = null;

@@ -16,7 +16,7 @@ internal sealed partial class SimMysqld
     /// <summary>The agent's statements wait as logins do: it has no session yet, or the server has to read its rights again.</summary>
     public bool AgentWaits => LoginsWait && _agentThatPasses != node.AgentLife;
 
-    private bool TakesNewWriter => Running && !ReadOnly && !Offline && !LoginsWait;
+    private bool TakesNewWriter => TakesClientWrites && !LoginsWait;
 
     /// <summary>A client logs in and sends CREATE USER or a similar statement.</summary>
     /// <param name="blocksAgent">The server has to read the rights of the agent's sessions again.</param>

@@ -118,6 +118,12 @@ internal sealed partial class SimMysqld
     /// <param name="afterFinalSet">Any waiting commits were written after this server had become read-only for good.</param>
     public (string? Refusal, GtidSet Lost) Follow(SimNode source, bool semiSync, bool afterFinalSet = false)
     {
+        if (Channel.Exists && world.Mutation.Effects.NamesNoChannel)
+        {
+            return ("error 3079: there are several channels", GtidSet.Empty);
+        }
+
+        _ = Channel.Remove();
         if (ReadOnly && afterFinalSet)
         {
             CompleteAll();

@@ -178,6 +178,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     {
         ServerUuid = Uuid,
         Writable = !ReadOnly,
+        ReadOnlyToClients = !ReadOnly && _refusesClients,
         OfflineMode = Offline,
         Executed = Seen = Executed,
         Received = Received,
@@ -191,7 +192,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
         ApplierTable = ErrorsNameTable && ApplierErrorNumber == 1062 ? Table : null,
         ApplierError = ApplierErrorNumber > 0 ? $"error {ApplierErrorNumber}" : "",
         RelayLogProblem = RelayLogProblem,
-        LagSeconds = Executed.Contains(Received) ? 0 : 1,
+        LagSeconds = Lag,
         WaitingSessions = _waiting.Count,
         UnderWay = _waiting.Aggregate(GtidSet.Empty, (set, c) => set.Union(c.Transaction.Gtid)),
         LoginsWait = LoginsWait,
@@ -207,7 +208,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     /// </summary>
     public void Write(long content, bool agent, Action<bool> reply)
     {
-        if (!Running || ReadOnly || (Offline && !agent))
+        if (!Running || ReadOnly || !(agent || TakesClientWrites))
         {
             reply(false);
             return;
@@ -289,8 +290,9 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     }
 
     /// <summary>SET GLOBAL super_read_only = IF(IS_USED_LOCK(…) = CONNECTION_ID(), 0, 1), by an agent of that life.</summary>
-    public bool OpenForWrites(long life)
+    public bool OpenForWrites(long life, bool refusesClients = false)
     {
+        _refusesClients = refusesClients;
         ReadOnly = EffectsLock != life && !world.Mutation.Effects.OpensWithoutLock;
         if (!ReadOnly && !Offline)
         {

@@ -17,6 +17,9 @@ internal sealed record Transaction(string Source, long Number, long Content, int
 
     /// <summary>The id of the proxy's connection that committed it; 0: another client did.</summary>
     public uint Connection { get; init; }
+
+    /// <summary>When the source of a link committed it; null: it began in the cluster.</summary>
+    public Instant? OriginalCommit { get; init; }
 }
 
 /// <param name="Commit">Null: XA PREPARE.</param>
