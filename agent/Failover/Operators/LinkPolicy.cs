@@ -12,8 +12,9 @@ public static class LinkPolicy
     public static LinkStep? Next(LinkRecord? link) => link?.Phase switch
     {
         LinkPhase.Starting => LinkStep.Close,
+        LinkPhase.Copying or LinkPhase.Following when link.Locks is not null => LinkStep.UnlockSource,
         LinkPhase.Copying => LinkStep.Copy,
-        LinkPhase.Following => link.Locks is null ? LinkStep.Follow : LinkStep.UnlockSource,
+        LinkPhase.Following => LinkStep.Follow,
         LinkPhase.Switching => LinkStep.DrainSource,
         LinkPhase.Leading => LinkStep.Lead,
         LinkPhase.Returning => LinkStep.DrainCluster,
@@ -40,7 +41,7 @@ public static class LinkPolicy
         LinkStep.PrepareSwitch => link with { Phase = LinkPhase.Switching },
         LinkStep.DrainSource => link with { Phase = LinkPhase.Leading },
         LinkStep.PrepareBack => link with { Phase = LinkPhase.Returning },
-        LinkStep.UnlockSource => link with { Locks = null, Phase = link.Position is null ? LinkPhase.Copying : link.Phase },
+        LinkStep.UnlockSource => link with { Locks = null },
         LinkStep.End => link with { Phase = LinkPhase.Ended },
         _ => link,
     };
@@ -60,7 +61,7 @@ public static class LinkPolicy
     /// </summary>
     public static LinkRecord AfterLoss(ClusterState state, LinkRecord link) => link.Phase == LinkPhase.Following
         && state.Epochs.Any(e => e.Number > link.Epoch && e.OpenReason.StartsWith(LeaderSelection.AcceptedLoss, StringComparison.Ordinal))
-            ? link with { Position = null, Phase = link.Locks is null ? LinkPhase.Copying : link.Phase }
+            ? link with { Phase = LinkPhase.Copying }
             : link;
 
     /// <summary>
@@ -73,7 +74,7 @@ public static class LinkPolicy
 
     /// <summary>Whether the phase only lasts for one step.</summary>
     public static bool IsChanging(LinkRecord? link) => link is { Phase: LinkPhase.Starting or LinkPhase.Switching or LinkPhase.Returning }
-        or { Phase: LinkPhase.Following, Locks: not null };
+        or { Phase: LinkPhase.Copying or LinkPhase.Following, Locks: not null };
 
     /// <summary>Why the request does not fit the phase; null: it does.</summary>
     public static string? Refusal(LinkRecord? link, LinkRequest request) => (request.Action, link?.Phase ?? LinkPhase.Ended) switch

@@ -37,6 +37,11 @@ internal sealed class SimCopy
     private void Read(int chunk)
     {
         var link = _world.Link!;
+        if (_isWanted() && link.Source.Follows is not null)
+        {
+            _world.Checkers.Fail("NothingLost", "the source follows the cluster, which has dropped the tables for a copy");
+        }
+
         if (!_isWanted() || !link.Source.IsReachable)
         {
             Succeeded = false;

@@ -21,11 +21,12 @@ internal sealed class SimLinkStep(World world, SimNode node, SimLink.SimTenure t
     {
         LinkStep.Enrol => [Require("is empty", () => step.Link?.Position is null), .. Lock(), Return(() => new(SimSource.Address))],
         LinkStep.Close => [.. CloseCluster(), Return(() => Link)],
-        LinkStep.Copy => [.. StopWayBack(), RemoveChannel(), Return(Copy)],
+        LinkStep.Copy => [.. Lock(), StopFollowing(), RemoveChannel(), Return(Copy)],
         LinkStep.Follow => [Here("end the copy", () => tenure.Copy = null), .. StopWayBack(), .. Follow()],
         LinkStep.PrepareSwitch =>
         [
-            Require("follows", () => IsFollowing && Source.IsReachable),
+            Require("follows", () => IsFollowing && Source.IsReachable), .. Lock(), There("try the way back", FollowCluster),
+            StopFollowing(),
             Return(() => Link with { Locks = new SourceLocks(["app"], ["nightly"]), Shared = step.Request!.Force ? null : GtidSet.Empty }),
         ],
         LinkStep.DrainSource =>
@@ -97,7 +98,9 @@ internal sealed class SimLinkStep(World world, SimNode node, SimLink.SimTenure t
         Here("stop events", Mysqld.StopEvents),
     ];
 
-    private Statement[] StopWayBack() => Source.Follows is null ? [] : [.. Lock(), There("stop following", () => Source.Follows = null)];
+    private Statement[] StopWayBack() => Source.Follows is null ? [] : [.. Lock(), StopFollowing()];
+
+    private Statement StopFollowing() => There("stop following", () => Source.Follows = null);
 
     private Statement RemoveChannel() => new("remove the channel", Mysqld.Channel.Remove, Waits: true);
 
