@@ -117,6 +117,7 @@ internal static class Census
         EpochOpen = view.EpochOpen,
         Established = view.Established,
         LeaderWritable = view.LeaderWritable,
+        LeaderServes = view.LeaderServes,
         Ackers = [.. view.Ackers.Select(a => a.Hex)],
         AcksNeeded = view.AcksNeeded,
         AckersVersion = view.AckersVersion,

@@ -51,6 +51,9 @@ internal sealed record CensusGroup
     /// <summary>A commit of this epoch was acknowledged by followers.</summary>
     public required bool Established { get; init; }
     public required bool LeaderWritable { get; init; }
+
+    /// <summary>The leader is writable, or read-only because of a link.</summary>
+    public bool LeaderServes { get => field || LeaderWritable; init; }
     public required IReadOnlyList<string> Ackers { get; init; }
     public required int AcksNeeded { get; init; }
     public required long AckersVersion { get; init; }

@@ -16,8 +16,9 @@ internal static class DataCheck
             return null;
         }
 
-        // Transactions of the leader's own server may arrive here before the report that names them.
-        var more = status.Executed.Minus(theirs.Executed).WithoutServer(open.ServerUuid);
+        // Transactions of the leader's own server, and those of a link, may arrive here before the report that names them.
+        var more = seen.State.Link?.Phase == LinkPhase.Following ? GtidSet.Empty
+            : status.Executed.Minus(theirs.Executed).WithoutServer(open.ServerUuid);
         return status.Markers == theirs.Markers && status.Executed.Contains(theirs.Executed) && more.IsEmpty
             ? new MysqldAction.NoteChecked(new Reason(
                 "checked", $"this node was {seen.Local.Unchecked}: gtid_executed and the markers match the leader's"))

@@ -28,7 +28,7 @@ internal static class Errants
     public static GtidSet Surplus(MysqldInput seen, EpochRecord open, GtidSet first)
     {
         var status = seen.Mysqld.Status!;
-        var extra = status.Holds.Minus(first).WithoutServer(open.ServerUuid);
+        var extra = status.Holds.Minus(first).WithoutServer(open.ServerUuid).Minus(LinkPolicy.WaitingCommits(seen, open));
         if (extra.IsEmpty || !seen.Rules.IgnoreErrants)
         {
             return extra;

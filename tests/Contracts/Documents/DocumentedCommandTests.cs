@@ -98,7 +98,8 @@ public sealed partial class DocumentedCommandTests
         try
         {
             // Some keys require one of these to be set too.
-            var values = new Dictionary<string, string>
+            var link = new Dictionary<string, string> { ["linkFrom"] = "admin@shop", ["linkPassword"] = "a", [key] = value };
+            var values = key.StartsWith("link", StringComparison.Ordinal) ? link : new Dictionary<string, string>
             {
                 ["clientsFrom"] = "[\"10.0.0.0/8\"]",
                 ["instanceProfile"] = "mysql-backups",
@@ -141,7 +142,7 @@ public sealed partial class DocumentedCommandTests
         NoAnchor().Replace(heading.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-');
 
     // Secrets are skipped because their values come from files.
-    [GeneratedRegex(@"pulumi config set (?!--secret)(?:--path )?([^\s`]+) ([^\s`]+)")]
+    [GeneratedRegex(@"pulumi config set (?!--secret)(?:--path )?([^\s`]+) ([^\s`<]+)")]
     private static partial Regex Setting();
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]
