@@ -34,6 +34,10 @@ internal sealed class ClusterClient(IReadOnlyList<PeerAddress> addresses, Client
         MaxResponseContentBufferSize = ViewReader.LongestAnswer,
     };
 
+    /// <summary>Returns a new client that also asks the members of a view, in case the named node fails.</summary>
+    public ClusterClient WithMembers(ClusterView view) =>
+        new([.. addresses.Union(view.Members.Select(m => new PeerAddress(m.Address.Host, m.Address.HttpPort)))], access, connectSeconds);
+
     public void Dispose() => _http.Dispose();
 
     /// <summary>

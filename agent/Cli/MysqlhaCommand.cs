@@ -70,6 +70,7 @@ public static class MysqlhaCommand
         VotersCommand.Build(),
         AddCommand.Build(),
         RemoveCommand.Build(),
+        ImportCommand.Build(),
         BackupCommand.Build(),
         RestoreCommand.Build(),
         RestoreSchemaCommand.Build(),
@@ -88,6 +89,7 @@ public static class MysqlhaCommand
         sandbox.Subcommands.Add(DrillCommand.BuildForSandbox());
         sandbox.Subcommands.Add(ElectionCommand.BuildForSandbox());
         sandbox.Subcommands.Add(UserCommand.BuildForSandbox());
+        sandbox.Subcommands.Add(ImportCommand.BuildForSandbox());
         sandbox.Subcommands.Add(BackupCommand.BuildForSandbox());
         sandbox.Subcommands.Add(UndoCommand.BuildForSandbox());
         sandbox.Subcommands.Add(CompareCommand.BuildForSandbox());

@@ -17,17 +17,14 @@ public sealed record SchemaOrder(string Schema, ImmutableArray<string> Tables, s
 /// Copies one schema from a temporary server with restored data into a running cluster. Existing data is never changed, because the copy
 /// goes into a new schema. At the end every table is compared.
 /// </summary>
-/// <param name="programs">The programs that dump and load the data.</param>
+/// <param name="dump">The program that reads the data.</param>
 /// <param name="order">What to restore.</param>
-/// <param name="cluster">The option file for the leader.</param>
+/// <param name="cluster">The leader.</param>
 /// <param name="progress">Receives how much was copied.</param>
-public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, string cluster, IProgress<RestoreProgress> progress)
+public sealed class SchemaRestore(Mysqldump dump, SchemaOrder order, ServerAccess cluster, IProgress<RestoreProgress> progress)
 {
     /// <summary>The maximum number of names in a message.</summary>
     private const int Limit = 20;
-
-    private static readonly string[] DumpOptions =
-        ["--single-transaction", "--set-gtid-purged=OFF", "--no-tablespaces", "--hex-blob", "--skip-comments", "--skip-triggers"];
 
     /// <summary>After the restore: warnings, and the SQL that moves tables with triggers back.</summary>
     internal List<string> Notes { get; } = [];
@@ -37,7 +34,7 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
     /// </summary>
     public async Task RequireFreeAsync(CancellationToken cancellation)
     {
-        var there = await programs.AskAsync(
+        var there = await AskAsync(
             cluster, $"SELECT 1 FROM information_schema.SCHEMATA WHERE {Is("SCHEMA_NAME", order.As)}", cancellation);
         if (there.Count > 0)
         {
@@ -49,27 +46,26 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
     /// Returns how many tables were copied. Throws <see cref="RestoreFailedException"/>, after it has dropped an incomplete schema. A
     /// complete schema with tables that differ from the backup is kept.
     /// </summary>
-    /// <param name="restored">The option file for the temporary server.</param>
-    /// <param name="servers">The same two servers, for the comparison.</param>
+    /// <param name="restored">The temporary server.</param>
     /// <param name="cancellation">Ends the copying.</param>
-    public async Task<int> RunAsync(string restored, (ServerAccess Backup, ServerAccess Leader) servers, CancellationToken cancellation)
+    public async Task<int> RunAsync(ServerAccess restored, CancellationToken cancellation)
     {
         var (tables, bytes) = await TablesAsync(restored, cancellation);
-        var defaults = await programs.AskAsync(
+        var defaults = await AskAsync(
             restored,
             "SELECT DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA"
                 + $" WHERE {Is("SCHEMA_NAME", order.Schema)}",
             cancellation);
-        var sums = await SumsAsync(servers.Backup, order.Schema, tables, cancellation);
-        _ = await programs.AskAsync(
+        var sums = await SumsAsync(restored, order.Schema, tables, cancellation);
+        _ = await AskAsync(
             cluster, $"CREATE SCHEMA {Sql.Name(order.As)} CHARACTER SET {defaults[0][0]} COLLATE {defaults[0][1]}", cancellation);
         try
         {
             string[] what = ["--", order.Schema, .. order.Tables];
             string[] routines = order.Tables.IsEmpty ? ["--routines"] : [];
             await CopyAsync([.. routines, "--no-data", .. what]);
-            await using var backup = new TableReader(servers.Backup, cancellation);
-            await using var leader = new TableReader(servers.Leader, cancellation);
+            await using var backup = new TableReader(restored, cancellation);
+            await using var leader = new TableReader(cluster, cancellation);
             var triggers = new RestoredTriggers(order);
             await triggers.TakeAsync(backup, tables);
             foreach (var table in tables)
@@ -79,7 +75,7 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
 
             await WidenAsync(restored, tables, cancellation);
             await CopyAsync(["--no-create-info", .. what]);
-            await using var later = new TableReader(servers.Leader, cancellation); // an idle session may have timed out
+            await using var later = new TableReader(cluster, cancellation); // an idle session may have timed out
             await triggers.CreateAsync(later);
             Notes.AddRange(triggers.Notes());
         }
@@ -90,7 +86,7 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         }
 
         // An exit code of 0 does not prove that every row was copied.
-        var copied = await SumsAsync(servers.Leader, order.As, tables, cancellation);
+        var copied = await SumsAsync(cluster, order.As, tables, cancellation);
         var different = tables.Where(t => sums[t] is null || sums[t] != copied[t]).ToList();
         return different.Count == 0 ? tables.Count : throw new RestoreFailedException(
             $"the schema {Quoted.Of(order.As)} was restored, but these tables differ from the backup: {Listed(different)}. "
@@ -99,8 +95,8 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
             LeftSomething = true,
         };
 
-        Task CopyAsync(string[] arguments) => programs.CopyAsync(
-            restored, [.. DumpOptions, .. arguments], cluster, order.As,
+        Task CopyAsync(string[] arguments) => dump.CopyAsync(
+            restored, arguments, cluster, order.As,
             done => progress.Report(new RestoreProgress(RestoreStep.Load, Math.Min(done, bytes), bytes)), cancellation);
     }
 
@@ -108,17 +104,17 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
     /// Changes FLOAT columns of the temporary server to DOUBLE, because mysqldump writes only six digits of a FLOAT. The new schema has the
     /// original definitions already, and gets the same values.
     /// </summary>
-    private async Task WidenAsync(string restored, IReadOnlyList<string> tables, CancellationToken cancellation)
+    private async Task WidenAsync(ServerAccess restored, IReadOnlyList<string> tables, CancellationToken cancellation)
     {
-        var columns = await programs.AskAsync(
+        var columns = await AskAsync(
             restored,
-            "SELECT HEX(TABLE_NAME), HEX(COLUMN_NAME) FROM information_schema.COLUMNS"
+            "SELECT TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS"
                 + $" WHERE {Is("TABLE_SCHEMA", order.Schema)} AND DATA_TYPE = 'float' AND GENERATION_EXPRESSION = ''",
             cancellation);
-        foreach (var table in columns.GroupBy(row => Text(row[0])).Where(group => tables.Contains(group.Key)))
+        foreach (var table in columns.GroupBy(row => row[0]).Where(group => tables.Contains(group.Key)))
         {
-            var changes = string.Join(", ", table.Select(row => $"MODIFY {Sql.Name(Text(row[1]))} DOUBLE"));
-            _ = await programs.AskAsync(
+            var changes = string.Join(", ", table.Select(row => $"MODIFY {Sql.Name(row[1])} DOUBLE"));
+            _ = await AskAsync(
                 restored,
                 "SET SESSION sql_mode = '', foreign_key_checks = OFF; "
                     + $"ALTER TABLE {Sql.Name(order.Schema)}.{Sql.Name(table.Key)} {changes}",
@@ -129,25 +125,25 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
     /// <summary>
     /// Returns the tables to copy, and their size in bytes. Throws <see cref="RestoreFailedException"/> if the backup lacks a wanted one.
     /// </summary>
-    private async Task<(IReadOnlyList<string> Tables, long Bytes)> TablesAsync(string restored, CancellationToken cancellation)
+    private async Task<(IReadOnlyList<string> Tables, long Bytes)> TablesAsync(ServerAccess restored, CancellationToken cancellation)
     {
-        var found = await programs.AskAsync(
+        var found = await AskAsync(
             restored,
-            "SELECT HEX(TABLE_NAME), TABLE_TYPE, COALESCE(DATA_LENGTH, 0) FROM information_schema.TABLES"
+            "SELECT TABLE_NAME, TABLE_TYPE, COALESCE(DATA_LENGTH, 0) FROM information_schema.TABLES"
                 + $" WHERE {Is("TABLE_SCHEMA", order.Schema)}",
             cancellation);
-        var names = found.Select(row => Text(row[0])).ToList();
+        var names = found.Select(row => row[0]).ToList();
         if (found.Count == 0)
         {
-            var schemas = await programs.AskAsync(
+            var schemas = await AskAsync(
                 restored,
-                "SELECT DISTINCT HEX(TABLE_SCHEMA) FROM information_schema.TABLES"
+                "SELECT DISTINCT TABLE_SCHEMA FROM information_schema.TABLES"
                     + " WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
                     + " AND TABLE_SCHEMA NOT LIKE 'mysqlha%'",
                 cancellation);
             throw new RestoreFailedException(
                 $"there was no table in a schema {Quoted.Of(order.Schema)} at that moment; there were: "
-                    + Listed(schemas.Select(row => Text(row[0]))));
+                    + Listed(schemas.Select(row => row[0])));
         }
 
         if (order.Tables.FirstOrDefault(t => !names.Contains(t)) is { } missing)
@@ -156,8 +152,8 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
                 $"{Quoted.Of(order.Schema)} had no table {Quoted.Of(missing)} at that moment; it had: {Listed(names)}");
         }
 
-        var wanted = found.Where(row => row[1] == "BASE TABLE" && (order.Tables.IsEmpty || order.Tables.Contains(Text(row[0])))).ToList();
-        return ([.. wanted.Select(row => Text(row[0]))], Math.Max(1, wanted.Sum(row => long.Parse(row[2], CultureInfo.InvariantCulture))));
+        var wanted = found.Where(row => row[1] == "BASE TABLE" && (order.Tables.IsEmpty || order.Tables.Contains(row[0]))).ToList();
+        return ([.. wanted.Select(row => row[0])], Math.Max(1, wanted.Sum(row => long.Parse(row[2], CultureInfo.InvariantCulture))));
     }
 
     /// <summary>Returns the checksum of each table; null for one that does not exist.</summary>
@@ -190,9 +186,9 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         try
         {
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-            _ = await programs.AskAsync(cluster, $"DROP SCHEMA IF EXISTS {Sql.Name(order.As)}", timeout.Token);
+            _ = await AskAsync(cluster, $"DROP SCHEMA IF EXISTS {Sql.Name(order.As)}", timeout.Token);
         }
-        catch (Exception e) when (e is RestoreFailedException or OperationCanceledException)
+        catch (Exception e) when (e is DbException or OperationCanceledException)
         {
             throw new RestoreFailedException(
                 $"{why.Message}. The schema {Quoted.Of(order.As)} is incomplete, and could not be dropped: drop it", why)
@@ -202,11 +198,29 @@ public sealed class SchemaRestore(MysqlPrograms programs, SchemaOrder order, str
         }
     }
 
+    private static async Task<List<string[]>> AskAsync(ServerAccess server, string sql, CancellationToken cancellation)
+    {
+        await using var connection = MysqlDriver.To(server);
+        await connection.OpenAsync(cancellation);
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        await using var reader = await command.ExecuteReaderAsync(cancellation);
+        var rows = new List<string[]>();
+        do
+        {
+            while (await reader.ReadAsync(cancellation))
+            {
+                rows.Add([.. Enumerable.Range(0, reader.FieldCount).Select(column => $"{reader[column]}")]);
+            }
+        }
+        while (await reader.NextResultAsync(cancellation));
+
+        return rows;
+    }
+
     /// <summary>Returns a condition that is case-sensitive, and that works whatever the server's sql_mode says about backslashes.</summary>
     private static string Is(string column, string text) =>
         $"CAST({column} AS BINARY) = 0x{Convert.ToHexString(Encoding.UTF8.GetBytes(text))}";
-
-    private static string Text(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));
 
     private static string Listed(IEnumerable<string> names)
     {

@@ -30,7 +30,8 @@ internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock)
         }
     }
 
-    private void Print(string step, long done, long total, Func<long, string> counted)
+    /// <param name="total">0: it is unknown.</param>
+    public void Print(string step, long done, long total, Func<long, string> counted)
     {
         lock (_gate)
         {
@@ -42,7 +43,7 @@ internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock)
                 return;
             }
 
-            if (clock.GetElapsedTime(_printedAt, now) < Every || done >= total)
+            if (clock.GetElapsedTime(_printedAt, now) < Every || (total > 0 ? done >= total : done == 0))
             {
                 return;
             }
@@ -50,7 +51,8 @@ internal sealed class RestoreProgressText(TextWriter output, TimeProvider clock)
             _printedAt = now;
             var rate = (done - _began.Done) / clock.GetElapsedTime(_began.At, now).TotalSeconds;
             var left = rate > 0 ? $", {counted((long)rate)}/s, {Rounded(TimeSpan.FromSeconds((total - done) / rate))} left" : "";
-            output.WriteLine(FormattableString.Invariant($"{step}: {100 * done / total} %{left}"));
+            output.WriteLine(total == 0 ? $"{step}: {counted(done)}, {counted((long)rate)}/s"
+                : FormattableString.Invariant($"{step}: {100 * done / total} %{left}"));
         }
     }
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Model;
@@ -71,40 +70,22 @@ internal static class RestoreSchemaCommand
         var view = await client.ViewAsync(cancellation);
         var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
-        var secrets = Directory.CreateTempSubdirectory("mysqlha-"); // only this user may read it
-        try
+        var cluster = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, new MysqlAccount(account.User, account.Password));
+        var progress = new RestoreProgressText(output, TimeProvider.System);
+        var restore = new SchemaRestore(await Mysqldump.FindAsync(mysqld, cancellation), order, cluster, progress);
+        await restore.RequireFreeAsync(cancellation);
+        await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
+        var (archive, tables) = (new ArchiveReader(source.Vault), 0);
+        _ = await archive.RestoreAsync(RestoreOptions.PointOf(parse), async plan =>
         {
-            var (cluster, restored) = (Path.Combine(secrets.FullName, "cluster.cnf"), Path.Combine(secrets.FullName, "restored.cnf"));
-            MysqlPrograms.WriteOptions(
-                cluster, ("host", leader.Address.Host), ("port", leader.Address.MysqlPort.ToString(CultureInfo.InvariantCulture)),
-                ("user", account.User), ("password", account.Password), ("ssl-mode", "REQUIRED"));
-            var progress = new RestoreProgressText(output, TimeProvider.System);
-            var restore = new SchemaRestore(await MysqlPrograms.FindAsync(mysqld, cancellation), order, cluster, progress);
-            await restore.RequireFreeAsync(cancellation);
-            await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
-            var (archive, tables) = (new ArchiveReader(source.Vault), 0);
-            _ = await archive.RestoreAsync(RestoreOptions.PointOf(parse), async plan =>
-            {
-                RestorePlanText.Write(plan, source.Vault, output);
-                await new RestoreRun(archive, mysqld, directory).VisitAsync(plan, CopyAsync, progress, cancellation);
-                return plan;
-            }, cancellation);
-            await output.WriteLineAsync(FormattableString.Invariant(
-                $"The cluster has the schema {Quoted.Of(order.As)} now. Its tables, {tables} in all, are the same as in the backup."));
-            restore.Notes.ForEach(output.WriteLine);
+            RestorePlanText.Write(plan, source.Vault, output);
+            await new RestoreRun(archive, mysqld, directory).VisitAsync(plan, CopyAsync, progress, cancellation);
+            return plan;
+        }, cancellation);
+        await output.WriteLineAsync(FormattableString.Invariant(
+            $"The cluster has the schema {Quoted.Of(order.As)} now. Its tables, {tables} in all, are the same as in the backup."));
+        restore.Notes.ForEach(output.WriteLine);
 
-            async Task CopyAsync(ServerAccess server)
-            {
-                // A long socket path uses a file descriptor of this process, which child processes must address by pid.
-                var socket = server.Socket.Replace("/proc/self/", $"/proc/{Environment.ProcessId}/", StringComparison.Ordinal);
-                MysqlPrograms.WriteOptions(restored, ("socket", socket), ("user", server.User), ("password", server.Password));
-                var live = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, new MysqlAccount(account.User, account.Password));
-                tables = await restore.RunAsync(restored, (server, live), cancellation);
-            }
-        }
-        finally
-        {
-            secrets.Delete(recursive: true);
-        }
+        async Task CopyAsync(ServerAccess server) => tables = await restore.RunAsync(server, cancellation);
     }
 }

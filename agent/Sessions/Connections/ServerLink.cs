@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -113,6 +114,27 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
         return refused is null ? result! : throw refused;
     }
 
+    /// <summary>Runs one statement of any length and in any encoding.</summary>
+    public async Task<Result> QueryAsync(ReadOnlyMemory<byte> sql)
+    {
+        await SendAsync(CommandCode.Query, sql);
+        return await ReadResultAsync();
+    }
+
+    /// <summary>Prepares a statement, and closes it without running it.</summary>
+    public async Task<Result> ParseAsync(ReadOnlyMemory<byte> sql)
+    {
+        await SendAsync(CommandCode.Prepare, sql);
+        var ok = await ReadAsync(wire); // 0, id 4, columns 2, parameters 2
+        for (var left = new PacketReader(ok.AsSpan(5)).Fixed(2) + new PacketReader(ok.AsSpan(7)).Fixed(2); left > 0; left--)
+        {
+            _ = await ReadAsync(wire);
+        }
+
+        await SendAsync(CommandCode.CloseStatement, ok.AsMemory(1, 4));
+        return new Result([], [], ok);
+    }
+
     /// <summary>Ends the session in the orderly way, and returns when the server has closed the connection.</summary>
     public async Task QuitAsync()
     {
@@ -181,6 +203,15 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
         }
 
         return cells;
+    }
+
+    private async Task SendAsync(CommandCode code, ReadOnlyMemory<byte> argument)
+    {
+        var message = ArrayPool<byte>.Shared.Rent(argument.Length + 1);
+        (message[0], wire.Output.Sequence) = ((byte)code, 0);
+        argument.CopyTo(message.AsMemory(1));
+        await wire.SendAsync(message.AsMemory(0, argument.Length + 1));
+        ArrayPool<byte>.Shared.Return(message);
     }
 
     private async Task<Result> ReadResultAsync()

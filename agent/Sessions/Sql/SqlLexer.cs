@@ -20,6 +20,9 @@ internal enum SqlToken
 /// <summary>The settings of a session that decide where a quoted text ends.</summary>
 internal readonly record struct SqlDialect(bool NoBackslashEscapes = false, bool AnsiQuotes = false, string CharacterSet = "")
 {
+    /// <summary>Whether a backslash escapes the next byte between these quotes.</summary>
+    public bool Escapes(byte quote) => !NoBackslashEscapes && (quote == '\'' || (quote == '"' && !AnsiQuotes));
+
     /// <summary>In these character sets the second byte of a character may look like a backslash or a quote.</summary>
     public bool BeginsPair(byte first) => first > 0x80 && CharacterSet switch
     {
@@ -40,6 +43,11 @@ internal ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
     private bool _inVersionedComment;
 
     public SqlToken Token { get; private set; }
+
+    /// <summary>The position of the token, with its quotes.</summary>
+    public int Start { get; private set; }
+
+    public readonly int End => _at;
 
     /// <summary>The token without its quotes or its at sign.</summary>
     public ReadOnlySpan<byte> Text { get; private set; }
@@ -81,6 +89,7 @@ internal ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
         IsSystemVariable = Is("@@") || (IsSystemVariable && (Is("SESSION") || Is("LOCAL") || Is(".")));
         var last = _at;
         SkipSpace();
+        Start = _at;
         if (_at >= _sql.Length)
         {
             Token = SqlToken.End;
@@ -160,7 +169,7 @@ internal ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
     private ReadOnlySpan<byte> ReadQuoted()
     {
         var (quote, start) = (_sql[_at], ++_at);
-        var escapes = !dialect.NoBackslashEscapes && (quote == '\'' || (quote == '"' && !dialect.AnsiQuotes));
+        var escapes = dialect.Escapes(quote);
         while (_at < _sql.Length)
         {
             var c = _sql[_at];

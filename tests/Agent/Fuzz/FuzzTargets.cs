@@ -45,6 +45,7 @@ internal static class FuzzTargets
         .. FileTargets.All,
         .. BackupTargets.All,
         .. SessionTargets.All,
+        .. DumpTargets.All,
     ];
 
     private static bool IsFormat(Exception e) => e is FormatException;

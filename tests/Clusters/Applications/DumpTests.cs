@@ -165,6 +165,46 @@ public sealed class DumpTests(SandboxCluster cluster)
         }
     }
 
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task An_import_goes_on_through_a_switchover_and_a_killed_leader()
+    {
+        const string Many = "SELECT COUNT(*), SUM(CRC32(v)) FROM shop.keyed UNION ALL SELECT COUNT(*), SUM(CRC32(v)) FROM shop.keyless;";
+        _ = await cluster.ReadyAsync();
+        using var terminal = ClusterTerminal.Of(cluster);
+        await using var old = await ForeignServer.StartAsync(terminal);
+        _ = await terminal.SqlAsync(
+            "old.cnf",
+            """
+            USE shop; CREATE TABLE keyed (id INT PRIMARY KEY, v BLOB); CREATE TABLE keyless (v BLOB);
+            INSERT keyed WITH RECURSIVE s (n) AS (SELECT 1 UNION SELECT n + 1 FROM s WHERE n < 999)
+                SELECT n, REPEAT(RANDOM_BYTES(99), 50) FROM s;
+            INSERT keyless SELECT v FROM keyed;
+            """);
+        _ = await terminal.RunAsync("mysqldump --defaults-file=old.cnf -A --routines --events --skip-comments >all; mkfifo pipe");
+        var (dump, path) = (await File.ReadAllBytesAsync(Path.Combine(terminal.Folder, "all")), Path.Combine(terminal.Folder, "pipe"));
+
+        var import = MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), "import", path);
+        await using (var pipe = await Task.Run(() => new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+            .WaitAsync(TimeSpan.FromMinutes(2)))
+        {
+            // The changes come within the rows of the two large tables.
+            var done = 0;
+            foreach (var (change, end) in ClusterTerminal.ChangesOfLeader(cluster).Zip([dump.Length - 7_000_000, dump.Length - 2_000_000]))
+            {
+                await pipe.WriteAsync(dump.AsMemory(done..(done = end)));
+                await change();
+            }
+
+            await pipe.WriteAsync(dump.AsMemory(done));
+        }
+
+        var (exit, output, errors) = await import;
+        Assert.True(exit == 0, output + errors);
+        await terminal.ExpectAsync(Many + Everything, await terminal.SqlAsync("old.cnf", Many + Everything));
+        _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
+    }
+
     private static void CopyFilter(Terminal terminal) =>
         File.Copy(Path.Combine(Repository.Root, "docs", "dump.sed"), Path.Combine(terminal.Folder, "dump.sed"));
 }

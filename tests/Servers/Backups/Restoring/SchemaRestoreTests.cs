@@ -1,4 +1,6 @@
 using MySqlHa.Backups;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.Applications;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -68,7 +70,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         Assert.Contains("the cluster has a schema ‹shop› already", taken.Message, StringComparison.Ordinal);
         await FailsAsync(new SchemaOrder("Shop", [], "new"), "no table in a schema ‹Shop› at that moment; there were: ‹other›, ‹shop›");
         await FailsAsync(new SchemaOrder("shop", ["order"], "new"), "‹shop› had no table ‹order› at that moment; it had: ‹orders›");
-        await FailsAsync(new SchemaOrder("shop", [], "new"), "Unknown database 'other'");
+        await FailsAsync(new SchemaOrder("shop", [], "new"), "uses the table ‹other.stock›, which does not exist");
 
         async Task FailsAsync(SchemaOrder order, string why)
         {
@@ -98,8 +100,10 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         _ = await server.DoAsync("DELETE FROM back.t WHERE id = 2", "DROP TABLE tr.t");
         Assert.Equal(["0", "100"], await ReadAsync(server, "SELECT COUNT(*) AS v FROM tr.audit UNION ALL SELECT SUM(n) FROM back.audit"));
         Assert.Equal(4, notes.Count);
-        var programs = await MysqlPrograms.FindAsync(MysqldOnThisMachine.Mysqld, default);
-        _ = await programs.AskAsync(Path.Combine(server.Home, "cluster.cnf"), $"{notes[^1]}\nDELETE FROM tr.t WHERE id = 3;", default);
+        using var terminal = new Terminal();
+        var (account, options) = (MysqldTemplate.Accounts.Application!, server.Node.Options);
+        terminal.Options("app.cnf", account.User, account.Password, options.Host, options.Port);
+        _ = await terminal.SqlAsync("app.cnf", $"{notes[^1]}\nDELETE FROM tr.t WHERE id = 3;");
         Assert.Equal(["111", "41943040"], await ReadAsync(server, "SELECT SUM(n) AS v FROM tr.audit UNION ALL SELECT LENGTH(b) FROM tr.t"));
     }
 
@@ -108,22 +112,13 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
 
     private static async Task<int> RestoreAsync(ArchivedServer server, RestorePlan plan, SchemaOrder order, List<string>? notes = null)
     {
-        var (programs, within) = (await MysqlPrograms.FindAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(40)), TestNode.Within(300));
-        var (cluster, restored) = (Path.Combine(server.Home, "cluster.cnf"), Path.Combine(server.Home, "restored.cnf"));
-        var access = TestNode.Access(server.Node.Options);
-        MysqlPrograms.WriteOptions(cluster, ("socket", access.Socket), ("user", access.User), ("password", access.Password));
-        var restore = new SchemaRestore(programs, order, cluster, new Progress<RestoreProgress>());
+        var (dump, within) = (await Mysqldump.FindAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(40)), TestNode.Within(300));
+        var cluster = ServerAccess.At(server.Node.Options.Host, server.Node.Options.Port, MysqldTemplate.Accounts.Application!);
+        var restore = new SchemaRestore(dump, order, cluster, new Progress<RestoreProgress>());
         await restore.RequireFreeAsync(within);
         var (directory, tables) = (Path.Combine(server.Restored, "temporary"), 0);
         await new RestoreRun(new ArchiveReader(server.Vault()), MysqldOnThisMachine.Mysqld, directory).VisitAsync(
-            plan,
-            async temporary =>
-            {
-                MysqlPrograms.WriteOptions(
-                    restored, ("socket", temporary.Socket), ("user", temporary.User), ("password", temporary.Password));
-                tables = await restore.RunAsync(restored, (temporary, access), within);
-            },
-            new Progress<RestoreProgress>(), within);
+            plan, async temporary => tables = await restore.RunAsync(temporary, within), new Progress<RestoreProgress>(), within);
         Assert.False(Directory.Exists(directory));
         notes?.AddRange(restore.Notes);
         return tables;
@@ -132,6 +127,6 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
     private static async Task<IReadOnlyList<string>> ReadAsync(ArchivedServer server, string query)
     {
         await using var connection = await server.Node.AgentAsync();
-        return [.. (await MySqlHa.Replication.Sql.QueryAsync(connection, query)).Select(row => row.Text("v"))];
+        return [.. (await Sql.QueryAsync(connection, query)).Select(row => row.Text("v"))];
     }
 }

@@ -1,0 +1,103 @@
+using System.CommandLine;
+using MySqlHa.ApiClient;
+using MySqlHa.Importing;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Cli;
+
+/// <summary><c>mysqlha import</c>: loads a dump into the cluster.</summary>
+internal static class ImportCommand
+{
+    private const int MaxJobs = 32;
+
+    private static readonly Argument<string> Dump = new("DUMP")
+    {
+        Description = "A file or folder, plain or packed with gzip, zstd or zip; '-' is standard input",
+    };
+
+    private static readonly Option<string?> Schema = new("--schema")
+    {
+        Description = "The schema for a dump that names none. It is created if necessary", HelpName = "NAME",
+    };
+
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only check the dump, and list what would be changed" };
+
+    private static readonly Option<string?> Jobs = new("--jobs")
+    {
+        Description = $"Sessions that load rows at the same time, 1 to {MaxJobs}. Default: {DumpImport.DefaultJobs}", HelpName = "N",
+    };
+
+    public static Command Build()
+    {
+        var command = Bare();
+        command.Options.Add(ElectionAccount.User);
+        command.Options.Add(ElectionAccount.PasswordFile);
+        command.Validators.Add(ElectionAccount.RequireBoth);
+        return command.Client(RunAsync);
+    }
+
+    public static Command BuildForSandbox() => Bare().Client(NodeAddresses.OfSandbox, RunAsync);
+
+    private static Command Bare()
+    {
+        var command = new Command("import", "Checks a dump of mysqldump, MariaDB, phpMyAdmin or mydumper, and loads it into the cluster")
+        {
+            Dump, Schema, DryRun, Jobs, Confirmation.Yes,
+        };
+        command.Validators.Add(result =>
+        {
+            BackupSource.Check(result, Jobs, text =>
+                int.TryParse(text, out var jobs) && jobs is >= 1 and <= MaxJobs ? null : $"is not allowed; allowed: 1 to {MaxJobs}");
+            BackupSource.Check(result, Schema, name => name is { Length: <= 64 } and [.., not ' '] && Catalog.IsUsers(name)
+                ? null : "is not allowed; allowed: a name of 1 to 64 characters that is not a system schema's");
+            if (result.GetResult(Dump) is { Tokens: [{ Value: not "-" and var path }] } && !Path.Exists(path))
+            {
+                result.AddError($"DUMP: '{PlainText.OneLine(path)}' does not exist; pass a file, a folder, or '-' for standard input");
+            }
+        });
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var view = await client.ViewAsync(cancellation);
+        var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
+        var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
+        using var members = client.WithMembers(view);
+        var path = parse.GetRequiredValue(Dump);
+        try
+        {
+            using var source = path == "-" ? DumpSource.OfPipe("standard input", Console.OpenStandardInput()) : DumpSource.Open(path);
+            var import = new DumpImport(source, parse.GetValue(Schema), FindAsync)
+            {
+                Jobs = int.TryParse(parse.GetValue(Jobs), out var jobs) ? jobs : DumpImport.DefaultJobs,
+            };
+            var run = new ImportRun(import, source, parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error)
+            {
+                IsDry = parse.GetValue(DryRun),
+                MayOverwrite = parse.GetValue(Confirmation.Yes),
+                Confirm = () => Confirmation.IsGiven(parse, "that existing data is changed", [], "this word", "overwrite"),
+            };
+            return await run.RunAsync(cancellation);
+        }
+        catch (ImportException e)
+        {
+            throw new ClientException(
+                e.Place == LeaderSession.Leader ? ExitCodes.Error : ExitCodes.Refused, $"{e.Message}. Nothing was changed");
+        }
+
+        async Task<ServerAccess?> FindAsync(CancellationToken token)
+        {
+            try
+            {
+                return ViewText.Leader(await members.ViewAsync(token)) is { Address: var at }
+                    ? ServerAccess.At(at.Host, at.MysqlPort, new MysqlAccount(account.User, account.Password)) : null;
+            }
+            catch (ClientException)
+            {
+                return null;
+            }
+        }
+    }
+}

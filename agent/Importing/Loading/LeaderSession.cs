@@ -1,0 +1,180 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Sessions;
+using RefusedException = MySqlHa.Sessions.RefusedException;
+
+namespace MySqlHa.Importing;
+
+/// <summary>Returns the access to the current leader over TCP; null: there is none.</summary>
+internal delegate Task<ServerAccess?> FindLeader(CancellationToken cancellation);
+
+/// <summary>A session that follows the leader. It does not use the driver, which sends only UTF-8: a dump has raw bytes.</summary>
+internal sealed class LeaderSession(FindLeader find, CancellationToken cancellation) : IDisposable
+{
+    public static readonly Place Leader = new("the leader");
+    public static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(15);
+
+    private const byte Utf8mb4 = 255;
+    private const int MaxAttempts = 20;
+    private static readonly TimeSpan Glance = TimeSpan.FromSeconds(3);
+    private readonly Guid _id = Guid.NewGuid();
+    private ServerLink? _link;
+    private DumpSettings? _settings;
+    private string? _schema;
+
+    /// <summary>The session has state that a new connection would lack.</summary>
+    public bool IsBound { get; set; }
+
+    /// <summary>How often it has connected.</summary>
+    public int Connections { get; private set; }
+
+    /// <summary>How long it waits for a leader. Raise it once one was reached: until then, the address may be wrong.</summary>
+    public TimeSpan Patience { get; set; } = ShortPatience;
+
+    public static bool IsLost(Exception e) => e is IOException or SocketException or AuthenticationException
+        or RefusedException { Error.SaysReadOnly: true }
+        or RefusedException { Error.Number: SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted or SqlError.SessionKilled }
+        or RefusedException { Error.Number: SqlError.IdleTooLong };
+
+    /// <summary>Runs work, and again after a deadlock or on the next leader. Throws <see cref="ImportException"/>.</summary>
+    public async Task<T> RetryAsync<T>(Place place, Func<Task<T>> work)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await (_link is null ? ConnectAsync() : Task.CompletedTask);
+                return await work();
+            }
+            catch (Exception e) when (IsLost(e))
+            {
+                Dispose();
+                cancellation.ThrowIfCancellationRequested();
+                if (IsBound || attempt >= MaxAttempts)
+                {
+                    throw Remedies.Uncertain(place);
+                }
+            }
+            catch (RefusedException e) when (e.Error.Number is Remedies.Deadlock or Remedies.LockTimeout && attempt < MaxAttempts)
+            {
+                await Task.Delay(Random.Shared.Next(100 * attempt), cancellation);
+            }
+            catch (RefusedException e)
+            {
+                throw Remedies.For(e.Error, place);
+            }
+        }
+    }
+
+    /// <summary>Runs a statement of the import's own that may be repeated.</summary>
+    public Task<Result> AskAsync(string sql) => RetryAsync(Leader, () => OwnAsync(sql));
+
+    public async Task<Result> OwnAsync(string sql)
+    {
+        await (Ascii.IsValid(sql) ? Task.CompletedTask : UseAsync(DumpSettings.Default));
+        return await SendAsync(Encoding.UTF8.GetBytes(sql));
+    }
+
+    public async Task<long> CountAsync(TableName table) =>
+        long.Parse((await OwnAsync($"SELECT COUNT(*) FROM {Sql.Name(table)}")).Text(0), provider: null);
+
+    public Task<KnownColumn[]> ColumnsAsync(Place place, TableName table) => RetryAsync(place, async () =>
+    {
+        var shown = await OwnAsync($"SHOW COLUMNS FROM {Sql.Name(table)}");
+        return shown.Rows.Select((_, n) => new KnownColumn(shown.Text(0, n), shown.Text(1, n), shown.Text(3, n) == "PRI", shown.Text(5, n)))
+            .ToArray();
+    });
+
+    public async Task UseAsync(DumpSettings settings)
+    {
+        if (settings.Schema is { } schema && schema != _schema)
+        {
+            _ = await OwnAsync($"USE {Sql.Name(schema)}");
+        }
+
+        _schema = settings.Schema; // a statement without one may drop the current schema
+        if (settings != _settings)
+        {
+            _ = await OwnAsync(settings.ToSql());
+            _settings = settings;
+        }
+    }
+
+    /// <summary>Lets the server parse a statement.</summary>
+    public Task PrepareAsync(ReadOnlyMemory<byte> sql) => SendAsync(sql, onlyParse: true);
+
+    public async Task<Result> SendAsync(ReadOnlyMemory<byte> sql, bool onlyParse = false)
+    {
+        var link = _link!;
+        await using var abort = cancellation.Register(link.Wire.Abort);
+        var answer = onlyParse ? link.ParseAsync(sql) : link.QueryAsync(sql);
+        while (!answer.IsCompleted)
+        {
+            // A frozen or unreachable leader does not close its connections.
+            await ((Task)answer).WaitAsync(Glance, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!answer.IsCompleted && await find(cancellation) is { } now && now.Remote != (link.Target.Host, link.Target.Port))
+            {
+                link.Wire.Abort();
+            }
+        }
+
+        return await answer;
+    }
+
+    public void Dispose()
+    {
+        _link?.Dispose();
+        (_link, _settings, _schema) = (null, null, null);
+    }
+
+    private async Task ConnectAsync()
+    {
+        var (waited, why) = (Stopwatch.StartNew(), "no server accepts writes");
+        while (waited.Elapsed < Patience)
+        {
+            try
+            {
+                if (await find(cancellation) is { } access && await LoginAsync(access))
+                {
+                    Connections++;
+                    return;
+                }
+            }
+            catch (Exception e) when (IsLost(e) || e is OperationCanceledException)
+            {
+                why = e.Message;
+            }
+            catch (RefusedException e)
+            {
+                Dispose();
+                throw Remedies.For(e.Error, Leader);
+            }
+
+            Dispose();
+            await Task.Delay(200, cancellation);
+        }
+
+        throw new ImportException(Leader, $"it cannot be reached: {why}; see 'mysqlha explain', and check the way to its MySQL port");
+    }
+
+    private async Task<bool> LoginAsync(ServerAccess access)
+    {
+        var (host, port) = access.Remote!.Value;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(4 * Glance);
+        _link = await ServerLink.ConnectAsync(new RouteTarget(default, host, host, port), limit.Token);
+        await using var abort = limit.Token.Register(_link.Wire.Abort);
+        _ = await _link.LoginAsync(
+            new LoginRequest(Capabilities.OfProxy, Utf8mb4, Encoding.UTF8.GetBytes(access.User), [], [], [], []),
+            Encoding.UTF8.GetBytes(access.Password), Authorities.Verifying(host, _ => true)); // as MysqlDriver.Remote
+        _ = await OwnAsync("SET NAMES utf8mb4, autocommit = ON, completion_type = 0, sql_notes = OFF, max_execution_time = 0,"
+            + " wait_timeout = 86400, transaction_isolation = 'READ-COMMITTED', default_tmp_storage_engine = InnoDB");
+
+        // The lock is free once the previous connection has ended on this server, with its statement.
+        return (await OwnAsync($"SELECT NOT @@read_only AND GET_LOCK('mysqlha-import-{_id:N}', 5)")).Text(0) == "1";
+    }
+}

@@ -1,0 +1,59 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using MySqlHa.Model;
+using MySqlHa.Sessions;
+
+namespace MySqlHa.Importing;
+
+/// <summary>Explains the server's errors.</summary>
+internal static partial class Remedies
+{
+    public const int Duplicate = 1062;
+    public const int Syntax = 1064;
+    public const int LockTimeout = 1205;
+    public const int Deadlock = 1213;
+
+    public static ImportException Uncertain(Place place) => new(
+        place, "the connection to the leader was lost, and this statement cannot be repeated safely; import the dump again")
+    {
+        IsUncertain = true,
+    };
+
+    public static ImportException For(SqlError error, Place place)
+    {
+        var message = Encoding.UTF8.GetString(error.WithState().Payload[9..]);
+        if (error.Number == Syntax && Near().Match(message) is { Success: true } near)
+        {
+            place = place.LastLine > 0 ? place : place with { Line = place.Line + int.Parse(near.Groups[2].ValueSpan, provider: null) - 1 };
+            message = $"syntax error near '{near.Groups[1].Value}'";
+        }
+
+        return new ImportException(place, $"error {error.Number} {Quoted.Of(message)}; {Remedy(error.Number, message)}");
+    }
+
+    private static string Remedy(int number, string message) => number switch
+    {
+        Syntax when message.Contains("'SEQUENCE", StringComparison.OrdinalIgnoreCase) => "MySQL has no sequences: use AUTO_INCREMENT",
+        Syntax when message.Contains("VERSIONING", StringComparison.OrdinalIgnoreCase) => "MySQL keeps no old rows: remove the clause",
+        Syntax when message.Contains("near '\"", StringComparison.Ordinal) => "put names in backticks, or set the SQL mode ANSI_QUOTES",
+        Syntax => "write it as MySQL 8.4 does, and put names that are reserved words in backticks",
+        Duplicate => "remove one of the rows, or give the column a collation that tells them apart",
+        SqlError.AccessDenied => "check --user and --password-file",
+        SqlError.TooManyConnections => "pass fewer --jobs",
+        1044 or 1142 or 1227 => "use an account that has this right, or remove the statement",
+        1046 => "pass --schema NAME",
+        1067 or 1101 or 3770 => "change the column's default, or remove it",
+        1071 or 1170 or 1709 => "index only a prefix of the column, like name(191)",
+        1075 => "InnoDB numbers rows for the whole table, not for each group: add a key that begins with the AUTO_INCREMENT column",
+        1114 => "make room on the leader's disk",
+        1115 or 1273 => "replace it by one that SHOW COLLATION lists",
+        1118 => "change long VARCHAR columns to TEXT, and use ROW_FORMAT=DYNAMIC",
+        1048 or 1264 or 1265 or 1292 or 1366 or 1406 => "the column cannot hold this value unchanged: correct the value or the column",
+        1193 or 1231 or 1298 => "correct the setting, or remove it",
+        1305 => "replace the function by one of MySQL, or make the dump with --routines",
+        _ => "correct the statement in the dump, or the object on the old server",
+    };
+
+    [GeneratedRegex(@"(?s)near '([^\r\n]*).*' at line ([0-9]{1,9})$")]
+    private static partial Regex Near();
+}

@@ -1,0 +1,153 @@
+using System.Text.RegularExpressions;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Sessions;
+using RefusedException = MySqlHa.Sessions.RefusedException;
+
+namespace MySqlHa.Importing;
+
+/// <summary>Runs one step exactly once, even if the leader changes. If its outcome cannot be found, it fails.</summary>
+internal sealed partial class StepRun(Step step, Plan plan)
+{
+    private const int NonUniqueParent = 6125;
+    private const string Truncated = "1265";
+
+    /// <summary>The errors of a second run: a schema, table, routine, trigger or event exists already, or is gone.</summary>
+    private static readonly int[] AlreadyDone = [1007, 1008, 1050, 1304, 1359, 1537];
+
+    /// <summary>The warnings with which the server stores another value than it was given.</summary>
+    private static readonly string[] Changes = ["1048", "1263", "1264", Truncated, "1292", "1299", "1366", "1406"];
+
+    private readonly bool _canCount = plan.Inventory.KnowsRows && step.Table is { MergesRows: false };
+    private bool _wasSent;
+    private bool _mayBeDone;
+    private string? _definition;
+
+    public async Task RunAsync(LeaderSession session)
+    {
+        _ = await session.RetryAsync(step.Place, async () =>
+        {
+            await (step.Rows is { } rows ? InsertAsync(session, rows, step.Table!)
+                : step.Kind == StepKind.Other ? OtherAsync(session) : DefineAsync(session));
+            return true;
+        });
+        step.Table?.AddLoaded(step.Rows?.Count ?? 0);
+    }
+
+    private async Task InsertAsync(LeaderSession session, RowScanner rows, SchemaObject table)
+    {
+        // Rows without keys are loaded one statement at a time, so their number shows whether a commit arrived.
+        if (!rows.HasKeys && _canCount)
+        {
+            table.OldRows ??= table.IsOld ? await session.CountAsync(table.Name) - table.Loaded : 0;
+        }
+
+        if (_mayBeDone && (!rows.HasKeys || (rows.Merges && table.HasTriggers)))
+        {
+            var added = _canCount ? await session.CountAsync(table.Name) - table.OldRows - table.Loaded : null;
+            if (added == rows.Count)
+            {
+                return;
+            }
+
+            _mayBeDone = added == 0 ? false : throw Remedies.Uncertain(step.Place);
+        }
+
+        if (_wasSent && rows.Numbered > 0)
+        {
+            // The failed attempt may have used numbers up, and later rows of the dump may refer to these.
+            throw Remedies.Uncertain(step.Place);
+        }
+
+        try
+        {
+            await TransactAsync(session);
+        }
+        catch (RefusedException e) when (_mayBeDone && e.Error.Number == Remedies.Duplicate)
+        {
+            // These rows had no duplicate before their commit was sent.
+            _ = await session.OwnAsync("ROLLBACK");
+        }
+    }
+
+    private async Task OtherAsync(LeaderSession session)
+    {
+        if (_wasSent)
+        {
+            throw Remedies.Uncertain(step.Place);
+        }
+
+        if (step.Tokens![0] is "INSERT" or "REPLACE" or "UPDATE" or "DELETE")
+        {
+            await TransactAsync(session);
+            return;
+        }
+
+        await session.UseAsync(step.Settings);
+        _wasSent = true;
+        _ = await session.SendAsync(step.Sql);
+    }
+
+    private async Task TransactAsync(LeaderSession session)
+    {
+        await session.UseAsync(step.Settings);
+        _ = await session.OwnAsync("BEGIN");
+        _wasSent = true;
+        if (OkPacket.Read((await session.SendAsync(step.Sql)).Ok).Warnings > 0)
+        {
+            RequireUnchanged(await session.OwnAsync("SHOW WARNINGS"));
+        }
+
+        _mayBeDone = true;
+        _ = await session.OwnAsync("COMMIT");
+    }
+
+    private void RequireUnchanged(Result warnings)
+    {
+        var (emptyEnums, columns) = (step.Rows?.EmptyEnums ?? 0, step.Rows?.Columns ?? []);
+        foreach (var (code, text) in warnings.Rows.Select((_, n) => (warnings.Text(1, n), warnings.Text(2, n))))
+        {
+            var column = Array.Find(columns, c => text.Contains($"column '{c.Name}'", StringComparison.OrdinalIgnoreCase));
+            if (Changes.Contains(code) && text.Contains("column '", StringComparison.OrdinalIgnoreCase)
+                && column is not { IsGenerated: true } && !(code == Truncated && column is { IsEnum: true } && emptyEnums-- > 0))
+            {
+                throw new ImportException(step.Place, $"the server would change a value: {Quoted.Of(text)}; correct it or its column");
+            }
+        }
+    }
+
+    private async Task DefineAsync(LeaderSession session)
+    {
+        if (step.Kind == StepKind.Alteration)
+        {
+            await session.UseAsync(step.Settings);
+            var shown = (await session.OwnAsync($"SHOW CREATE TABLE {Sql.Name(step.Table!.Name)}")).Text(1);
+            shown = NextNumber().Replace(shown, ""); // it may differ between nodes
+            if (shown != (_definition ??= shown))
+            {
+                return;
+            }
+        }
+
+        await session.UseAsync(step.Settings);
+        (var isRepeated, _mayBeDone) = (_mayBeDone, true);
+        try
+        {
+            _ = await session.SendAsync(step.Sql);
+        }
+        catch (RefusedException e) when (isRepeated && AlreadyDone.Contains(e.Error.Number))
+        {
+            // The first run was committed.
+        }
+        catch (RefusedException e) when (e.Error.Number == NonUniqueParent)
+        {
+            _ = await session.OwnAsync("SET restrict_fk_on_non_standard_key = OFF");
+            _ = await session.SendAsync(step.Sql);
+            plan.Adapted.Add(step.Place, "allowed a foreign key to a key that is not unique, which MySQL has deprecated");
+            _ = await session.OwnAsync("SET restrict_fk_on_non_standard_key = DEFAULT");
+        }
+    }
+
+    [GeneratedRegex(" AUTO_INCREMENT=[0-9]+")]
+    private static partial Regex NextNumber();
+}

@@ -1,0 +1,111 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Sessions;
+using RefusedException = MySqlHa.Sessions.RefusedException;
+
+namespace MySqlHa.Importing;
+
+/// <summary>Lets the server judge steps without running them: it parses each definition, and creates tables as temporary ones.</summary>
+/// <param name="schema">Any existing schema. Temporary tables need one.</param>
+internal sealed class Trial(LeaderSession session, Inventory inventory, string schema) : IStepTarget
+{
+    /// <summary>Each one takes memory of the server.</summary>
+    private const int MaxTables = 500;
+    private const int UnknownFunction = 1305;
+    private readonly OrderedDictionary<SchemaObject, TableName> _tables = [];
+    private readonly HashSet<SchemaObject> _altered = [];
+    private int _connection;
+    private long _created;
+
+    public async Task<KnownColumn[]> ColumnsAsync(Step step)
+    {
+        var name = Temporary(step.Table!) ?? (step.Table!.IsOld && !_altered.Contains(step.Table) ? step.Table.Name : null);
+        try
+        {
+            return name is null || !inventory.KnowsObjects ? [] : await session.ColumnsAsync(step.Place, name);
+        }
+        catch (ImportException) when (_connection != session.Connections)
+        {
+            return [];
+        }
+    }
+
+    public Task TakeAsync(Step step) => session.RetryAsync(step.Place, async () =>
+    {
+        await session.UseAsync(step.Settings with { Schema = schema });
+        if (step.Tokens is not { } t)
+        {
+            return false;
+        }
+
+        // Other errors may come from objects that do not exist yet: these are about syntax, character sets, variables and rights.
+        await ParseAsync(step.Sql, Remedies.Syntax, 1044, 1059, 1102, 1103, 1115, 1142, 1193, 1227, 1253, 1273);
+        foreach (var function in step.Functions.Distinct())
+        {
+            await ParseAsync(System.Text.Encoding.Latin1.GetBytes($"DO {function}()"), UnknownFunction);
+        }
+
+        if (step.Definition is { Creates: true } definition)
+        {
+            await CreateAsync(step.Table!, definition);
+        }
+        else if (step.Kind == StepKind.Alteration)
+        {
+            await AlterAsync(step, t);
+        }
+
+        return true;
+    });
+
+    private TableName? Temporary(SchemaObject table)
+    {
+        if (_connection != session.Connections)
+        {
+            _tables.Clear();
+            _connection = session.Connections;
+        }
+
+        return _tables.GetValueOrDefault(table);
+    }
+
+    private async Task ParseAsync(ReadOnlyMemory<byte> sql, params int[] obstacles)
+    {
+        try
+        {
+            await session.PrepareAsync(sql);
+        }
+        catch (RefusedException e) when (!LeaderSession.IsLost(e) && !obstacles.Contains(e.Error.Number))
+        {
+            // The load will tell.
+        }
+    }
+
+    private async Task CreateAsync(SchemaObject table, TableDefinition definition)
+    {
+        var name = Temporary(table) ?? new TableName(schema, $"mysqlha_trial_{++_created}");
+        _ = await session.SendAsync(definition.ForTrial(name.Name, inventory.Schemas[table.Name.Schema]));
+        _tables[table] = name;
+        if (_tables.Count > MaxTables)
+        {
+            _ = await session.OwnAsync($"DROP TEMPORARY TABLE {Sql.Name(_tables.GetAt(0).Value)}");
+            _tables.RemoveAt(0);
+        }
+    }
+
+    private async Task AlterAsync(Step step, Tokens t)
+    {
+        _ = _altered.Add(step.Table!);
+        if (step.Definition is null || !inventory.KnowsObjects || Array.Exists(["DROP", "PARTITION", "ALGORITHM", "LOCK"], t.Has))
+        {
+            // The temporary table differs from the real one from now on.
+            if (Temporary(step.Table!) is { } stale && _tables.Remove(step.Table!))
+            {
+                _ = await session.OwnAsync($"DROP TEMPORARY TABLE {Sql.Name(stale)}");
+            }
+        }
+        else if (Temporary(step.Table!) is { } name)
+        {
+            _ = await session.SendAsync(step.Definition.ForTrial(name.Name, ""));
+        }
+    }
+}

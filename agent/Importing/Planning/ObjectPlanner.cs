@@ -1,0 +1,277 @@
+using System.Text;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Importing;
+
+/// <summary>Plans the statements that name one schema or object, and notes what they overwrite.</summary>
+internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step> steps, bool isMydumper)
+{
+    private readonly Inventory _inventory = plan.Inventory;
+
+    /// <summary>The dump's settings. They have no current schema while it does not exist.</summary>
+    public DumpSettings Settings => settings.Current is { Schema: { } schema } && !_inventory.Schemas.ContainsKey(schema)
+        ? settings.Current with { Schema = null } : settings.Current;
+
+    public static Step Dropping(SchemaObject dropped, Place place) =>
+        Own(place, $"DROP {dropped.Kind} IF EXISTS {Sql.Name(dropped.Name)}") with { Table = dropped.Kind == "TABLE" ? dropped : null };
+
+    /// <summary>False: the statement's effect is not known.</summary>
+    public bool TryPlan(Tokens t)
+    {
+        if (t[0] is "INSERT" or "REPLACE")
+        {
+            return Insert(t);
+        }
+
+        Collations.Adapt(t, plan.Adapted);
+        var kind = KindAt(t);
+        var at = t.Skip(kind + 1, "IF", "NOT", "EXISTS");
+        return (t[0], t[kind]) switch
+        {
+            ("TRUNCATE", _) => Alter(t, t.Skip(1, "TABLE")),
+            (_, "DATABASE" or "SCHEMA") => Schema(t, at),
+            ("ALTER", "TABLE") => !t.Has("RENAME") && !t.Has("EXCHANGE") && Alter(t, at),
+            (_, "INDEX") => Alter(t, t.Find("ON") + 1),
+            (not "ALTER", "TABLE" or "VIEW" or "PROCEDURE" or "FUNCTION" or "TRIGGER" or "EVENT") =>
+                t[0] == "DROP" ? Drop(t, t[kind], at) : Create(t, t[kind], at),
+            _ => false,
+        };
+    }
+
+    /// <summary>Creates the schema if necessary. False: its statements are left out.</summary>
+    public bool Enter(string schema, Place place)
+    {
+        var isLoaded = IsLoaded(schema, place);
+        if (isLoaded && _inventory.Schemas.TryAdd(schema, _inventory.DefaultCharacters))
+        {
+            plan.Adapted.Add(place, $"the schema {Quoted.Of(schema)} is created, with the server's default character set");
+            steps.Add(Own(place, $"CREATE SCHEMA IF NOT EXISTS {Sql.Name(schema)}"));
+        }
+
+        return isLoaded;
+    }
+
+    private static Step Own(Place place, string sql) =>
+        new(place, StepKind.Definition, Encoding.UTF8.GetBytes(sql), DumpSettings.Default.ForTables());
+
+    private static Step Definition(Tokens t, DumpSettings with) => new(t.Place, StepKind.Definition, t.ToBytes(), with) { Tokens = t };
+
+    private bool IsLoaded(string schema, Place place)
+    {
+        if (!Catalog.IsUsers(schema))
+        {
+            plan.Adapted.Add(place, $"left out the schema {schema}; the cluster has its own, and accounts have to be created anew");
+            return false;
+        }
+
+        if (plan.Schemas.Add(schema) && plan.Target is { } target && !plan.Schemas.Comparer.Equals(schema, target))
+        {
+            plan.Obstacles.Add(
+                place, $"the dump names the schema {Quoted.Of(schema)}; leave out --schema, or make the dump without --databases");
+        }
+
+        return true;
+    }
+
+    /// <summary>Finds the word that says what is created, and removes a definer before it.</summary>
+    private int KindAt(Tokens t)
+    {
+        var at = t.Skip(1, "OR", "REPLACE", "UNIQUE", "FULLTEXT", "SPATIAL");
+        at += t[at] == "ALGORITHM" ? 3 : 0;
+        if (t[at] == "DEFINER")
+        {
+            var end = t[at + 3] == "@" ? at + (t.Raw(at + 3) == "@" ? 5 : 4) : t.Skip(at + 3, "(", ")");
+            t.Remove(at, end);
+            plan.Adapted.Add(t.PlaceOf(at), $"the importing account becomes the definer in place of {Quoted.Of(t.Name(at + 2))}");
+            at = end;
+        }
+
+        return t.Skip(at, "SQL", "SECURITY", "DEFINER", "INVOKER");
+    }
+
+    /// <summary>Reads an object's name, and moves past it.</summary>
+    private TableName NameAt(Tokens t, ref int at)
+    {
+        var schema = t[at + 1] == "." ? t.Name((at += 2) - 2) : settings.Current.Schema;
+        if (schema is null)
+        {
+            // With a stand-in, the rest of the dump can still be checked.
+            plan.Obstacles.Add(t.Place, "the dump names no schema; pass --schema NAME");
+            settings.Current = settings.Current with { Schema = schema = "NAME" };
+        }
+
+        return t.IsName(at) ? new TableName(schema, t.Name(at++)) : throw new ImportException(t.Place, "a name is missing; add it");
+    }
+
+    private bool Schema(Tokens t, int at)
+    {
+        var isNamed = t[at] is not ("DEFAULT" or "CHARACTER" or "CHARSET" or "COLLATE");
+        if (t[0] == "ALTER" && isNamed && plan.Target is not null)
+        {
+            // mysqldump names the old schema around routines, even in a dump that has no schema.
+            t.Remove(at, at + 1);
+            isNamed = false;
+        }
+
+        var name = isNamed ? t.Name(at) : settings.Current.Schema ?? "";
+        if (!(t[0] == "ALTER" ? Enter(name, t.Place) : IsLoaded(name, t.Place))
+            || _inventory.Schemas.ContainsKey(name) == (t[0] == "CREATE"))
+        {
+            return true;
+        }
+
+        steps.Add(Definition(t, Settings with { Schema = isNamed ? null : name, ChecksForeignKeys = false }));
+        if (t[0] == "DROP")
+        {
+            _inventory.In(name).ToList().ForEach(dropped => Forget(dropped, t.Place));
+            return _inventory.Schemas.Remove(name);
+        }
+
+        if (_inventory.In(name).Any(o => o.IsOld))
+        {
+            plan.Overwrites.Add(t.Place, $"the schema {Quoted.Of(name)} is altered");
+        }
+
+        var option = Math.Min(t.Find("COLLATE"), Math.Min(t.Find("SET"), t.Find("CHARSET")));
+        _inventory.Schemas[name] = option == t.Count ? _inventory.DefaultCharacters
+            : $"{(t[option] == "COLLATE" ? "COLLATE" : "CHARSET")} {t.Current(t.Skip(option + 1, "="))}";
+        return true;
+    }
+
+    private bool Drop(Tokens t, string kind, int at)
+    {
+        do
+        {
+            var name = NameAt(t, ref at);
+            var found = _inventory.Find(kind, name) is { } known && known.Kind == kind ? known : null;
+            if (IsLoaded(name.Schema, t.Place) && (found is not null || !_inventory.KnowsObjects))
+            {
+                found ??= new SchemaObject(kind, name);
+                Forget(found, t.Place);
+                steps.Add(Dropping(found, t.Place));
+            }
+        }
+        while (t[at++] == ",");
+
+        return t.Skip(at - 1, "CASCADE", "RESTRICT", ";") == t.Count
+            ? true : throw new ImportException(t.Place, "more than names follows DROP; end the statement with the current delimiter");
+    }
+
+    private void Forget(SchemaObject dropped, Place place)
+    {
+        _inventory.Remove(dropped);
+        if (dropped.IsOld)
+        {
+            plan.Overwrites.Add(place, $"{dropped} is dropped or replaced");
+            if (dropped is { Kind: "TABLE", Rows: 0 } && _inventory.KnowsRows)
+            {
+                plan.Replaced.Add(dropped);
+            }
+        }
+    }
+
+    private bool Create(Tokens t, string kind, int at)
+    {
+        var keepsExisting = t[at - 1] == "EXISTS" && !isMydumper;
+        var name = NameAt(t, ref at);
+        if (kind == "TABLE" && (t[at] != "(" || t[at + 1] == "LIKE" || t.Has("SELECT")))
+        {
+            return false;
+        }
+
+        if (!Enter(name.Schema, t.Place))
+        {
+            return true;
+        }
+
+        plan.Appends |= keepsExisting;
+        if (_inventory.Find(kind, name) is { } existing)
+        {
+            if (keepsExisting)
+            {
+                plan.Warnings.Add(t.Place, $"{existing} exists, and is kept because of IF NOT EXISTS; drop it first to replace it");
+                return _inventory.KnowsObjects;
+            }
+
+            if (existing.IsOld || t[1] == "OR")
+            {
+                Forget(existing, t.Place);
+                steps.Add(Dropping(existing, t.Place));
+            }
+            else if (_inventory.KnowsObjects)
+            {
+                throw new ImportException(t.Place, $"the dump creates {existing} twice; remove one of the definitions");
+            }
+        }
+
+        if (t[1] == "OR" && kind != "VIEW")
+        {
+            t.Remove(1, 3); // only MariaDB has it
+        }
+
+        var on = kind == "TRIGGER" ? t.Find("ON", at) + 1 : 0;
+        var owner = on == 0 ? null : Changed(new TableName(name.Schema, t.Name(t[on + 1] == "." ? on + 2 : on)), t.Place, "gets a trigger");
+        var created = _inventory.Add(new SchemaObject(kind, name) { Owner = owner });
+        var definition = kind == "TABLE" ? new TableDefinition(t, at, name) : null;
+        definition?.Adapt(plan);
+        if (kind == "EVENT" && !t.Has("DISABLE"))
+        {
+            _inventory.KnowsRows = false;
+            plan.Warnings.Add(t.Place, $"{created} runs as soon as it is loaded; disable it if that is too early");
+        }
+
+        steps.Add(definition is not null ? Definition(t, Settings.ForTables()) with { Table = created, Definition = definition }
+            : Definition(t, Settings) with { Table = owner, Functions = kind == "VIEW" ? ViewNeeds.Check(t, created, plan) : [] });
+        return true;
+    }
+
+    private bool Alter(Tokens t, int at)
+    {
+        var name = NameAt(t, ref at);
+        if (Enter(name.Schema, t.Place))
+        {
+            var table = Changed(name, t.Place, t[0] == "TRUNCATE" ? "is emptied" : "is altered");
+            var definition = t[0] == "ALTER" ? new TableDefinition(t, at, name) : null;
+            definition?.Adapt(plan);
+            _inventory.KnowsRows &= !table.IsOld && !(table.Rows > 0 && (t.Has("TRUNCATE") || t.Has("PARTITION")));
+            table.Columns = null;
+            steps.Add(Definition(t, Settings.ForTables()) with { Kind = StepKind.Alteration, Table = table, Definition = definition });
+        }
+
+        return true;
+    }
+
+    private bool Insert(Tokens t)
+    {
+        var at = t.Skip(1, "LOW_PRIORITY", "DELAYED", "HIGH_PRIORITY", "IGNORE", "INTO");
+        var name = NameAt(t, ref at);
+        if (!Enter(name.Schema, t.Place))
+        {
+            return true;
+        }
+
+        var table = Changed(name, t.Place, "gets the dump's rows");
+        var hasRows = t.RowsAt > 0 && (t[at] == "(" ? t.Closing(at) + 1 : at) == t.Count - 1;
+        if (hasRows)
+        {
+            steps.Add(new Step(t.Place, StepKind.Rows, t.Statement.Text, Settings) { Table = table, Tokens = t });
+        }
+
+        return hasRows;
+    }
+
+    private SchemaObject Changed(TableName name, Place place, string how)
+    {
+        var table = _inventory.Find("TABLE", name) ?? (_inventory.KnowsObjects
+            ? throw new ImportException(place, $"neither the dump nor the cluster has the table {Quoted.Of($"{name}")}; create it first")
+            : _inventory.Add(new SchemaObject("TABLE", name)));
+        table.IsChanged = true;
+        if (table.IsOld)
+        {
+            plan.Overwrites.Add(place, $"{table} {how}");
+        }
+
+        return table;
+    }
+}

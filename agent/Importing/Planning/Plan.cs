@@ -1,0 +1,31 @@
+namespace MySqlHa.Importing;
+
+/// <summary>What one pass through a dump has found.</summary>
+/// <param name="target">The schema that the user named.</param>
+internal sealed class Plan(Inventory inventory, string? target)
+{
+    public Inventory Inventory => inventory;
+
+    public string? Target => target;
+
+    public Findings Obstacles { get; } = new();
+
+    public Findings Adapted { get; } = new();
+
+    public Findings Warnings { get; } = new();
+
+    /// <summary>Changes of what the cluster had before.</summary>
+    public Findings Overwrites { get; } = new();
+
+    /// <summary>The schemas that the dump uses.</summary>
+    public HashSet<string> Schemas { get; } = new(inventory.Schemas.Comparer);
+
+    /// <summary>The cluster's tables that the dump replaces without having used them.</summary>
+    public List<SchemaObject> Replaced { get; } = [];
+
+    /// <summary>A second import may add rows to a table instead of replacing it.</summary>
+    public bool Appends { get; set; }
+
+    /// <summary>A statement asks for the result of an earlier one, so all have to run unchanged in one session.</summary>
+    public bool ReadsResults { get; set; }
+}

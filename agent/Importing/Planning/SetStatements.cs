@@ -1,0 +1,141 @@
+using System.Text;
+using MySqlHa.Model;
+
+namespace MySqlHa.Importing;
+
+/// <summary>Follows the SET statements of one file without a server.</summary>
+internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUtf16)
+{
+    private static readonly string[] Modes =
+    [
+        "ALLOW_INVALID_DATES", "ANSI", "ANSI_QUOTES", "ERROR_FOR_DIVISION_BY_ZERO", "HIGH_NOT_PRECEDENCE", "IGNORE_SPACE",
+        "NO_AUTO_VALUE_ON_ZERO", "NO_BACKSLASH_ESCAPES", "NO_DIR_IN_CREATE", "NO_ENGINE_SUBSTITUTION", "NO_UNSIGNED_SUBTRACTION",
+        "NO_ZERO_DATE", "NO_ZERO_IN_DATE", "ONLY_FULL_GROUP_BY", "PAD_CHAR_TO_FULL_LENGTH", "PIPES_AS_CONCAT", "REAL_AS_FLOAT",
+        "STRICT_ALL_TABLES", "STRICT_TRANS_TABLES", "TIME_TRUNCATE_FRACTIONAL", "TRADITIONAL",
+    ];
+
+    private readonly Dictionary<string, string?> _saved = [];
+
+    public DumpSettings Current { get; set; } = DumpSettings.Default;
+
+    /// <summary>Returns the part of the statement that only a server can run; null: there is none.</summary>
+    public byte[]? Apply(Tokens t)
+    {
+        var kept = 0;
+        foreach (var (from, to) in t.Items(1, t.Count))
+        {
+            if (t[from] == "@" ? Save(t, from, to) : Assign(t, from, to))
+            {
+                t.Remove(from, to + 1);
+            }
+            else
+            {
+                kept = to;
+            }
+        }
+
+        t.Remove(kept, kept + 1); // a comma
+        RefuseSaved(t);
+        return kept > 0 ? t.ToBytes() : null;
+    }
+
+    /// <summary>Variables that hold a setting exist only here, so the server would take them for NULL.</summary>
+    public void RefuseSaved(Tokens t)
+    {
+        for (var at = t.Find("@"); at < t.Count; at = t.Find("@", at + 1))
+        {
+            if (t.Current(at) == t.Raw(at) && _saved.ContainsKey(t.Lower(at)[1..]))
+            {
+                throw new ImportException(t.Place, $"{Quoted.Of(t.Name(at))} can only restore a setting; write its value as a constant");
+            }
+        }
+    }
+
+    private bool Save(Tokens t, int from, int to)
+    {
+        var name = t.Lower(from)[1..];
+        _ = _saved.Remove(name);
+        if (t[from + 2] != "@@" || t.Skip(from + 3, "SESSION", "GLOBAL", ".") != to - 1 || _saved.Count >= Findings.Limit)
+        {
+            return false;
+        }
+
+        marks.Setting(name, isSaved: true);
+        _saved[name] = t.Lower(to - 1) switch
+        {
+            "sql_mode" => Current.Mode,
+            "time_zone" => Current.TimeZone,
+            "character_set_client" => Current.CharacterSet,
+            "collation_connection" or "character_set_connection" => Current.Collation,
+            "foreign_key_checks" => Current.ChecksForeignKeys ? "1" : "0",
+            _ => null,
+        };
+        return true;
+    }
+
+    private bool Assign(Tokens t, int from, int to)
+    {
+        var scope = t.Skip(from, "@@");
+        var at = t.Skip(scope, "SESSION", "LOCAL", "GLOBAL", "PERSIST", "PERSIST_ONLY", ".");
+        var name = t.Lower(at);
+        if (t[scope] is "GLOBAL" or "PERSIST" or "PERSIST_ONLY" || name is "sql_log_bin" or "gtid_next" or "default_storage_engine"
+            or "storage_engine" or "innodb_strict_mode" or "sql_require_primary_key" or "wsrep_on")
+        {
+            adapted.Add(t.Place, $"left out the setting {Quoted.Of(name)}, which is the cluster's");
+            return true;
+        }
+
+        string? Value() => ValueOf(t, at + 2, to);
+        string Characters(string? text) => wasUtf16 || text is null ? "utf8mb4" : text.ToLowerInvariant();
+        string Collation(string? text) => Collations.Adapt(text?.ToLowerInvariant() ?? "utf8mb4", t.Place, adapted);
+        var first = t.Skip(at + 1, "SET");
+        var changed = name switch
+        {
+            "names" or "charset" or "character" => Current with
+            {
+                CharacterSet = Characters(ValueOf(t, first, first + 1)), Collation = Collation(ValueOf(t, to - 1, to)),
+            },
+            "sql_mode" => Current with { Mode = Value() is { } mode ? Known(mode, t.Place) : null },
+            "time_zone" => Current with { TimeZone = Value() },
+            "character_set_client" => Current with { CharacterSet = Characters(Value()) },
+            "collation_connection" or "character_set_connection" => Current with { Collation = Collation(Value()) },
+            "foreign_key_checks" => Current with { ChecksForeignKeys = Value()?.ToUpperInvariant() is not ("0" or "OFF" or "FALSE") },
+            "character_set_results" or "unique_checks" or "sql_notes" or "note_verbosity" or "autocommit" or "transaction"
+                or "restrict_fk_on_non_standard_key" => Current,
+            _ => null,
+        };
+        if (changed is null && t[at + 2] == "@" && _saved.ContainsKey(t.Lower(at + 2)[1..]))
+        {
+            t.Replace(at + 2, "DEFAULT");
+        }
+
+        Current = changed ?? Current;
+        return changed is not null;
+    }
+
+    private string? ValueOf(Tokens t, int from, int to)
+    {
+        var variable = t[from] is "IF" or "IFNULL" ? from + 2 : from; // as HeidiSQL restores settings
+        if (t[variable] == "@" && _saved.TryGetValue(t.Lower(variable)[1..], out var saved))
+        {
+            marks.Setting(t.Lower(variable)[1..], isSaved: false);
+            return saved;
+        }
+
+        var text = t.Name(from);
+        return to == from + 1 && t.IsName(from) && Ascii.IsValid(text) && !text.AsSpan().ContainsAny('\'', '\\')
+            ? t[from] == "DEFAULT" ? null : text
+            : throw new ImportException(t.Place, $"the value of this setting is unknown: {Quoted.Of(text)}; write it as a constant");
+    }
+
+    private string Known(string mode, Place place)
+    {
+        var all = mode.ToUpperInvariant().Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        foreach (var unknown in all.Except(Modes))
+        {
+            adapted.Add(place, $"left out the SQL mode {Quoted.Of(unknown)}, which this MySQL does not have");
+        }
+
+        return string.Join(',', all.Intersect(Modes));
+    }
+}

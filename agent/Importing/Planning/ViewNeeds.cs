@@ -1,0 +1,53 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Importing;
+
+/// <summary>Finds what a view needs and a dump often lacks. It knows the form in which servers print views.</summary>
+internal static class ViewNeeds
+{
+    /// <summary>Notes missing tables and stored functions as obstacles. Returns the functions that have to be built in.</summary>
+    public static List<string> Check(Tokens t, SchemaObject view, Plan plan)
+    {
+        var functions = new List<string>();
+        if (!plan.Inventory.KnowsObjects || t.Has("WITH") && t[t.Find("WITH") + 1] is not ("CASCADED" or "LOCAL" or "CHECK" or "ROLLUP"))
+        {
+            return functions;
+        }
+
+        var selects = new HashSet<int>(); // the depths at which FROM names tables, unlike that in TRIM(x FROM y)
+        for (var at = t.Find("AS"); at < t.Count; at++)
+        {
+            _ = t[at] == "SELECT" ? selects.Add(t.Depth(at)) : t[at] == ")" && selects.Remove(t.Depth(at) + 1);
+            if (t[at] == "JOIN" || (t[at] == "FROM" && selects.Contains(t.Depth(at))))
+            {
+                var name = at + 1;
+                while (t[name] == "(")
+                {
+                    name++;
+                }
+
+                Require("TABLE", t[name + 1] == "." ? name + 2 : name, "import that first, or remove the view");
+            }
+            else if (t[at + 1] == "(" && t.TouchesNext(at) && t[at - 1] is not (")" or "AS") && IsMissing("FUNCTION", at))
+            {
+                Require("FUNCTION", at, "make the dump with --routines");
+                functions.AddRange(t[at].Contains('_') && t[at - 1] != "." ? [t[at]] : []);
+            }
+        }
+
+        return functions;
+
+        TableName Name(int at) => new(t[at - 1] == "." ? t.Name(at - 2) : view.Name.Schema, t.Name(at));
+
+        bool IsMissing(string kind, int at) => Catalog.IsUsers(Name(at).Schema) && plan.Inventory.Find(kind, Name(at)) is null;
+
+        void Require(string kind, int at, string remedy)
+        {
+            if (t[at] == "`" && IsMissing(kind, at))
+            {
+                plan.Obstacles.Add(t.PlaceOf(at), $"{view} uses {new SchemaObject(kind, Name(at))}, which does not exist; {remedy}");
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Importing;
+
+/// <summary>A stream whose first bytes can be inspected before it is read.</summary>
+internal sealed class PeekedStream(Stream inner) : Stream
+{
+    private ReadOnlyMemory<byte> _head;
+    private uint _crc = Crc32.Start;
+
+    /// <summary>Gets the size of each read.</summary>
+    public Action<int>? Counter { get; init; }
+
+    /// <summary>The expected checksum. The runtime does not verify that of a zip entry.</summary>
+    public uint? Crc { get; init; }
+
+    /// <summary>Ends the wait for a silent pipe.</summary>
+    public CancellationToken Cancellation { get; init; }
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    public ReadOnlySpan<byte> Peek()
+    {
+        var head = new byte[512];
+        _head = head.AsMemory(0, ReadAtLeast(head, head.Length, throwOnEndOfStream: false));
+        return _head.Span;
+    }
+
+    public override int Read(byte[] buffer, int offset, int count)
+    {
+        if (!_head.IsEmpty || count == 0)
+        {
+            count = Math.Min(count, _head.Length);
+            _head[..count].CopyTo(buffer.AsMemory(offset));
+            _head = _head[count..];
+            return count;
+        }
+
+        var read = Cancellation.CanBeCanceled && !inner.CanSeek
+            ? inner.ReadAsync(buffer, offset, count, Cancellation).WaitAsync(Cancellation).GetAwaiter().GetResult()
+            : inner.Read(buffer, offset, count);
+        Counter?.Invoke(read);
+        _crc = Crc is null ? 0 : Crc32.Append(_crc, buffer.AsSpan(offset, read));
+        return read > 0 || Crc is null || ~_crc == Crc ? read : throw new InvalidDataException("the checksum is wrong");
+    }
+
+    public override void Flush()
+    {
+    }
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        inner.Dispose();
+        base.Dispose(disposing);
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text;
+using MySqlHa.Cli;
+using MySqlHa.Importing;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Servers.Importing;
+
+/// <summary>One leader, into which dumps are imported with the application's account.</summary>
+public sealed class ImportServer : IAsyncLifetime
+{
+    private MysqldTemplate Template { get; } = new();
+
+    internal TestNode Node { get; private set; } = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        await Template.InitializeAsync();
+        Node = await TestNode.StartAsync(Template, 143);
+        await Node.LeadAsync(0);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Node.DisposeAsync();
+        await Template.DisposeAsync();
+    }
+
+    /// <summary>Asserts the exit code, and returns all that was printed.</summary>
+    internal async Task<string> ImportAsync(int exit, string dump, string? schema, bool yes = false, bool asPipe = false)
+    {
+        using var folder = new TemporaryDirectory();
+        await File.WriteAllTextAsync(folder.File("d"), dump, Encoding.Latin1);
+        using var source = asPipe ? DumpSource.OfPipe("d", File.OpenRead(folder.File("d"))) : DumpSource.Open(folder.File("d"));
+        var access = ServerAccess.At(Node.Options.Host, Node.Options.Port, MysqldTemplate.Accounts.Application!);
+        using var said = new StringWriter();
+        var import = new DumpImport(source, schema, _ => Task.FromResult<ServerAccess?>(access));
+        var code = await new ImportRun(import, source, said, said) { MayOverwrite = yes }.RunAsync(TestNode.Within(600));
+        Assert.True(code == exit, $"exit code {code}: {said}");
+        return said.ToString();
+    }
+
+    internal Task<string> ReadAsync(string query) => Node.ClientReadsAsync($"(SELECT {query})");
+}

@@ -1,0 +1,158 @@
+using System.Data.Common;
+using System.Text.RegularExpressions;
+using MySqlHa.ApiClient;
+using MySqlHa.Importing;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Servers.Importing;
+
+public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServer>
+{
+    [Fact]
+    public async Task What_other_servers_write_is_adapted_and_listed_and_no_value_changes()
+    {
+        var said = await server.ImportAsync(
+            ExitCodes.Ok,
+            """
+            SET SQL_MODE='TRADITIONAL,NO_AUTO_CREATE_USER,NO_AUTO_VALUE_ON_ZERO', @@SESSION.SQL_LOG_BIN= 0;
+            CHANGE MASTER TO MASTER_LOG_FILE='binlog.000002', MASTER_LOG_POS=157;
+            USE mysql; DROP TABLE IF EXISTS user; INSERT INTO user VALUES (1); CREATE DATABASE a CHARSET utf8mb4; USE a;
+            CREATE TABLE p (id INT AUTO_INCREMENT, engine TEXT DEFAULT 'x', b BLOB, e ENUM('y'), KEY (id), FULLTEXT (engine),
+              CONSTRAINT k CHECK (b > '')) ENGINE = MyISAM, ROW_FORMAT = Fixed COLLATE = 'utf8mb4_uca1400_as_cs';
+            CREATE TABLE c (uuid uuid, d DATE DEFAULT now(), p INT, g INT AS (p + 1), CONSTRAINT k CHECK (p < 9),
+              FOREIGN KEY (p) REFERENCES p (id)) ENGINE=Aria TRANSACTIONAL=1;
+            insert p VALUES (0, 'a;
+            SET @@SESSION.SQL_LOG_BIN= 0;', 'ÿ\0', '');
+            INSERT INTO c VALUES ('123e4567-e89b-12d3-a456-426614174000', '2001-02-30', 0, 1);
+            CREATE DEFINER = 'admin'@'%' VIEW v AS SELECT CONCAT_WS('|', id, engine, HEX(b), e, uuid, d, g) AS x FROM p, c;
+            """,
+            schema: null);
+
+        Assert.Equal(
+            "0|a;\nSET @@SESSION.SQL_LOG_BIN= 0;|FF00||123e4567-e89b-12d3-a456-426614174000|2001-02-30|1",
+            await server.ReadAsync("x FROM a.v"));
+        Assert.All(
+            [
+                "1: .*NO_AUTO_CREATE_USER", "1: .*sql_log_bin", "2: .*replication", "3: .*schema mysql", "4, 6: .*default", "5: .*MyISAM",
+                "5: .*Fixed", "5: .*0900_as_cs", "6: .*UUID", "6: .*constraint", "6: .*not unique", "7: .*TRANSACTIONAL", "10: .*generated",
+                "11: .*admin",
+            ],
+            line => Assert.True(Regex.IsMatch(said, $"adapted: d:{line}"), said));
+        Assert.Matches(@"a\.c +1 +1\na\.p +1 +1\n", said);
+    }
+
+    [Fact]
+    public async Task All_obstacles_are_named_with_their_lines_before_anything_is_written()
+    {
+        await server.Node.ClientDoesAsync("CREATE SCHEMA unrelated");
+        var before = await server.ReadAsync("@@gtid_executed");
+        var said = await server.ImportAsync(
+            ExitCodes.Refused,
+            """
+            -- MySQL dump 10.13
+            CREATE TABLE fine (a INT, t TEXT); INSERT INTO fine VALUES (1, '');
+            CREATE TABLE m (a INT) ENGINE=MRG_MyISAM UNION=(fine);
+            CREATE TABLE f (a INT) ENGINE=FEDERATED;
+            CREATE TABLE n (a INT, b INT AUTO_INCREMENT, PRIMARY KEY (a, b)) ENGINE=MyISAM;
+            CREATE PROCEDURE p()
+              SELECT rank FROM fine;
+            ALTER TABLE fine ADD UNIQUE (t);
+            INSERT INTO fine VALUES (1, ''),
+              (2);
+            INSERT INTO fine VALUES (1, 'é');
+            INSERT INTO absent VALUES (1);
+            CREATE VIEW v AS SELECT `tax`(1), json_detailed(t) FROM `other`.`t`;
+            CREATE SEQUENCE s;
+            SET time_zone = 'Nowhere'; INSERT INTO fine VALUES (1, '');
+            """,
+            "b");
+
+        Assert.All(
+            [
+                "3: .*UNION ALL", "4: .*FEDERATED", "5: .*add a key", "7: .*reserved", "8: .*prefix", "10: .*1 values", "11: .*UTF-8",
+                "12: .*absent", "13: .*tax.*--routines", "13: .*other.t", "13: .*JSON_DETAILED", "14: .*no sequences", "15: .*Nowhere",
+                "15: .*cut off",
+            ],
+            line => Assert.True(Regex.IsMatch(said, $"obstacle: d:{line}"), said));
+        Assert.Contains("pass --schema", await server.ImportAsync(ExitCodes.Refused, "DROP TABLE t;", null), StringComparison.Ordinal);
+        Assert.Contains("no table", await server.ImportAsync(ExitCodes.Refused, "", "b"), StringComparison.Ordinal);
+        Assert.Equal(before, await server.ReadAsync("@@gtid_executed"));
+    }
+
+    [Fact]
+    public async Task Nothing_is_overwritten_without_consent()
+    {
+        const string dump = "CREATE TABLE t (a INT); INSERT INTO t VALUES (2);";
+        await server.Node.ClientDoesAsync("CREATE SCHEMA c", "CREATE TABLE c.t (a INT)", "INSERT INTO c.t VALUES (1)");
+        string[] changes = [dump, "DROP SCHEMA c;", "DROP TABLE x, t;", "TRUNCATE t;", "DELETE FROM t;", "REPLACE t VALUE (3);"];
+        foreach (var change in changes)
+        {
+            Assert.Contains("overwrites: d:1", await server.ImportAsync(ExitCodes.Refused, change, "c"), StringComparison.Ordinal);
+            _ = await Assert.ThrowsAsync<ImportException>(() => server.ImportAsync(ExitCodes.Refused, change, "c", asPipe: true));
+        }
+
+        Assert.Equal("1", await server.ReadAsync("SUM(a) FROM c.t"));
+        _ = await server.ImportAsync(ExitCodes.Ok, dump, "c", yes: true);
+        Assert.Equal("2", await server.ReadAsync("SUM(a) FROM c.t"));
+    }
+
+    [Theory]
+    [InlineData("INSERT")]
+    [InlineData("INSERT IGNORE")]
+    public async Task A_value_that_would_be_cut_ends_the_import_which_says_what_is_there(string insert)
+    {
+        var dump = $"SET sql_mode = ''; CREATE TABLE t (a CHAR(2));\n{insert} t VALUES ('abc');\nDO 1; CREATE TABLE u (a INT);";
+        var said = await server.ImportAsync(ExitCodes.Error, dump, "d", yes: true);
+        Assert.Matches(@"(?s)d:2: .*column 'a'.*d\.t +0 +1.*d\.u +- +0 +missing.*incomplete", said);
+    }
+
+    [Fact]
+    public async Task A_script_has_the_same_result_as_in_one_session()
+    {
+        const string script =
+            """
+            CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, n INT); INSERT t (n) VALUES (5); INSERT t (n) VALUES (6);
+            SET @last = LAST_INSERT_ID(); INSERT t VALUES (NULL, @last); UPDATE t SET n = n * 2; RENAME TABLE t TO u;
+            INSERT u VALUES (1, 0) ON DUPLICATE KEY UPDATE n = n + 1;
+            """;
+        Assert.Matches(@"e\.u +3", await server.ImportAsync(ExitCodes.Ok, script, "e"));
+        Assert.Equal("11,12,4", await server.ReadAsync("GROUP_CONCAT(n ORDER BY id) FROM e.u"));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Sessions_that_are_killed_while_they_commit_lose_and_double_nothing()
+    {
+        var tables = Enumerable.Range(0, 30).ToList();
+        var dump = string.Concat(tables.Select(n =>
+            $"CREATE TABLE t{n} (a INT {(n % 2 == 0 ? "PRIMARY KEY" : "")}); INSERT t{n} VALUES (1), (2); INSERT INTO t{n} VALUES (4);"
+            + $" ALTER TABLE t{n} ADD KEY (a);"));
+        await server.Node.AgentDoesAsync("SET GLOBAL binlog_group_commit_sync_delay = 50000");
+        await using var agent = await server.Node.AgentAsync();
+        var (import, kills) = (server.ImportAsync(ExitCodes.Ok, dump, "k"), 0);
+        while (!import.IsCompleted)
+        {
+            const string committing = "SELECT ID FROM performance_schema.processlist WHERE DB = 'k' AND STATE LIKE '%handler commit'";
+            try
+            {
+                foreach (var row in await agent.QueryAsync($"{committing} AND INFO RLIKE 'COMMIT|TABLE t' AND RAND() < 0.1"))
+                {
+                    await agent.ExecuteAsync($"KILL {row.Text("ID")}");
+                    kills++;
+                }
+            }
+            catch (DbException)
+            {
+                // The session has ended meanwhile.
+            }
+        }
+
+        await server.Node.AgentDoesAsync("SET GLOBAL binlog_group_commit_sync_delay = 0");
+        _ = await import;
+        Assert.True(kills > 10, $"only {kills} kills");
+        await Assert.AllAsync(tables, async n => Assert.Equal("7", await server.ReadAsync($"SUM(a) FROM k.t{n}")));
+        Assert.Equal("45", await server.ReadAsync("COUNT(*) FROM information_schema.STATISTICS WHERE TABLE_SCHEMA = 'k'"));
+    }
+}
