@@ -12,6 +12,7 @@ internal sealed record TableCount(TableName Name, long? Rows, long InDump, bool 
 internal sealed class DumpImport(DumpSource source, string? schema, FindLeader find)
 {
     public const int DefaultJobs = 4;
+    private const string TrialSchema = "mysqlha_trial_";
     private Plan? _checked;
 
     public int Jobs { get; init; } = DefaultJobs;
@@ -38,8 +39,9 @@ internal sealed class DumpImport(DumpSource source, string? schema, FindLeader f
         var server = await ServerContents.ReadAsync(session);
         var plan = new Plan(server.Inventory, schema);
         session.Patience = Patience;
-        var existing = server.Inventory.Schemas.Keys.OrderBy(name => name != schema).FirstOrDefault();
-        var home = existing ?? $"mysqlha_trial_{Guid.NewGuid():N}";
+        var existing = server.Inventory.Schemas.Keys.OrderBy(name => name != schema)
+            .FirstOrDefault(name => !name.StartsWith(TrialSchema, StringComparison.Ordinal)); // another import may drop that
+        var home = existing ?? $"{TrialSchema}{Guid.NewGuid():N}";
         try
         {
             await (existing is null ? session.AskAsync($"CREATE SCHEMA IF NOT EXISTS {home}") : Task.CompletedTask);

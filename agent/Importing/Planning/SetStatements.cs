@@ -93,7 +93,8 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
         {
             "names" or "charset" or "character" => Current with
             {
-                CharacterSet = Characters(ValueOf(t, first, first + 1)), Collation = Collation(ValueOf(t, to - 1, to)),
+                CharacterSet = Characters(ValueOf(t, first, first + 1)),
+                Collation = Collation(ValueOf(t, to - 1, to)),
             },
             "sql_mode" => Current with { Mode = Value() is { } mode ? Known(mode, t.Place) : null },
             "time_zone" => Current with { TimeZone = Value() },
