@@ -1,7 +1,6 @@
 using System.CommandLine;
 using MySqlHa.ApiClient;
 using MySqlHa.Importing;
-using MySqlHa.Model;
 using MySqlHa.Replication;
 
 namespace MySqlHa.Cli;
@@ -51,21 +50,22 @@ internal static class ImportCommand
                 int.TryParse(text, out var jobs) && jobs is >= 1 and <= MaxJobs ? null : $"is not allowed; allowed: 1 to {MaxJobs}");
             BackupSource.Check(result, Schema, name => name is { Length: <= 64 } and [.., not ' '] && Catalog.IsUsers(name)
                 ? null : "is not allowed; allowed: a name of 1 to 64 characters that is not a system schema's");
-            if (result.GetResult(Dump) is { Tokens: [{ Value: not "-" and var path }] } && !Path.Exists(path))
-            {
-                result.AddError($"DUMP: '{PlainText.OneLine(path)}' does not exist; pass a file, a folder, or '-' for standard input");
-            }
         });
         return command;
     }
 
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
+        var path = parse.GetRequiredValue(Dump);
+        if (path != "-" && !Path.Exists(path))
+        {
+            throw new ClientException(ExitCodes.Usage, $"'{path}' does not exist; pass a file, a folder, or '-' for standard input");
+        }
+
         var view = await client.ViewAsync(cancellation);
         var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
         using var members = client.WithMembers(view);
-        var path = parse.GetRequiredValue(Dump);
         try
         {
             using var source = path == "-" ? DumpSource.OfPipe("standard input", Console.OpenStandardInput()) : DumpSource.Open(path);

@@ -131,7 +131,8 @@ internal sealed class Planner
         "LOAD" => "the rows are in another file; make a dump with INSERT statements",
         "ROLLBACK" or "SAVEPOINT" or "XA" => $"{t[0]} has no effect, because each statement is committed; run this script with mysql",
         "MYSQLDUMP" or "MARIADB" or "WARNING" or "ENTER" => "a message of the dump's program is in the file; read it, and remove its line",
-        _ => $"no statement of a dump begins with {Quoted.Of(t[0][..Math.Min(t[0].Length, 30)])}; remove it, or pass a dump in SQL",
+        _ when t.Name(0).Contains('\u00a0') => "it has no-break spaces between its words; replace them by ordinary ones",
+        _ => $"no statement of a dump begins with {Quoted.Of(string.Concat(t.Name(0).Take(30)))}; remove it, or pass a dump in SQL",
     };
 
     private void Set(Tokens t)

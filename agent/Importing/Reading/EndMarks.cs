@@ -14,6 +14,11 @@ internal sealed class EndMarks
 
     public void See(Statement comment)
     {
+        if (comment.Place.Line == 1 && comment.Text.Span.TrimEnd((byte)'\r').Contains((byte)'\r'))
+        {
+            throw new ImportException(comment.Place, "a line ends with CR alone, so this comment hides what follows; use LF or CRLF");
+        }
+
         var text = Encoding.Latin1.GetString(comment.Text.Span[..Math.Min(comment.Text.Length, 40)]);
         bool Begins(string words) => text.StartsWith(words, StringComparison.Ordinal);
         if (Begins("-- MySQL dump 1") || Begins("-- MariaDB dump 1"))

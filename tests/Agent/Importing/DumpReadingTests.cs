@@ -75,6 +75,12 @@ public sealed class DumpReadingTests
         Refuses(Dumps.Zip(("s.t.sql", ""), ("metadata.partial", "")), "cut off");
     }
 
+    [Theory]
+    [InlineData("-- a dump\rDO 1;\r", "CR alone")]
+    [InlineData("DO\u00a01;", "no-break spaces")]
+    [InlineData("SET @zone = @@time_zone; DO @zone;", "as a constant")]
+    public void What_would_be_misread_is_refused_with_its_cause(string dump, string why) => Refuses(Encoding.UTF8.GetBytes(dump), why);
+
     private static void Refuses(byte[] dump, string why) =>
         Assert.Contains(why, Assert.Throws<ImportException>(() => Dumps.Plan(dump)).Message, StringComparison.Ordinal);
 }
