@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using MySqlHa.Model;
+
 namespace MySqlHa.Api;
 
 /// <summary>Where the API listens.</summary>
@@ -9,6 +12,11 @@ public sealed record ApiOptions(string Host, int Port)
     public AccessOptions Access { get; init; } = new();
 
     public ProxyHandler ServeProxy { get; init; } = (_, _, _) => Task.CompletedTask;
+
+    /// <summary>Returns the points of a period that ends now, oldest first.</summary>
+    public Func<TimeSpan, ImmutableArray<Trend>> Trends { get; init; } = _ => [];
+
+    public Func<ConnectView> Connect { get; init; } = () => new ConnectView("app", "");
 
     /// <summary>
     /// An event stream is closed if its client accepts no data for this time. If all stream slots are taken, a new stream replaces

@@ -27,10 +27,10 @@ public sealed class ApiServer : IAsyncDisposable
 
     private readonly Access _access;
 
-    private ApiServer(WebApplication app, Access access, Trends trends, CancellationTokenSource stopping)
+    private ApiServer(WebApplication app, Access access, CancellationTokenSource stopping)
     {
         (_app, _access, _stopping) = (app, access, stopping);
-        _watching = Task.WhenAll(access.WatchAsync(stopping.Token), trends.WatchAsync(stopping.Token));
+        _watching = access.WatchAsync(stopping.Token);
         Port = new Uri(app.Urls.First()).Port;
     }
 
@@ -53,8 +53,7 @@ public sealed class ApiServer : IAsyncDisposable
         var app = Build(options, limiter, access, logger);
         var stopping = new CancellationTokenSource();
         var gateway = new OperatorGateway(port, limiter, access, logger);
-        var trends = new Trends(port);
-        var v1 = new V1Endpoints(gateway, new EventsEndpoint(port, limiter, access, options.StreamTimeout, stopping.Token), trends);
+        var v1 = new V1Endpoints(gateway, new EventsEndpoint(port, limiter, access, options.StreamTimeout, stopping.Token), options);
         _ = app.Use(limiter.MarkUsedAsync);
         _ = app.Use(Answers.CompleteAsync);
         _ = app.Use(access.GuardAsync);
@@ -80,7 +79,7 @@ public sealed class ApiServer : IAsyncDisposable
             throw new ApiListenException(DescribeListenError(options, e), e);
         }
 
-        var server = new ApiServer(app, access, trends, stopping);
+        var server = new ApiServer(app, access, stopping);
         ApiLog.Listening(logger, options.Host, server.Port);
         return server;
     }

@@ -141,6 +141,8 @@ public static class AgentRunner
                 logger, kept)
             : null;
         (loop.Proxy, loop.Proxies) = (proxy, new ProxyHub(self, effects.ProxyAnswers, certificate, loop.PostOrWait));
+        var history = new TrendHistory(options.StateDirectory);
+        await using var usage = new UsageWatch(options, effects, loop, history);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var living = RunLoopAsync(loop, logger, ends.Token);
         var watching = Task.WhenAll(
@@ -152,6 +154,7 @@ public static class AgentRunner
             Watching.UntilCancelledAsync("the system's certificates", CertificatesEvery, SystemCertificates.Refresh, logger, ends.Token),
             Watching.UntilCancelledAsync(
                 "the relay logs", RelayLogsEvery, () => effects.ProxyAnswers.Evidence.Keep(always: false), logger, ends.Token),
+            usage.RunAsync(logger, ends.Token),
             guard.WatchAsync(loop, ends.Token),
             effects.Upkeep.RunAsync(ends.Token),
             effects.Backups.RunAsync(ends.Token),
@@ -160,8 +163,12 @@ public static class AgentRunner
             RunHooksAsync(options, loop, logger, ends.Token));
         try
         {
-            await using var api = await ApiServer.StartAsync(
-                ApiOptionsOf(options, keys, loop), new NodeClusterPort(loop, options.Timing), logger, stopping);
+            var apiOptions = ApiOptionsOf(options, keys, loop) with
+            {
+                Trends = range => history.Last(range, DateTimeOffset.UtcNow),
+                Connect = () => new ConnectView(options.ClientUser, certificate.Keys.AuthorityPem),
+            };
+            await using var api = await ApiServer.StartAsync(apiOptions, new NodeClusterPort(loop, options.Timing), logger, stopping);
             loop.Api = api;
             watching = Task.WhenAll(
                 watching,

@@ -411,3 +411,27 @@ tests:
         eval_time: 7m
         exp_samples:
           - { labels: '{cluster="p"}', value: 1 }
+
+  - name: 'MysqlhaDiskFillsUp: by the forecast or by the free share'
+    interval: 1m
+    input_series:
+      - series: 'mysqlha_member_disk_full_seconds{instance="a",cluster="p",member="n1"}'
+        values: '500000x20'
+      - series: 'mysqlha_member_disk_free_bytes{instance="a",cluster="p",member="n2"}'
+        values: '14x20'
+      - series: 'mysqlha_member_disk_size_bytes{instance="a",cluster="p",member="n2"}'
+        values: '100x20'
+      - series: 'mysqlha_member_disk_full_seconds{instance="a",cluster="p",member="n3"}'
+        values: '700000x20'
+      - series: 'mysqlha_member_disk_free_bytes{instance="a",cluster="p",member="n3"}'
+        values: '16x20'
+      - series: 'mysqlha_member_disk_size_bytes{instance="a",cluster="p",member="n3"}'
+        values: '100x20'
+    promql_expr_test:
+      - expr: 'count by (member) (ALERTS{alertname="MysqlhaDiskFillsUp",alertstate="firing"})'
+        eval_time: 10m
+      - expr: 'count by (member) (ALERTS{alertname="MysqlhaDiskFillsUp",alertstate="firing"})'
+        eval_time: 17m
+        exp_samples:
+          - { labels: '{member="n1"}', value: 1 }
+          - { labels: '{member="n2"}', value: 1 }

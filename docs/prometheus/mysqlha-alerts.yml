@@ -93,6 +93,17 @@ groups:
           description: "The agent is down, or Prometheus cannot reach port 9631. Check 'systemctl status mysqlha' and 'journalctl -u mysqlha' on that node."
           runbook: docs/operations.md#mysqlhaagentdown
 
+      - alert: MysqlhaDiskFillsUp
+        expr: >-
+          max by (cluster, member) (mysqlha_member_disk_full_seconds) < 7 * 86400
+          or max by (cluster, member) (mysqlha_member_disk_free_bytes / mysqlha_member_disk_size_bytes) < 0.15
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.member }} is filling up"
+          description: "It is full within a week at its present growth, or less than 15 % is free. Enlarge the volume, or free some space."
+          runbook: docs/operations.md#mysqlhadiskfillsup
+
       - alert: MysqlhaDiskFull
         expr: max by (cluster, member) (mysqlha_member_problem{code="disk-full"}) == 1
         labels: { severity: critical }

@@ -228,6 +228,13 @@ internal static class Metrics
             m => m.Checks is null ? null : m.VerifiedAt()?.ToUnixTimeSeconds() ?? 0);
         Each("logins_refused_without_tls", "Logins that the member refused because the client used no TLS; missing if unknown.",
             m => m.TimeZones is null ? null : m.TlsRefusals?.Count ?? 0);
+        Each("clients", "Sessions of the member's mysqld, without those of agents and replication.", m => m.Usage?.Clients);
+        Each("disk_size_bytes", "Size of the disk with the member's data.", m => m.DiskSize);
+        Each("disk_free_bytes", "Free space on the disk with the member's data.", m => m.DiskFree);
+        Each("data_bytes", "Size of the member's tables, indexes and undo logs.", m => m.Usage?.DataBytes);
+        Each("binlog_bytes", "Size of the member's binary logs.", m => m.Usage?.BinlogBytes);
+        Each("disk_full_seconds", "Forecast of the time until the member's disk is full; +Inf without growth; missing in the first hour.",
+            m => m.Usage?.FullInSeconds());
         Each("sync_seconds", "Median time of a sync of the member's disk; missing if unknown.", m => m.SyncMilliseconds / 1000.0);
         Each("certificate_expiry_timestamp_seconds",
             "Unix time at which the certificate of the member's mysqld expires; missing if unknown.",

@@ -71,7 +71,7 @@ internal static class HealthChecks
     }
 
     public static string Named(ClusterView view, NodeId id) =>
-        view.Member(id) is { } member ? $"{id.Short} at {member.Address.Host}" : id.Short;
+        view.Member(id) is { } member ? $"{member.Name} at {member.Address.Host}" : id.Short;
 
     private static bool Leads(ClusterView view) => view.EpochOpen && view.Leader == view.Self;
 

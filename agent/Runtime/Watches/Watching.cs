@@ -10,15 +10,22 @@ internal static class Watching
     /// last known result stays valid.
     /// </summary>
     /// <param name="what">What is checked, for messages: "the free space on the disk".</param>
-    public static async Task UntilCancelledAsync(
-        string what, TimeSpan every, Action check, ILogger logger, CancellationToken cancellation)
+    public static Task UntilCancelledAsync(string what, TimeSpan every, Action check, ILogger logger, CancellationToken cancellation) =>
+        RepeatAsync(what, every, () =>
+        {
+            check();
+            return Task.CompletedTask;
+        }, logger, cancellation);
+
+    /// <inheritdoc cref="UntilCancelledAsync"/>
+    public static async Task RepeatAsync(string what, TimeSpan every, Func<Task> check, ILogger logger, CancellationToken cancellation)
     {
         var logged = "";
         while (!cancellation.IsCancellationRequested)
         {
             try
             {
-                check();
+                await check();
                 logged = "";
             }
             catch (Exception e)

@@ -50,6 +50,9 @@ public sealed partial class MetricsEndpointTests
         Assert.Equal(2.5, Of("mysqlha_member_lag_seconds", "member=\"db3\""));
         Assert.Equal(3, Of("mysqlha_member_gtids_missing", "member=\"db3\""));
         Assert.Equal(10, Of("mysqlha_member_gtids_behind", "member=\"db3\""));
+        Assert.Equal(600, Of("mysqlha_member_disk_free_bytes"));
+        Assert.Equal(300, Of("mysqlha_member_data_bytes"));
+        Assert.Equal(30 * 86400, Of("mysqlha_member_disk_full_seconds"));
         Assert.Equal(3, Of("mysqlha_proxy_clients", "port=\"read-write\""));
         Assert.Equal(20, Of("mysqlha_proxy_accepted_total", "port=\"read-only\""));
         Assert.Equal(10_000, Of("mysqlha_proxy_max_clients"));

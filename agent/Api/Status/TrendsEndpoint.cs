@@ -1,0 +1,21 @@
+using Microsoft.AspNetCore.Http;
+using MySqlHa.Model;
+
+namespace MySqlHa.Api;
+
+/// <summary><c>/v1/trends</c>: the points of the page's charts.</summary>
+internal static class TrendsEndpoint
+{
+    public static readonly V1Parameter Range = new(
+        "range", "An hour (the default) has a point for every ten seconds, a day and a week for every five minutes",
+        """{"type":"string","enum":["hour","day","week"]}""");
+
+    public static Task AnswerAsync(V1Endpoints endpoints, HttpContext context)
+    {
+        var range = context.Request.Query.TryGetValue(Range.Name, out var given) ? given.ToString() : "hour";
+        var hours = range switch { "hour" => 1, "day" => 24, "week" => 7 * 24, _ => 0 };
+        return hours > 0
+            ? context.JsonAsync(endpoints.Options.Trends(TimeSpan.FromHours(hours)), ViewJson.Default.ImmutableArrayTrend)
+            : context.ProblemAsync(400, "bad-query", $"range '{PlainText.OneLine(range)}' is unknown: use hour, day or week");
+    }
+}

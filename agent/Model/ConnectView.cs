@@ -1,0 +1,6 @@
+namespace MySqlHa.Model;
+
+/// <summary>What an application needs besides an address and the password.</summary>
+/// <param name="User">The application's account.</param>
+/// <param name="Authority">The public certificates of the cluster's CA, in PEM format.</param>
+public sealed record ConnectView(string User, string Authority);

@@ -1,0 +1,89 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using MySqlHa.Configuration;
+using MySqlHa.Core;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Supervision;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>Measures this node's load and space for its reports, and adds the reports of all members to the history.</summary>
+internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, NodeLoop loop, TrendHistory history) : IAsyncDisposable
+{
+    /// <summary>A server may have a million files. After listing them, the watch waits this many times as long.</summary>
+    private const int ListingPause = 2000;
+    private static readonly TimeSpan LongestListingPause = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan GrowthEvery = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private (TimeSpan At, int? Pid, ProcessUsage? Process) _before;
+    private (TimeSpan Due, long Bytes) _data;
+    private (TimeSpan Due, long? PerDay) _growth;
+    private ClientCounter? _clients;
+    private long? _memorySize;
+    private bool _loaded;
+
+    public async Task RunAsync(ILogger logger, CancellationToken cancellation)
+    {
+        // An agent that adopts a leader has less than a lease for that, and none of this is urgent.
+        await Task.Delay(options.Timing.Lease, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _memorySize = MachineMemory.Read() is > 0 and var size ? size : null;
+        await Watching.RepeatAsync("the load and its history", TrendHistory.Every, () => MeasureAsync(cancellation), logger, cancellation);
+    }
+
+    public ValueTask DisposeAsync() => _clients?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private async Task MeasureAsync(CancellationToken cancellation)
+    {
+        if (!_loaded)
+        {
+            _loaded = true; // an unreadable file must not stop the measurements
+            history.Load();
+        }
+
+        var (space, used) = MeasureSpace();
+        var clients = loop.View.Member(loop.View.Self) is { Mysqld: MysqldState.Running }
+            ? await (_clients ??= new ClientCounter(effects.Agent)).CountAsync(ServerCalls.Within(QueryTimeout, cancellation))
+            : null;
+        var (now, pid, view) = (_clock.Elapsed, effects.Running?.Pid, loop.View);
+        var process = pid is { } running ? ProcessUsage.Of(running) : null;
+        var (elapsed, earlier) = (now - _before.At, pid == _before.Pid ? _before.Process : null);
+        _before = (now, pid, process);
+        double? Rate(double? increase) => earlier is null ? null : TrendHistory.Round(increase / elapsed.TotalSeconds);
+        loop.PostOrWait(new UsageMeasured(space with
+        {
+            Clients = clients?.Sessions,
+            Reads = Rate(clients?.Selects),
+            Cpu = Rate((process?.CpuSeconds - earlier?.CpuSeconds) / Environment.ProcessorCount),
+            Memory = process?.Memory,
+            MemorySize = _memorySize,
+            IoRead = (long?)Rate(process?.Read - earlier?.Read),
+            IoWritten = (long?)Rate(process?.Written - earlier?.Written),
+        }));
+        history.Note(view, DateTimeOffset.UtcNow, elapsed, used);
+        history.Save();
+    }
+
+    private (NodeUsage Space, long UsedWithoutLogs) MeasureSpace()
+    {
+        var now = _clock.Elapsed;
+        if (now >= _data.Due)
+        {
+            var bytes = SizeWatch.Measure(options.MysqldDirectory).Data;
+            var pause = (_clock.Elapsed - now) * ListingPause;
+            _data = (now + (pause < LongestListingPause ? pause : LongestListingPause), bytes);
+        }
+
+        var directory = new DirectoryInfo(options.MysqldDirectory);
+        var logs = directory.Exists ? directory.EnumerateFiles("binlog.*").Sum(file => file.Exists ? file.Length : 0) : 0;
+        var (free, size) = RoomWatch.Measure(options.Data);
+        if (now >= _growth.Due)
+        {
+            _growth = (now + GrowthEvery, DiskGrowth.PerDay(history.Last(TrendHistory.Week, DateTimeOffset.UtcNow), free));
+        }
+
+        var space = new NodeUsage { DiskFree = free, DataBytes = _data.Bytes, BinlogBytes = logs, GrowthPerDay = _growth.PerDay };
+        return (space, size - free - logs);
+    }
+}
