@@ -10,6 +10,13 @@ const credentials = () => lineIsSafe && token() ? { Authorization: `Bearer ${tok
 function keepToken(value) {
   kept(sessionStorage, "mysqlha-token", value || null);
   byId("forget").hidden = !token();
+  if (!token()) hideLoad();
+}
+
+// Returns null if the node does not answer or refuses.
+async function fetchJson(path) {
+  const answer = await fetch(path, { headers: credentials(), cache: "no-store", signal: AbortSignal.timeout(30000) }).catch(() => null);
+  return answer?.ok ? answer.json().catch(() => null) : null;
 }
 
 // One request. outcome: done, refused or unknown; or token: who asks has none that may.

@@ -98,6 +98,10 @@ function size(bytes) {
   return `${(bytes / 1024 ** step).toLocaleString(undefined, { maximumFractionDigits: step < 2 ? 0 : 1 })} ${units[step]}`;
 }
 
+const figure = value => value.toLocaleString(undefined, { maximumFractionDigits: value < 10 ? 1 : 0 });
+const percentWords = share => `${figure(share * 100)} %`;
+const agoWords = time => `${span(Math.max(1, (Date.now() - Date.parse(time)) / 1000))} ago`;
+
 function span(seconds) {
   if (seconds < 0.0005) return "0 s";
   if (seconds < 1) return `${Math.round(seconds * 1000)} ms`;

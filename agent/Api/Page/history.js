@@ -70,7 +70,11 @@ function timeline(phases) {
   const parts = [], scale = Math.max(end, 1), percent = ms => `${(ms / scale * 100).toFixed(2)}%`;
   const writes = known.find(p => p.name === "established") ?? known.find(p => p.name === "writable");
   const sum = make("p", "sum");
-  sum.append(make("strong", "", milliseconds(writes ? writes.at : end)),
+  // After a request, clients go on writing until the old leader stops.
+  const pause = (phases.clients ?? phases.writable ?? NaN) - Math.min(phases.release ?? Infinity, phases.close ?? Infinity);
+  const planned = phases.zero === "asked" && pause >= 0;
+  if (planned) sum.append(make("strong", "", milliseconds(pause)), " pause of writes between the two leaders; ");
+  sum.append(make(planned ? "span" : "strong", "", milliseconds(writes ? writes.at : end)),
     make("span", "", ` from when ${zeroWords[phases.zero]} until ${writes ? phaseWords[writes.name] : "the last recorded phase"}`));
   parts.push(sum);
   const list = make("ol", "bars");

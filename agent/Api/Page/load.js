@@ -8,7 +8,7 @@ function drawLoadChoice(view) {
     return option;
   }))) return;
   choice.value = able.some(m => m.id === had) ? had : able[0]?.id ?? "";
-  byId("load-ask").disabled = able.length === 0;
+  byId("load-ask").disabled = byId("slow-ask").disabled = able.length === 0;
 }
 
 async function askLoad(id) {
@@ -17,20 +17,57 @@ async function askLoad(id) {
   return said;
 }
 
-async function openLoad() {
+async function askSlowLog(id) {
+  const said = await ask("POST", `/v1/members/${id}/slow-log`, { most: 20 });
+  if (said.outcome === "done" && said.slowLog) drawSlowLog(id, said.slowLog);
+  return said;
+}
+
+async function openLoad(what, shows, request) {
   const id = byId("load-node").value, m = memberOf(lastView, id);
   if (!m) return;
-  const said = lineIsSafe && token() ? await askLoad(id) : { outcome: "token" };
+  const said = lineIsSafe && token() ? await request(id) : { outcome: "token" };
   if (said.outcome === "done") return;
   openDialog({
-    head: `Load on ${m.name}`, verb: "Show load", sentences: () => [["ok", "This is read-only and shows no row values."]],
-    act: () => askLoad(id),
+    head: `${what} on ${m.name}`, verb: "Show", sentences: () => [["ok", `This is read-only and ${shows}.`]],
+    act: () => request(id),
   });
 }
 
+function hideLoad() {
+  byId("load").hidden = byId("slow").hidden = true;
+  byId("slow-entries").replaceChildren();
+}
+
+function statementLine(about, statement) {
+  const line = make("li");
+  line.append(make("span", "", about), make("pre", "mono", statement));
+  return line;
+}
+
+function drawSlowLog(id, log) {
+  hideLoad();
+  byId("slow").hidden = false;
+  const setting = log.enabled ? `logs statements that take more than ${span(log.thresholdSeconds)}`
+    : "has its slow log switched off. To switch it on: mysqlha config set slow_query_log=ON long_query_time=1";
+  text("slow-state", `${nameOf(lastView, id)} ${setting}`);
+  const lines = log.entries.map(e => statementLine([moment(new Date(e.at)), span(e.milliseconds / 1000), e.account, e.schema ?? "no schema",
+    `${plural(e.rowsExamined, "row", "rows")} read, ${e.rowsSent.toLocaleString()} sent`,
+    `${span(e.lockMilliseconds / 1000)} for locks`].join(" · "), e.text));
+  if (log.more) lines.push(make("li", "quiet", `Older entries are in ${log.file} on that node.`));
+  byId("slow-entries").replaceChildren(...lines.length ? lines : [make("li", "", "The log has no entries.")]);
+}
+
+// count: how many there are in all.
+function drawSessions(listId, lines, count, none) {
+  const rest = count > lines.length ? [make("li", "quiet", `and ${(count - lines.length).toLocaleString()} more`)] : [];
+  byId(listId).replaceChildren(...lines.length ? lines : [make("li", "", none)], ...rest);
+}
+
 function drawLoad(id, load) {
+  hideLoad();
   byId("load").hidden = false;
-  const name = nameOf(lastView, id), since = load.since ? ` since ${moment(new Date(load.since))}` : "";
+  const name = nameOf(lastView, id), since = load.since ? ` · costs since ${moment(new Date(load.since))}` : "";
   text("load-state", `${name}${since} · fetched at ${clock(new Date())}`);
   byId("load-table").hidden = load.statements.length === 0;
   rows(byId("load-rows"), load.statements.map((s, index) => ({ ...s, index })), s => s.index, (row, s) => cells(row, [
@@ -44,22 +81,36 @@ function drawLoad(id, load) {
       s.withoutIndex ? `${s.withoutIndex.toLocaleString()} without an index` : "", s.errors ? plural(s.errors, "error", "errors") : ""]
       .filter(Boolean).join(" · "))],
   ]));
-  show(byId("load-blocked"), load.blocked.length === 0 ? [make("li", "", "No session waits for another one.")]
-    : load.blocked.map(b => blockedLine(id, name, b)), JSON.stringify(load.blocked));
+  text("load-rest", [load.otherShare > 0 && `Other statements took ${percentWords(load.otherShare)} of the time.`,
+    load.unlistedShare > 0 && `${percentWords(load.unlistedShare)} of the time is not itemised: MySQL's table of statements was full.`]
+    .filter(Boolean).join(" "));
+  drawSessions("load-running", (load.running ?? []).map(session => runningLine(id, name, session)), load.runningCount,
+    load.running ? "No statement of a client is running." : "This node's agent is too old to list running statements.");
+  drawSessions("load-blocked", load.blocked.map(b => blockedLine(id, name, b)), load.blockedCount, "No session waits for another one.");
+}
+
+function runningLine(id, name, session) {
+  const line = statementLine(`Session ${session.id} (${session.account}), for ${span(session.milliseconds / 1000)} `, session.doing);
+  line.firstChild.after(endButton(id, name, session));
+  return line;
 }
 
 function blockedLine(id, name, b) {
   const line = make("li"), words = make("span", "",
     `Session ${b.waits.id} (${b.waits.account}) has waited ${span(b.waits.milliseconds / 1000)} for ${b.on}, which session ${b.blocks.id} `
     + `(${b.blocks.account}) holds: ${b.blocks.doing}, for ${span(b.blocks.milliseconds / 1000)}. `);
-  line.append(words, button(`End session ${b.blocks.id} …`, "plain small", () => openDialog({
-    head: `End session ${b.blocks.id} on ${name}`, verb: "End the session",
-    sentences: () => [["warning", `${b.blocks.account} loses its connection; its open transaction is rolled back.`]],
+  line.append(words, endButton(id, name, b.blocks));
+  return line;
+}
+
+function endButton(id, name, session) {
+  return button(`End session ${session.id} …`, "plain small", () => openDialog({
+    head: `End session ${session.id} on ${name}`, verb: "End the session",
+    sentences: () => [["warning", `${session.account} loses its connection; its open transaction is rolled back.`]],
     act: async () => {
-      const said = await ask("POST", `/v1/members/${id}/kill`, { session: b.blocks.id });
+      const said = await ask("POST", `/v1/members/${id}/kill`, { session: session.id });
       if (said.outcome === "done") await askLoad(id);
       return said;
     },
-  })));
-  return line;
+  }));
 }

@@ -8,7 +8,8 @@ function live(isOn) {
   document.body.classList.toggle("stale", !isOn && lastAnswer !== null && Date.now() - lastAnswer > 2500);
 }
 
-const parts = [drawVerdict, drawFacts, drawTopology, drawChange, drawMembers, drawLoadChoice, drawEpochs, drawDetails, drawDialog];
+const parts = [drawVerdict, drawCards, drawFacts, drawTopology, drawChange, drawMembers, drawLoadChoice, drawEpochs, drawDetails,
+  drawDialog, refreshConnect, refreshTrends];
 
 function take(view) {
   lastView = view;
@@ -46,8 +47,9 @@ startEvents();
 byId("epochs-older").addEventListener("click", () => { allEpochs = true; if (lastView) drawEpochs(lastView); });
 const fit = () => [drawTopology, drawChange].forEach(part => lastView && part(lastView));
 new ResizeObserver(fit).observe(byId("topology"));
-byId("load-ask").addEventListener("click", openLoad);
+byId("load-ask").addEventListener("click", () => openLoad("Load", "shows no row values", askLoad));
+byId("slow-ask").addEventListener("click", () => openLoad("Slow log", "shows statements with their values", askSlowLog));
 byId("work").addEventListener("click", openCluster);
 byId("accounts").addEventListener("click", openAccounts);
+startTrends();
 refresh();
-refreshTrends();

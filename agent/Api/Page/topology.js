@@ -132,7 +132,7 @@ function node(view, m, places, width) {
   if (leads) link.append(draw("circle", { class: "halo", cx: at.x, cy: at.y, r: at.r + 6 }));
   link.append(draw("circle", { class: "hit", cx: at.x, cy: at.y, r: at.r + 8 }));
   link.append(body(m, at), draw("text", { class: "number", x: at.x, y: at.y + 6 }, m.number));
-  const edge = at.r * 0.78;
+  const edge = Math.max(at.r * 0.78, 17);
   if (m.acker) link.append(badge(at.x + (at.left ? edge : -edge), at.y + edge, "acker"));
   if (view.controller === m.id) link.append(badge(at.x + (at.left ? edge : -edge), at.y - edge, "controller"));
   if (tone !== "ok") {
@@ -147,7 +147,7 @@ function node(view, m, places, width) {
 
 const spoken = (view, m) => [`Member ${m.number}`, ...label(view, m).map(l => l[1]), m.acker ? "its acknowledgement counts" : "",
   view.controller === m.id ? "controller" : "",
-  `health ${m.health}`, m.liveness, where(m)].filter(Boolean).join(", ");
+  `health ${m.health}`, livenessWords(m), where(m)].filter(Boolean).join(", ");
 
 let drawnPlaces = null;
 

@@ -46,8 +46,8 @@ function drawFacts(view) {
     ["Epoch", view.epoch || "none", epoch],
     ["Voters up", `${up} of ${view.votersExpected}`, learners ? `${plural(learners, "member does", "members do")} not vote`
       : view.votersExpected === 1 ? "alone" : `${Math.floor(view.votersExpected / 2) + 1} decide`],
-    ["Acks", view.ackers.length ? `${view.acksNeeded} of ${view.ackers.length}` : "none",
-      view.epochOpen && view.acksNeeded === 0 ? "its own disk is enough" : "needed for a commit"],
+    ["A commit waits for", view.acksNeeded ? plural(view.acksNeeded, "follower", "followers") : "no follower",
+      view.acksNeeded ? `any of ${view.ackers.length}` : view.epochOpen ? "its own disk is enough" : ""],
     ["Controller", view.controller ? nameOf(view, view.controller) : "none",
       `term ${view.term}, entry ${view.appliedIndex.toLocaleString()}`],
     isAlone(view) ? ["Failover", "none", view.paused ? "paused: needs an operator" : "recovers in place"]
@@ -56,7 +56,6 @@ function drawFacts(view) {
       view.proxy ? `${clientsOf(view.proxy) - view.proxy.readOnly.clients} write, ${view.proxy.readOnly.clients} read`
         : "no proxy on this node"],
   ];
-  facts.push(view.backups ? backupFact(view.backups) : ["Backups", "none", "deleted data cannot be restored"]);
   show(byId("facts"), facts.map(([name, value, more]) => {
     const fact = make("div");
     fact.append(make("dt", "", name), make("dd", "", String(value)), make("dd", "", more));
@@ -64,17 +63,134 @@ function drawFacts(view) {
   }));
 }
 
-// The proof comes first: what was never restored is only a hope.
-function backupFact(backups) {
-  const ago = time => span(Math.max(0, Date.now() - Date.parse(time)) / 1000), proof = backups.proof;
-  const value = proof && !proof.holds ? "proof failed" : proof?.tables > 0 ? "proved" : backups.copied ? "not proved yet" : "no copy yet";
-  const details = [
-    proof ? `${ago(proof.begun)} ago, in ${span(proof.seconds)}` : backups.copied && `copied ${ago(backups.copied)} ago`,
-    proof?.tables > 0 && proof.percent >= 0 && `${proof.percent} % compared`,
-    backups.stored && `${size(backups.stored.bytes + (backups.stored.oldVersionBytes ?? 0))} stored`,
-    backups.stored?.monthlyCents >= 0 && `about $${Math.max(1, Math.round(backups.stored.monthlyCents / 100))} a month`,
-  ];
-  return ["Backups", value, details.filter(Boolean).join("; ")];
+function drawCards(view) {
+  byId("cards").hidden = false;
+  drawCard("connect", connectCard(view));
+  drawCard("backups", backupCard(view));
+  drawCard("space", spaceCard(view));
+}
+
+// A line is a text or an element; empty ones are left out.
+function drawCard(id, [tone, answer, ...lines]) {
+  const card = byId(id);
+  show(card, [make("h2", "", card.getAttribute("aria-label")), state(tone, answer),
+    ...lines.filter(Boolean).map(line => typeof line === "string" ? make("p", "", line) : line)]);
+}
+
+// Every second part is a command or a file name.
+function withCode(...parts) {
+  const line = make("p");
+  line.append(...parts.map((part, index) => index % 2 ? make("code", "", part) : part));
+  return line;
+}
+
+const problemLines = (view, ...codes) => inOrder(view).flatMap(m =>
+  m.problems.filter(p => codes.includes(p.code)).map(p => make("p", "problem warning", `${m.name}: ${p.text}`)));
+
+const caFile = "mysqlha-ca.pem";
+let connectInfo = null, connectDue = 0;
+
+// The CA changes with the ring key.
+async function refreshConnect() {
+  if (performance.now() < connectDue) return;
+  connectDue = performance.now() + 30000;
+  connectInfo = await fetchJson("/v1/connect") ?? connectInfo;
+  drawCards(lastView);
+}
+
+function saveAuthority() {
+  const link = make("a");
+  link.href = `data:application/x-pem-file,${encodeURIComponent(connectInfo.authority)}`;
+  link.download = caFile;
+  link.click();
+}
+
+// Over plain HTTP browsers offer only the deprecated command.
+function copyText(element) {
+  getSelection().selectAllChildren(element);
+  document.execCommand("copy");
+}
+
+function connectCard(view) {
+  const { proxy } = view, members = inOrder(view).filter(isOfCluster);
+  const target = proxy ? members.find(m => m.id === view.self) ?? members[0] : leaderOf(view);
+  if (!target) return ["unknown", "No address yet", "There is no leader."];
+  const sessions = isLinked(view) ? null : proxy?.sessions, port = (sessions ?? proxy?.readWrite)?.port ?? target.address.mysqlPort;
+  const answer = `Port ${port} of ${proxy && members.length > 1 ? "any node" : target.name}`;
+  const addresses = proxy ? `${listed(members.map(m => m.address.host), "or")}.` : "Without a proxy, it changes with the leader.";
+  if (isLinked(view)) {
+    const advice = "Keep the accounts and TLS settings of the old server.";
+    return proxy ? ["ok", answer, addresses, `It leads to ${view.link.source} until the switch. ${advice}`]
+      : ["ok", view.link.source, "This cluster is read-only until the switch."];
+  }
+  const verifies = connectInfo?.authority && target.certificate === "cluster" && members.every(m => m.certificate !== "own");
+  const host = target.address.host.includes(":") ? `[${target.address.host}]` : target.address.host;
+  const url = make("pre", "mono", `mysql://${encodeURIComponent(connectInfo?.user ?? "USER")}:PASSWORD@${host}:${port}/`
+    + `?ssl-mode=${verifies ? `VERIFY_IDENTITY&ssl-ca=${caFile}` : "REQUIRED"}`);
+  const buttons = make("p", "asking"), refused = tlsRefusalLine(view);
+  buttons.append(button("Copy", "plain small", () => copyText(url)));
+  if (verifies) buttons.append(button("Download the CA file", "plain small", saveAuthority));
+  const tone = refused ? "warning" : view.leaderWritable ? "ok" : "unknown";
+  return [tone, answer, `${addresses}${proxy ? ` Read-only: port ${proxy.readOnly.port}.` : ""}`, url, buttons,
+    withCode("The password is in ", "client.cnf", " in a node's data directory. ",
+      ...proxy ? [`mysqlha dsn${sessions ? " --sessions" : ""}`, " has strings for drivers and frameworks."] : []), refused];
+}
+
+function tlsRefusalLine(view) {
+  const recent = view.members.map(m => m.tlsRefusals).filter(r => r && Date.now() - Date.parse(r.lastAt) < 3600000);
+  if (recent.length === 0) return null;
+  const count = plural(recent.reduce((sum, r) => sum + r.count, 0), "login was", "logins were");
+  const line = withCode(`${count} refused because the client used no TLS (error 3159). Switch TLS on in the client, or run `,
+    "mysqlha config set require_secure_transport=OFF");
+  line.className = "problem warning";
+  return line;
+}
+
+function backupCard(view) {
+  const problems = problemLines(view, "backups", "backup-gap");
+  if (!view.backups && !view.backupsConfigured && problems.length === 0) {
+    return ["warning", "Not backed up", "No backups are configured, so deleted data cannot be restored.",
+      withCode("Add ", "backup:", " to ", "agent.yaml", " on every node.")];
+  }
+  const { copied, archivedUntil, proof, stored } = view.backups ?? {}, verified = proof?.holds && proof.tables > 0;
+  const [tone, answer] = proof && !proof.holds ? ["critical", "The verification failed"]
+    : problems.length ? ["warning", "Backups need attention"]
+    : !copied ? ["warning", "No base copy yet"]
+    : verified ? ["ok", "Backed up and verified"] : ["unknown", "Backed up, not verified yet"];
+  const cost = stored?.monthlyCents >= 0 ? `; about $${Math.max(1, Math.round(stored.monthlyCents / 100))} a month` : "";
+  return [tone, answer, ...problems,
+    archivedUntil && `Commits are archived until ${moment(new Date(archivedUntil))}.`,
+    copied && `The newest base copy began ${agoWords(copied)}.`,
+    proof && `A test restore ran ${agoWords(proof.begun)}, in ${span(proof.seconds)}.`,
+    verified && `${plural(proof.tables, "table was", "tables were")} equal${proof.percent >= 0 ? `: ${proof.percent} % of the data` : ""}.`,
+    stored && `${size(stored.bytes + (stored.oldVersionBytes ?? 0))} stored${cost}.`];
+}
+
+function forecastWords(days) {
+  if (days > 365) return "Room for more than a year";
+  return days < 1 / 24 ? "Full within an hour"
+    : `Full in about ${days < 2 ? plural(Math.round(days * 24), "hour", "hours") : `${Math.round(days)} days`}`;
+}
+
+// Shows the member that is worst off. The limits for a warning are those of the alert MysqlhaDiskFillsUp.
+function spaceCard(view) {
+  const [worst] = view.members.filter(m => isOfCluster(m) && m.diskSize > 0).map(m => {
+    const growth = m.usage?.growthPerDay, days = growth > 0 ? m.diskFree / growth : Infinity, free = m.diskFree / m.diskSize;
+    const level = m.problems.some(p => p.code === "disk-full") ? 3 : days < 1 ? 2 : days < 7 || free < 0.15 ? 1 : 0;
+    return { m, growth, days, free, level };
+  }).sort((a, b) => b.level - a.level || a.days - b.days || (a.growth == null) - (b.growth == null)
+    || Math.round(a.free * 100) - Math.round(b.free * 100));
+  if (!worst) return ["unknown", "Not measured yet"];
+  const { m, growth, days, free, level } = worst, tone = ["ok", "warning", "critical", "critical"][level];
+  const answer = level === 3 ? `The disk of ${m.name} is full`
+    : growth == null || (level === 1 && days >= 7) ? `${percentWords(free)} free`
+    : growth > 0 ? forecastWords(days) : "Not filling up";
+  const gauge = make("div", `gauge ${tone}`);
+  gauge.appendChild(make("div")).style.width = `${(1 - free) * 100}%`;
+  return [tone, answer, gauge, `${m.name} has ${size(m.diskFree)} of ${size(m.diskSize)} free.`,
+    m.usage && `Data: ${size(m.usage.dataBytes)}. Binary logs: ${size(m.usage.binlogBytes)}.`,
+    growth == null ? "The forecast needs an hour of measurements." : growth > 0 && `It grows by ${size(growth)} a day.`,
+    level > 0 && "Enlarge the volume, or free some space."];
 }
 
 // What is shown is not of now.

@@ -5,11 +5,22 @@ const isGone = m => m.liveness === "confirmed" || m.liveness === "departed";
 const where = m => m.address.mysqlPort === 3306 ? m.address.host : `${m.address.host}:${m.address.mysqlPort}`;
 const called = m => `${m.name} (${where(m)})`;
 const memberOf = (view, id) => view.members.find(m => m.id === id);
-const nameOf = (view, id) => memberOf(view, id)?.name ?? (id ? id.slice(0, 8) : "nobody");
+const nameOf = (view, id) => memberOf(view, id)?.name ?? (id ? formerName(view, id) : "nobody");
 const inOrder = view => [...view.members].sort((a, b) => a.number - b.number);
 const ackersOf = view => inOrder(view).filter(m => view.ackers.includes(m.id));
 const clientsOf = proxy => proxy.readWrite.clients + proxy.readOnly.clients + (proxy.sessions?.clients ?? 0);
 const isOfCluster = m => m.voter || m.standing === "learner" || m.standing === "leaving";
+const livenessWords = m => m.liveness === "confirmed" ? "dead" : m.liveness;
+
+// While a link copies or follows the old server, the leader is read-only on purpose.
+const isLinked = view => view.link?.readOnly === true;
+const followsLink = view => isLinked(view) && view.leaderServes === true;
+
+// A replacement may have the same name.
+function formerName(view, id) {
+  const name = view.history.find(e => e.leader === id)?.leaderName;
+  return name ? `old ${name}` : id.slice(0, 8);
+}
 
 // Whose transactions a member receives, or is to receive; an older agent does not say, and then it is the leader.
 function sourceOf(view, m) {
@@ -86,7 +97,7 @@ function gapWords(view, m) {
 const healthTone = m => isGone(m) ? "critical" : m.liveness === "suspect" && m.health === "ok" ? "warning" : m.health;
 
 function roleWords(view, m) {
-  if (m.role === "leader") return m.writable ? "leads, writable" : "leads, not writable";
+  if (m.role === "leader") return m.writable ? "leads, writable" : isLinked(view) ? "leads, read-only (link)" : "leads, not writable";
   if (m.role === "follower") return `follows ${sourceOf(view, m)?.name ?? "nobody"}`;
   if (isGone(m)) return m.liveness === "departed" ? "left the ring" : "confirmed dead";
   if (m.activity) return m.activity;
@@ -118,20 +129,22 @@ const commitsWait = view => leaderOf(view) !== undefined && attachedTo(view).len
 function verdict(view) {
   const leader = leaderOf(view);
   if (view.election === "noQuorum") return ["critical", "No quorum: this node reaches no majority of the voters"];
-  if (leader && view.leaderWritable) {
+  if (leader && (view.leaderWritable || followsLink(view))) {
+    const leads = `${leader.name} leads and ${isLinked(view) ? `is linked to ${view.link.source}` : "takes writes"}`;
     if (commitsWait(view)) return ["critical", `${leader.name} leads, and commits wait: too few followers receive`];
+    if (view.link?.problem) return ["warning", `${leads}; the link has a problem`];
     const unwell = view.members.filter(m => m.voter && (m.health !== "ok" || isGone(m)));
     const bad = unwell.filter(m => !m.maintenance).map(m => m.name), away = unwell.filter(m => m.maintenance).map(m => m.name);
-    if (bad.length) return ["warning", `${leader.name} leads and takes writes; ${listed(bad)} ${bad.length === 1 ? "is" : "are"} unhealthy`];
+    if (bad.length) return ["warning", `${leads}; ${listed(bad)} ${bad.length === 1 ? "is" : "are"} unhealthy`];
     const work = `${listed(away)} ${away.length === 1 ? "is" : "are"} in maintenance`;
-    if (away.length) return ["warning", `${leader.name} leads and takes writes; ${work}`];
+    if (away.length) return ["warning", `${leads}; ${work}`];
     const paused = isAlone(view) ? "automatic recovery is paused" : "failover is paused";
-    if (view.paused) return ["warning", `${leader.name} leads and takes writes; ${paused}`];
-    if (isAlone(view)) return ["ok", `${leader.name} leads and takes writes, alone`];
-    if (!canFailOver(view)) return ["warning", `${leader.name} leads and takes writes; a failover would not work now`];
-    return ["ok", `${leader.name} leads and takes writes`];
+    if (view.paused) return ["warning", `${leads}; ${paused}`];
+    if (isAlone(view)) return ["ok", `${leads}, alone`];
+    if (!canFailOver(view)) return ["warning", `${leads}; a failover would not work now`];
+    return ["ok", leads];
   }
-  if (leader) return ["critical", `${leader.name} is elected, but not writable yet`];
+  if (leader) return ["critical", `${leader.name} is elected, but not ${isLinked(view) ? "ready" : "writable"} yet`];
   if (view.election === "running") return ["critical", `No leader: epoch ${view.epoch} is closed, an election is running`];
   return ["warning", `Not founded yet: ${view.members.length} of ${view.votersExpected} nodes found`];
 }
@@ -144,7 +157,15 @@ const canFailOver = view => view.explanation ? view.explanation.failoverPossible
 // The three questions of three in the morning, each with its answer and a tone.
 function answers(view) {
   const alone = view.election === "noQuorum", leader = alone ? undefined : leaderOf(view), found = [];
-  if (leader && view.leaderWritable && commitsWait(view)) {
+  if (view.link) {
+    const { phase, summary, problem } = view.link;
+    found.push([problem ? "unknown" : "ok", `Link: ${phase}`, summary]);
+    if (problem) found.push(["warning", "The link has a problem", problem]);
+  }
+  if (leader && followsLink(view)) {
+    const route = view.proxy ? `port ${view.proxy.readWrite.port} leads to` : "it is";
+    found.push(["ok", "Applications use the old server", `${route} ${view.link.source}; this cluster is read-only until the switch`]);
+  } else if (leader && view.leaderWritable && commitsWait(view)) {
     found.push(["critical", "Clients wait", `commits on ${where(leader)} block until enough followers acknowledge them`]);
   } else if (leader && view.leaderWritable) {
     const best = view.proxy?.sessions ?? view.proxy?.readWrite;
@@ -195,6 +216,7 @@ function answers(view) {
 function notes(view) {
   const found = [];
   if (view.switchover) found.push(`a switchover to ${view.switchover} is under way`);
+  for (const what of view.link?.waitsFor ?? []) found.push(`a switch of the link would wait: ${what}`);
   if (view.plan) found.push(`${view.plan.what} is planned`);
   for (const m of inOrder(view).filter(m => m.maintenance)) found.push(`${m.name} is ${maintenanceWords(m)}`);
   const said = answers(view).map(a => a[2]).join(" ");

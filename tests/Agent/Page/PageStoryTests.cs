@@ -20,7 +20,7 @@ public sealed class PageStoryTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task The_answer_about_a_failover_says_how_far_the_next_leader_is_behind()
     {
         var view = PageViews.Of(3, 3);
@@ -30,16 +30,6 @@ public sealed class PageStoryTests(Chromium browser)
 
         door.Api.View = view with { Explanation = view.Explanation! with { NextBehindSeconds = null } };
         await tab.ShowsAsync("#answers", "A failover would work now – database-2 would lead next;");
-    }
-
-    [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
-    public async Task The_costs_of_the_backups_are_shown()
-    {
-        var stored = new StoredStatus(DateTimeOffset.UtcNow, 100L << 30, 90_000) { MonthlyCents = 1526 };
-        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3) with { Backups = new BackupsStatus { Stored = stored } });
-        await using var tab = await OpenAsync(door);
-        await tab.ShowsAsync("#facts", "stored; about $15 a month");
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
@@ -57,7 +47,7 @@ public sealed class PageStoryTests(Chromium browser)
         await tab.ShowsAsync("#answers", "Clients cannot write");
         await tab.ShowsAsync("#reasons", "waiting for a quorum");
         Assert.Empty(await tab.TextsAsync("#topology .link.flows"));
-        await tab.ShootAsync("failover");
+        await tab.ShootAsync("page-failover");
 
         door.Api.View = Led(view, new EpochPhases
         {
@@ -92,7 +82,7 @@ public sealed class PageStoryTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_standalone_node_shows_no_warnings_about_missing_members()
     {
         var view = PageViews.Alone();
@@ -134,10 +124,11 @@ public sealed class PageStoryTests(Chromium browser)
             Established = 67,
         }));
         await using var tab = await OpenAsync(door);
-        await tab.ShowsAsync("#phases", "67 ms from when the change was requested");
+        await tab.ShowsAsync("#phases", "27 ms pause of writes between the two leaders; 67 ms from when the change was requested");
         Assert.Equal(["close", "open", "release", "promise", "apply", "writable", "clients", "established"],
             await tab.TextsAsync("#phases .bar .phase"));
 
+        await tab.ClickAsync("#epochs-head");
         await tab.ClickAsync("#epochs tr:nth-child(2) button");
         await tab.ShowsAsync("#change-head", "Change to epoch 7");
         await tab.ShowsAsync("#phases", "1,234 ms from when mysqld ended");
@@ -176,7 +167,7 @@ public sealed class PageStoryTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task The_page_polls_without_an_event_stream_and_shows_a_note_without_an_events_endpoint()
     {
         await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
@@ -211,7 +202,7 @@ public sealed class PageStoryTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task The_number_of_a_short_epoch_is_never_clipped()
     {
         var (view, now) = (PageViews.Of(3, 3), DateTimeOffset.UtcNow);
@@ -265,7 +256,7 @@ public sealed class PageStoryTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_members_problem_is_coloured_by_the_members_health()
     {
         Reason pending = new("restart-pending", "a restart is pending");
