@@ -6,7 +6,7 @@ public sealed record NodeUsage
     /// <summary>Sessions of its mysqld, without those of agents and replication.</summary>
     public int? Clients { get; init; }
 
-    /// <summary>SELECT statements of clients per second.</summary>
+    /// <summary>Rows per second that queries returned to clients.</summary>
     public double? Reads { get; init; }
 
     /// <summary>The share of all the node's processors that mysqld used, 0 to 1.</summary>

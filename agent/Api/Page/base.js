@@ -100,7 +100,7 @@ function size(bytes) {
 
 const figure = value => value.toLocaleString(undefined, { maximumFractionDigits: value < 10 ? 1 : 0 });
 const percentWords = share => `${figure(share * 100)} %`;
-const agoWords = time => `${span(Math.max(1, (Date.now() - Date.parse(time)) / 1000))} ago`;
+const agoWords = time => `${span(Math.max(1, (Date.now() - Date.parse(time)) / 1000)).replace(/ h \d+ min/, " h")} ago`;
 
 function span(seconds) {
   if (seconds < 0.0005) return "0 s";

@@ -51,5 +51,6 @@ byId("load-ask").addEventListener("click", () => openLoad("Load", "shows no row 
 byId("slow-ask").addEventListener("click", () => openLoad("Slow log", "shows statements with their values", askSlowLog));
 byId("work").addEventListener("click", openCluster);
 byId("accounts").addEventListener("click", openAccounts);
+byId("history").open = innerWidth > narrow;
 startTrends();
 refresh();

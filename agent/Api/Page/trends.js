@@ -20,7 +20,7 @@ const chartUnits = {
 // Title, unit, and the name of each line by its property in a point.
 const curves = [
   ["Writes per second", chartUnits.count, { writes: "transactions" }],
-  ["Reads per second", chartUnits.count, { reads: "SELECTs" }],
+  ["Reads per second", chartUnits.count, { reads: "rows" }],
   ["Clients", chartUnits.count, { clients: "connections" }],
   ["CPU of mysqld", chartUnits.share, { cpu: "leader", followerCpu: "busiest follower" }],
   ["Memory of mysqld", chartUnits.bytes, { memory: "leader" }],

@@ -123,17 +123,18 @@ function connectCard(view) {
     return proxy ? ["ok", answer, addresses, `It leads to ${view.link.source} until the switch. ${advice}`]
       : ["ok", view.link.source, "This cluster is read-only until the switch."];
   }
-  const verifies = connectInfo?.authority && target.certificate === "cluster" && members.every(m => m.certificate !== "own");
+  if (!connectInfo) return ["unknown", answer, addresses];
+  const verifies = target.certificate === "cluster" && members.every(m => m.certificate !== "own");
   const host = target.address.host.includes(":") ? `[${target.address.host}]` : target.address.host;
-  const url = make("pre", "mono", `mysql://${encodeURIComponent(connectInfo?.user ?? "USER")}:PASSWORD@${host}:${port}/`
+  const url = make("pre", "mono", `mysql://${encodeURIComponent(connectInfo.user)}:PASSWORD@${host}:${port}/`
     + `?ssl-mode=${verifies ? `VERIFY_IDENTITY&ssl-ca=${caFile}` : "REQUIRED"}`);
   const buttons = make("p", "asking"), refused = tlsRefusalLine(view);
   buttons.append(button("Copy", "plain small", () => copyText(url)));
   if (verifies) buttons.append(button("Download the CA file", "plain small", saveAuthority));
   const tone = refused ? "warning" : view.leaderWritable ? "ok" : "unknown";
   return [tone, answer, `${addresses}${proxy ? ` Read-only: port ${proxy.readOnly.port}.` : ""}`, url, buttons,
-    withCode("The password is in ", "client.cnf", " in a node's data directory. ",
-      ...proxy ? [`mysqlha dsn${sessions ? " --sessions" : ""}`, " has strings for drivers and frameworks."] : []), refused];
+    withCode("The password is in ", "client.cnf", " in a node's data directory."),
+    proxy && withCode("For drivers and frameworks: ", `mysqlha dsn${sessions ? " --sessions" : ""}`), refused];
 }
 
 function tlsRefusalLine(view) {

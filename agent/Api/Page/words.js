@@ -216,7 +216,9 @@ function answers(view) {
 function notes(view) {
   const found = [];
   if (view.switchover) found.push(`a switchover to ${view.switchover} is under way`);
-  for (const what of view.link?.waitsFor ?? []) found.push(`a switch of the link would wait: ${what}`);
+  for (const what of view.link?.waitsFor ?? []) {
+    if (what !== view.link.problem) found.push(`${isLinked(view) ? "a switch to this cluster" : "the way back"} would wait: ${what}`);
+  }
   if (view.plan) found.push(`${view.plan.what} is planned`);
   for (const m of inOrder(view).filter(m => m.maintenance)) found.push(`${m.name} is ${maintenanceWords(m)}`);
   const said = answers(view).map(a => a[2]).join(" ");

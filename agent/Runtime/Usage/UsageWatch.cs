@@ -54,7 +54,7 @@ internal sealed class UsageWatch(AgentOptions options, EffectRunner effects, Nod
         loop.PostOrWait(new UsageMeasured(space with
         {
             Clients = clients?.Sessions,
-            Reads = Rate(clients?.Selects),
+            Reads = Rate(clients?.Rows),
             Cpu = Rate((process?.CpuSeconds - earlier?.CpuSeconds) / Environment.ProcessorCount),
             Memory = process?.Memory,
             MemorySize = _memorySize,

@@ -47,6 +47,7 @@ public sealed class PageLayoutTests(Chromium browser)
         await tab.SizeAsync(360, 900);
         await tab.GoAsync(door.Address);
         await PageMeasures.AssertReadableAsync(tab, "before");
+        await tab.ClickAsync("#history > summary");
 
         _ = await tab.ValueAsync("(() => { const e = document.createElement('p'); e.textContent = 'pale'; e.style.color = '#999'; "
             + "e.style.background = '#aaa'; e.style.width = '400px'; document.querySelector('main').append(e); })()");

@@ -39,7 +39,7 @@ public sealed class PageOwnerTests(Chromium browser)
         await tab.ShowsAsync("#trends", "38 % used");
         await tab.HoverAsync("h1");
 
-        await tab.SizeAsync(390, 1500);
+        await tab.SizeAsync(390, 1595);
         await tab.UntilAsync("the charts are narrow", "document.querySelectorAll('.curve:first-child .time').length < 5");
         await PageMeasures.AssertReadableAsync(tab, "a week on a phone");
         await tab.ShootAsync("page-phone");
@@ -143,7 +143,7 @@ public sealed class PageOwnerTests(Chromium browser)
     private async Task<Tab> OpenAsync(PageProxy door)
     {
         var tab = await browser.OpenAsync();
-        await tab.SizeAsync(1280, 1075);
+        await tab.SizeAsync(1280, 1060);
         await tab.GoAsync(door.Address);
         return tab;
     }

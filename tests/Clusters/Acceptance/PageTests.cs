@@ -33,7 +33,7 @@ public sealed class PageTests(SandboxCluster cluster, ITestOutputHelper output) 
         await tab.UntilAsync("both followers receive", "document.querySelectorAll('#topology .link.flows').length === 2", within: 20);
         await tab.ShowsAsync("#connect", $"mysql://app:PASSWORD@{address.Host}:6450/?ssl-mode=VERIFY_IDENTITY");
         await tab.ShowsAsync("#space", "Binary logs:");
-        await tab.UntilAsync("each chart has a figure", "/^[^–]+SELECTs[^–]+$/.test(document.querySelector('#trends').innerText)", 90);
+        await tab.UntilAsync("each chart has a figure", "/^[^–]+rows[^–]+$/.test(document.querySelector('#trends').innerText)", 90);
         await PageMeasures.AssertReadableAsync(tab, "a real cluster");
         await tab.ShootAsync("real-before");
 

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Servers.RealMysqld;
 public sealed class ClientCounterTests(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
     [Fact]
-    public async Task Plain_and_prepared_selects_of_clients_count_and_those_of_the_agent_do_not()
+    public async Task Plain_prepared_and_stored_selects_of_clients_count_and_those_of_the_agent_do_not()
     {
         await using var nodes = await TestNodes.StartAsync(template, 1);
         await nodes[0].LeadAsync(0);
@@ -22,13 +22,14 @@ public sealed class ClientCounterTests(MysqldTemplate template) : IClassFixture<
         Assert.Equal(new ClientCount(0, 0), await CountAsync());
 
         await using var client = await nodes[0].ClientAsync();
+        await client.ExecuteAsync("CREATE DATABASE t; CREATE PROCEDURE t.p() SELECT 1");
         _ = await CountAsync();
-        await client.ExecuteAsync("SELECT 1; SELECT 2; SET @a = 1");
+        await client.ExecuteAsync("SELECT 1 UNION SELECT 2; SET @a = 1; CALL t.p()");
         await using var prepared = client.CreateCommand();
         prepared.CommandText = "SELECT 3";
         await prepared.PrepareAsync();
         _ = await prepared.ExecuteScalarAsync();
-        Assert.Equal(new ClientCount(1, 3), await CountAsync());
+        Assert.Equal(new ClientCount(1, 4), await CountAsync());
 
         await nodes[0].KillAsync();
         Assert.Null(await CountAsync());
