@@ -105,6 +105,9 @@ public sealed record ChecksNoted(DataChecks Checks) : CoreInput;
 /// <summary>The notes about this node's server have changed.</summary>
 public sealed record ServerNoted(ServerNotes Notes) : CoreInput;
 
+/// <summary>Sent every ten seconds. It decides nothing.</summary>
+public sealed record UsageMeasured(NodeUsage Usage) : CoreInput;
+
 /// <summary>See <see cref="MemberView.SyncMilliseconds"/>. Sent at each change.</summary>
 public sealed record SyncMeasured(int Milliseconds) : CoreInput;
 

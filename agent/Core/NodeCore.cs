@@ -189,6 +189,9 @@ public sealed class NodeCore
                 _node.Host.Notes = noted.Notes;
                 _node.Reporter.ReportSoon();
                 break;
+            case UsageMeasured measured:
+                _node.Host.Usage = measured.Usage;
+                break;
             case SyncMeasured measured:
                 _node.Host.SyncMilliseconds = measured.Milliseconds;
                 break;

@@ -173,6 +173,10 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? SyncMilliseconds { get; init; }
 
+    /// <summary>Its load and space; null: it is not heard, or its agent is older.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodeUsage? Usage { get; init; }
+
     /// <summary>When the certificate of its mysqld expires; null: unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CertificateExpires { get; init; }
@@ -204,6 +208,10 @@ public sealed record EpochView
     public required NodeId Leader { get; init; }
     public required string LeaderAddress { get; init; }
     public required string ServerUuid { get; init; }
+
+    /// <summary>Also of a member that was removed since; null: an older agent answers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LeaderName { get; init; }
 
     /// <summary>The transactions that the leader held when the epoch was opened.</summary>
     public required GtidSet FirstSet { get; init; }

@@ -30,6 +30,7 @@ namespace MySqlHa.Model;
 [JsonSerializable(typeof(Explanation))]
 [JsonSerializable(typeof(ConfigurationView))]
 [JsonSerializable(typeof(ImmutableArray<Trend>))]
+[JsonSerializable(typeof(ConnectView))]
 [JsonSerializable(typeof(RollingView))]
 [JsonSerializable(typeof(Refusal))]
 public sealed partial class ViewJson : JsonSerializerContext;

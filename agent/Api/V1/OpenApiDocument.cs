@@ -26,7 +26,7 @@ internal static class OpenApiDocument
     [
         Written.ClusterView, Written.MemberView, Written.EpochView, Written.Explanation, Written.AuditView, Written.ClusterEvent,
         Written.GroupView, Written.ConfigurationView, Written.Trend, Written.RollingView, Written.OperatorAnswer, Written.Reason,
-        ApiJson.Default.ProblemDocument, ApiJson.Default.OutcomeProblem,
+        Written.ConnectView, ApiJson.Default.ProblemDocument, ApiJson.Default.OutcomeProblem,
     ];
 
     public static byte[] Bytes { get; } = JsonSerializer.SerializeToUtf8Bytes(Make(), ApiJson.Default.JsonObject);

@@ -45,8 +45,10 @@ internal static class V1
             nameof(RollingView), "restart --rolling",
             (desk, context) => context.JsonAsync(desk.Port.View.Rolling ?? new RollingView(), ViewJson.Default.RollingView)),
         Query(
-            "getTrends", "/v1/trends", "The last hour as seen by this node: writes, lag, connections and disk, one point every ten seconds",
-            nameof(Trend) + "[]", null, (desk, context) => context.JsonAsync(desk.Trends.Points, ViewJson.Default.ImmutableArrayTrend)),
+            "getTrends", "/v1/trends", "Load and space in the last hour, day or week, as seen by this node",
+            nameof(Trend) + "[]", null, TrendsEndpoint.AnswerAsync) with { Query = [TrendsEndpoint.Range] },
+        Query("getConnect", "/v1/connect", "The name of the application's account, and the CA certificate that verifies the servers",
+            nameof(ConnectView), null, (desk, context) => context.JsonAsync(desk.Options.Connect(), ViewJson.Default.ConnectView)),
         Query("getEvents", "/v1/events", "Events, as this node learned of them: the stored ones, or a continuous stream",
             nameof(ClusterEvent) + "[]", null, (desk, context) => desk.Events.AnswerAsync(context)) with
             {

@@ -7,13 +7,13 @@ using MySqlHa.Model;
 namespace MySqlHa.Api;
 
 /// <summary>Serves the operations of <see cref="V1"/>.</summary>
-internal sealed class V1Endpoints(OperatorGateway gateway, EventsEndpoint events, Trends trends)
+internal sealed class V1Endpoints(OperatorGateway gateway, EventsEndpoint events, ApiOptions options)
 {
     public IClusterPort Port => gateway.Port;
 
     public EventsEndpoint Events => events;
 
-    public Trends Trends => trends;
+    public ApiOptions Options => options;
 
     public void Map(IEndpointRouteBuilder routes)
     {

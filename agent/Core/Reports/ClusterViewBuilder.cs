@@ -136,6 +136,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
     {
         Number = epoch.Number,
         Leader = epoch.Leader,
+        LeaderName = BareName(epoch.Leader),
         LeaderAddress = node.State.Members.GetValueOrDefault(epoch.Leader)?.Address.Host
             ?? node.State.Removed.GetValueOrDefault(epoch.Leader)?.Host ?? "",
         ServerUuid = epoch.ServerUuid,

@@ -36,6 +36,8 @@ internal sealed class HostConditions(NodeContext node)
 
     public int? SyncMilliseconds { get; set; }
 
+    public NodeUsage? Usage { get; set; }
+
     public DateTimeOffset? CertificateExpires { get; private set; }
 
     /// <summary>The certificate that this node's mysqld shows to clients; see <see cref="MemberView.Certificate"/>.</summary>

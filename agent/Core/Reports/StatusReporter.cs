@@ -150,6 +150,7 @@ internal sealed class StatusReporter(NodeContext node)
             ReinitAsked = local.ReinitAsked,
             Checks = host.Checks,
             SyncMilliseconds = host.SyncMilliseconds,
+            Usage = host.Usage,
             CertificateExpires = host.CertificateExpires,
             Notes = host.Notes,
             Unpacks = true,

@@ -224,6 +224,9 @@ public sealed record MemberReport
     /// <summary>See <see cref="MemberView.SyncMilliseconds"/>.</summary>
     public int? SyncMilliseconds { get; init; }
 
+    /// <summary>See <see cref="MemberView.Usage"/>.</summary>
+    public NodeUsage? Usage { get; init; }
+
     /// <summary>See <see cref="MemberView.CertificateExpires"/>.</summary>
     public DateTimeOffset? CertificateExpires { get; init; }
 

@@ -60,6 +60,8 @@ internal sealed class EffectRunner : IAsyncDisposable
     /// <summary>There is existing data, and it may be adopted.</summary>
     public bool Adopts => _ownership.Adopts;
 
+    public ServerAccess Agent => _setup.Agent;
+
     public string ErrorLog => _setup.Options.ErrorLog;
 
     /// <summary>What the agent finds at its start: nothing, data, or a running mysqld from before its restart, which is adopted.</summary>

@@ -6,6 +6,9 @@ namespace MySqlHa.Tests.Clusters.Links;
 /// <summary>Each test creates the cluster itself, because a link needs an empty one.</summary>
 public sealed class LinkCluster : SandboxCluster
 {
+    /// <summary>A fourth server and the copy keep the cores busy.</summary>
+    protected override string Timing => "wan";
+
     public override async ValueTask InitializeAsync() => await BuildAsync();
 }
 

@@ -56,6 +56,9 @@ internal static class SampleCluster
                 Checks = new DataChecks { PagesAt = DateTimeOffset.UnixEpoch.AddDays(20_514), RowsAt =
                     DateTimeOffset.UnixEpoch.AddDays(20_513) },
                 SyncMilliseconds = 2,
+                DiskSize = 1000,
+                DiskFree = 600,
+                Usage = new NodeUsage { Clients = 4, DiskFree = 600, DataBytes = 300, BinlogBytes = 50, GrowthPerDay = 20 },
                 CertificateExpires = DateTimeOffset.UnixEpoch.AddDays(40_000),
                 Executed = GtidSet.Parse($"{Uuid1}:1-90"),
                 Received = GtidSet.Parse($"{Uuid1}:91-97"),
