@@ -8,12 +8,15 @@ namespace MySqlHa.Tests.Agent.Page;
 
 /// <summary>Checks in a real browser that the page is readable for every cluster size and window size.</summary>
 [Collection(ChromiumCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
 public sealed class PageLayoutTests(Chromium browser)
 {
+    [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task Three_members_are_readable() => Any_cluster_size_is_readable_on_desktop_and_phone_in_light_and_dark_mode(3, 3);
+
     [Theory(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     [InlineData(1, 3)]
-    [InlineData(3, 3)]
     [InlineData(5, 5)]
     [InlineData(7, 7)]
     [InlineData(12, 7)]
@@ -40,6 +43,7 @@ public sealed class PageLayoutTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task The_layout_checks_detect_unreadable_content()
     {
         await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
@@ -66,6 +70,7 @@ public sealed class PageLayoutTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_chained_follower_is_linked_to_its_source()
     {
         var view = PageViews.Of(5, 5);
@@ -81,6 +86,7 @@ public sealed class PageLayoutTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Names_that_look_like_markup_stay_text()
     {
         const string Evil = "<script>document.title='got'</script><img src=x onerror=alert(1)>";
@@ -105,6 +111,7 @@ public sealed class PageLayoutTests(Chromium browser)
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Screen_readers_announce_only_the_verdict_and_reduced_motion_is_respected()
     {
         await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));

@@ -56,6 +56,7 @@ internal sealed class Tab : IAsyncDisposable
     {
         await NavigateAsync(address);
         await UntilAsync("a picture", "document.readyState === 'complete' && document.querySelector('#topology svg') !== null");
+        await UntilAsync("the parts that load later and move the rest", "trends !== null && connectInfo !== null");
     }
 
     /// <summary>The value of an expression; a promise is waited for.</summary>
