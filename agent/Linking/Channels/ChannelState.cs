@@ -37,20 +37,22 @@ internal sealed partial class ChannelState(Row channel, Row? error)
     /// <param name="where">A condition on its configuration c.</param>
     public static async Task<ChannelState?> ReadAsync(TableReader server, string where, string? assigns = null)
     {
-        const string Tables = "performance_schema.replication";
         var answers = await server.UseAsync(connection => connection.QueryAllAsync(
             $"""
             SELECT CHANNEL_NAME AS name, c.HOST AS host, s.SERVICE_STATE AS receiver, a.SERVICE_STATE AS applier,
               s.LAST_ERROR_NUMBER AS number, s.LAST_ERROR_MESSAGE AS said,
               (SELECT MAX(TIMESTAMPDIFF(MICROSECOND, APPLYING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP, NOW(6)))
-                FROM {Tables}_applier_status_by_worker w WHERE w.CHANNEL_NAME = c.CHANNEL_NAME) AS age
-              FROM {Tables}_connection_configuration c JOIN {Tables}_connection_status s USING (CHANNEL_NAME)
-              JOIN {Tables}_applier_status a USING (CHANNEL_NAME) WHERE {where};
-            SELECT LAST_ERROR_NUMBER AS number, LAST_ERROR_MESSAGE AS said FROM {Tables}_connection_configuration c
-              JOIN {Tables}_applier_status_by_worker USING (CHANNEL_NAME) WHERE {where} AND LAST_ERROR_NUMBER NOT IN (0, 3030)
+                FROM performance_schema.replication_applier_status_by_worker w WHERE w.CHANNEL_NAME = c.CHANNEL_NAME) AS age
+              FROM performance_schema.replication_connection_configuration c
+              JOIN performance_schema.replication_connection_status s USING (CHANNEL_NAME)
+              JOIN performance_schema.replication_applier_status a USING (CHANNEL_NAME) WHERE {where};
+            SELECT LAST_ERROR_NUMBER AS number, LAST_ERROR_MESSAGE AS said FROM performance_schema.replication_connection_configuration c
+              JOIN performance_schema.replication_applier_status_by_worker USING (CHANNEL_NAME)
+              WHERE {where} AND LAST_ERROR_NUMBER NOT IN (0, 3030)
               ORDER BY APPLYING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP;
-            SELECT LAST_ERROR_NUMBER AS number, LAST_ERROR_MESSAGE AS said FROM {Tables}_connection_configuration c
-              JOIN {Tables}_applier_status_by_coordinator USING (CHANNEL_NAME) WHERE {where} AND LAST_ERROR_NUMBER <> 0
+            SELECT LAST_ERROR_NUMBER AS number, LAST_ERROR_MESSAGE AS said FROM performance_schema.replication_connection_configuration c
+              JOIN performance_schema.replication_applier_status_by_coordinator USING (CHANNEL_NAME)
+              WHERE {where} AND LAST_ERROR_NUMBER <> 0
             """));
         return answers[0] is [var found, ..]
             ? new ChannelState(found, answers[1].Concat(answers[2]).FirstOrDefault()) { Assigns = assigns }

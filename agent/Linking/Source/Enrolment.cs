@@ -24,13 +24,15 @@ internal static class Enrolment
         var findings = await new SourceCheck(both, facts, await ServerFacts.ReadAsync(both.Cluster)).RunAsync(request.Ca is not null);
         if (!findings.Obstacles.IsEmpty)
         {
-            var code = (await SourceCheck.ContentAsync(both.Cluster)).Count > 0 ? "not-empty" : "link";
-            return Answer(OperatorOutcome.Refused, code, $"{source} cannot be linked as it is; remove the obstacles");
+            var isEmpty = await SourceCheck.ContentAsync(both.Cluster) is [];
+            return Answer(
+                OperatorOutcome.Refused, new Reason(isEmpty ? "link" : "not-empty", $"{source} cannot be linked; remove the obstacles"));
         }
 
         if (request.Action == LinkAction.Check)
         {
-            return Answer(OperatorOutcome.Done, "link", $"The check found no obstacle to copying {source}. Nothing was changed");
+            return Answer(
+                OperatorOutcome.Done, new Reason("link", $"The check found no obstacle to copying {source}. Nothing was changed"));
         }
 
         // The administrator's password stays valid for it, so that a person can unlock the source without the cluster.
@@ -41,10 +43,13 @@ internal static class Enrolment
         _ = await both.Source.RunAsync(
             $"CREATE USER IF NOT EXISTS {first}; ALTER USER {first}; ALTER USER {user} IDENTIFIED BY {own} RETAIN CURRENT PASSWORD;"
             + $" GRANT {string.Join(", ", SourceCheck.Needed.Concat(Useful.Where(facts.MayGrant)))} ON *.* TO {user}");
-        return Answer(OperatorOutcome.Done, "link", "") with { Link = new LinkRecord(source with { ServerUuid = facts["server_uuid"] }) };
+        return Answer(OperatorOutcome.Done, new Reason("link", "")) with
+        {
+            Link = new LinkRecord(source with { ServerUuid = facts["server_uuid"] }),
+        };
 
-        LinkResult Answer(OperatorOutcome outcome, string code, string text) =>
-            new() { Answer = new OperatorAnswer(outcome, new Reason(code, text)) { Findings = findings } };
+        LinkResult Answer(OperatorOutcome outcome, Reason reason) =>
+            new() { Answer = new OperatorAnswer(outcome, reason) { Findings = findings } };
     }
 
     /// <param name="known">It is returned as long as the name has it.</param>

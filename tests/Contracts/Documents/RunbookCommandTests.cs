@@ -38,7 +38,7 @@ public sealed class RunbookCommandTests
     private static readonly HashSet<string> Names =
     [
         "mysqlha add", "mysqlha config", "mysqlha config set", "mysqlha drill", "mysqlha election", "mysqlha failover", "mysqlha stop",
-        "mysqlha voters",
+        "mysqlha voters", "mysqlha import", "mysqlha link",
     ];
 
     [Fact]

@@ -27,6 +27,7 @@ public sealed partial class Mysql84Tests
         Assert.Contains(texts, text => text.Contains("performance_schema.replication_applier_status_by_worker", StringComparison.Ordinal));
         Repository.None(
             from text in texts.Append(File.ReadAllText(Path.Combine(Repository.Root, "agent/ApplicationLeases/election.sql")))
+            where text != "SHOW MASTER STATUS" // only for a link's source with MySQL 8.0
             from name in Mysql84Names.UnknownIn(text)
             select $"{name}, in: {(text.Length > 200 ? text[..200] : text)}");
     }

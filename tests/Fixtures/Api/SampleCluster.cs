@@ -56,6 +56,7 @@ internal static class SampleCluster
                 Checks = new DataChecks { PagesAt = DateTimeOffset.UnixEpoch.AddDays(20_514), RowsAt =
                     DateTimeOffset.UnixEpoch.AddDays(20_513) },
                 SyncMilliseconds = 2,
+                TimeZones = ServerNotes.Loaded,
                 DiskSize = 1000,
                 DiskFree = 600,
                 Usage = new NodeUsage { Clients = 4, DiskFree = 600, DataBytes = 300, BinlogBytes = 50, GrowthPerDay = 20 },
