@@ -12,7 +12,7 @@ internal sealed class Loader(LeaderSession main, Func<LeaderSession> open, Plan 
     private const int MaxPendingBytes = 32 << 20;
     private const int MaxPending = 64;
     private readonly int _batchBytes = Math.Min(1 << 20, limit);
-    private readonly List<(SchemaObject Table, int Bytes, bool IsOrdered, Task Done)> _pending = [];
+    private readonly List<(KnownObject Table, int Bytes, bool IsOrdered, Task Done)> _pending = [];
     private readonly ConcurrentStack<LeaderSession> _idle = [];
     private readonly SemaphoreSlim _turns = new(jobs);
     private readonly ArrayBufferWriter<byte> _text = new();
@@ -42,7 +42,7 @@ internal sealed class Loader(LeaderSession main, Func<LeaderSession> open, Plan 
     }
 
     /// <summary>Waits for the rows of a table; null: of all tables.</summary>
-    public async Task FinishAsync(SchemaObject? table = null)
+    public async Task FinishAsync(KnownObject? table = null)
     {
         await SendBatchAsync();
         await WhileAsync(() => _pending.Exists(p => table is null || p.Table == table));

@@ -30,7 +30,7 @@ internal sealed record ServerContents(int Limit, int Version, Inventory Inventor
             foreach (var row in await UsersAsync(session, query))
             {
                 var owner = inventory.Find("TABLE", new TableName(row[1], row[3]));
-                _ = inventory.Add(new SchemaObject(row[0], new TableName(row[1], row[2])) { IsOld = true, Owner = owner });
+                _ = inventory.Add(new KnownObject(row[0], new TableName(row[1], row[2])) { IsOld = true, Owner = owner });
             }
         }
 

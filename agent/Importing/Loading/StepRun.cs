@@ -34,7 +34,7 @@ internal sealed partial class StepRun(Step step, Plan plan)
         step.Table?.AddLoaded(step.Rows?.Count ?? 0);
     }
 
-    private async Task InsertAsync(LeaderSession session, RowScanner rows, SchemaObject table)
+    private async Task InsertAsync(LeaderSession session, RowScanner rows, KnownObject table)
     {
         // Rows without keys are loaded one statement at a time, so their number shows whether a commit arrived.
         if (!rows.HasKeys && _canCount)

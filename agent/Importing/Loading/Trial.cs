@@ -12,8 +12,8 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
     /// <summary>Each one takes memory of the server.</summary>
     private const int MaxTables = 500;
     private const int UnknownFunction = 1305;
-    private readonly OrderedDictionary<SchemaObject, TableName> _tables = [];
-    private readonly HashSet<SchemaObject> _altered = [];
+    private readonly OrderedDictionary<KnownObject, TableName> _tables = [];
+    private readonly HashSet<KnownObject> _altered = [];
     private int _connection;
     private long _created;
 
@@ -57,7 +57,7 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
         return true;
     });
 
-    private TableName? Temporary(SchemaObject table)
+    private TableName? Temporary(KnownObject table)
     {
         if (_connection != session.Connections)
         {
@@ -80,7 +80,7 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
         }
     }
 
-    private async Task CreateAsync(SchemaObject table, TableDefinition definition)
+    private async Task CreateAsync(KnownObject table, TableDefinition definition)
     {
         var name = Temporary(table) ?? new TableName(schema, $"mysqlha_trial_{++_created}");
         _ = await session.SendAsync(definition.ForTrial(name.Name, inventory.Schemas[table.Name.Schema]));

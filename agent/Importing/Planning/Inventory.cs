@@ -18,7 +18,7 @@ internal sealed record KnownColumn(string Name, string Type, bool IsKey, string 
 
 /// <summary>A table, view, routine, trigger or event of the cluster or the dump.</summary>
 /// <param name="kind">Its keyword in SQL.</param>
-internal sealed class SchemaObject(string kind, TableName name)
+internal sealed class KnownObject(string kind, TableName name)
 {
     private long _loaded;
 
@@ -30,7 +30,7 @@ internal sealed class SchemaObject(string kind, TableName name)
     public bool IsOld { get; init; }
 
     /// <summary>The table of a trigger.</summary>
-    public SchemaObject? Owner { get; init; }
+    public KnownObject? Owner { get; init; }
 
     public bool IsChanged { get; set; }
 
@@ -59,7 +59,7 @@ internal sealed class SchemaObject(string kind, TableName name)
 /// <summary>What the cluster has after the statements that were read so far.</summary>
 internal sealed class Inventory(bool ignoresCase)
 {
-    private readonly Dictionary<(string, string, string), SchemaObject> _objects = [];
+    private readonly Dictionary<(string, string, string), KnownObject> _objects = [];
 
     /// <summary>Each schema, with the table option for its default character set.</summary>
     public Dictionary<string, string> Schemas { get; } = new(ignoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
@@ -76,20 +76,20 @@ internal sealed class Inventory(bool ignoresCase)
     /// <summary>False once rows may have changed in another way than by the dump's own INSERT statements.</summary>
     public bool KnowsRows { get; set; } = true;
 
-    public IEnumerable<SchemaObject> All => _objects.Values;
+    public IEnumerable<KnownObject> All => _objects.Values;
 
-    public IEnumerable<SchemaObject> In(string schema) => All.Where(o => Schemas.Comparer.Equals(o.Name.Schema, schema));
+    public IEnumerable<KnownObject> In(string schema) => All.Where(o => Schemas.Comparer.Equals(o.Name.Schema, schema));
 
     /// <summary>Tables and views share their names.</summary>
-    public SchemaObject? Find(string kind, TableName name) => _objects.GetValueOrDefault(Key(kind, name));
+    public KnownObject? Find(string kind, TableName name) => _objects.GetValueOrDefault(Key(kind, name));
 
-    public SchemaObject Add(SchemaObject added)
+    public KnownObject Add(KnownObject added)
     {
         added.Owner?.HasTriggers = true;
         return _objects[Key(added.Kind, added.Name)] = added;
     }
 
-    public void Remove(SchemaObject dropped)
+    public void Remove(KnownObject dropped)
     {
         _ = _objects.Remove(Key(dropped.Kind, dropped.Name));
         if (dropped.HasTriggers)

@@ -13,7 +13,7 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
     public DumpSettings Settings => settings.Current is { Schema: { } schema } && !_inventory.Schemas.ContainsKey(schema)
         ? settings.Current with { Schema = null } : settings.Current;
 
-    public static Step Dropping(SchemaObject dropped, Place place) =>
+    public static Step Dropping(KnownObject dropped, Place place) =>
         Own(place, $"DROP {dropped.Kind} IF EXISTS {Sql.Name(dropped.Name)}") with { Table = dropped.Kind == "TABLE" ? dropped : null };
 
     /// <summary>False: the statement's effect is not known.</summary>
@@ -147,7 +147,7 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
             var found = _inventory.Find(kind, name) is { } known && known.Kind == kind ? known : null;
             if (IsLoaded(name.Schema, t.Place) && (found is not null || !_inventory.KnowsObjects))
             {
-                found ??= new SchemaObject(kind, name);
+                found ??= new KnownObject(kind, name);
                 Forget(found, t.Place);
                 steps.Add(Dropping(found, t.Place));
             }
@@ -158,7 +158,7 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
             ? true : throw new ImportException(t.Place, "more than names follows DROP; end the statement with the current delimiter");
     }
 
-    private void Forget(SchemaObject dropped, Place place)
+    private void Forget(KnownObject dropped, Place place)
     {
         _inventory.Remove(dropped);
         if (dropped.IsOld)
@@ -212,7 +212,7 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
 
         var on = kind == "TRIGGER" ? t.Find("ON", at) + 1 : 0;
         var owner = on == 0 ? null : Changed(new TableName(name.Schema, t.Name(t[on + 1] == "." ? on + 2 : on)), t.Place, "gets a trigger");
-        var created = _inventory.Add(new SchemaObject(kind, name) { Owner = owner });
+        var created = _inventory.Add(new KnownObject(kind, name) { Owner = owner });
         var definition = kind == "TABLE" ? new TableDefinition(t, at, name) : null;
         definition?.Adapt(plan);
         if (kind == "EVENT" && !t.Has("DISABLE"))
@@ -261,11 +261,11 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
         return hasRows;
     }
 
-    private SchemaObject Changed(TableName name, Place place, string how)
+    private KnownObject Changed(TableName name, Place place, string how)
     {
         var table = _inventory.Find("TABLE", name) ?? (_inventory.KnowsObjects
             ? throw new ImportException(place, $"neither the dump nor the cluster has the table {Quoted.Of($"{name}")}; create it first")
-            : _inventory.Add(new SchemaObject("TABLE", name)));
+            : _inventory.Add(new KnownObject("TABLE", name)));
         table.IsChanged = true;
         if (table.IsOld)
         {

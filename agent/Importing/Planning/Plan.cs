@@ -21,7 +21,7 @@ internal sealed class Plan(Inventory inventory, string? target)
     public HashSet<string> Schemas { get; } = new(inventory.Schemas.Comparer);
 
     /// <summary>The cluster's tables that the dump replaces without having used them.</summary>
-    public List<SchemaObject> Replaced { get; } = [];
+    public List<KnownObject> Replaced { get; } = [];
 
     /// <summary>A second import may add rows to a table instead of replacing it.</summary>
     public bool Appends { get; set; }

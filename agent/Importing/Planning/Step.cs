@@ -18,7 +18,7 @@ internal enum StepKind
 internal sealed record Step(Place Place, StepKind Kind, ReadOnlyMemory<byte> Sql, DumpSettings Settings)
 {
     /// <summary>The only table that it concerns; null: it may concern any.</summary>
-    public SchemaObject? Table { get; init; }
+    public KnownObject? Table { get; init; }
 
     /// <summary>The dump's statement; null for one of the import's own.</summary>
     public Tokens? Tokens { get; init; }

@@ -7,7 +7,7 @@ namespace MySqlHa.Importing;
 internal static class ViewNeeds
 {
     /// <summary>Notes missing tables and stored functions as obstacles. Returns the functions that have to be built in.</summary>
-    public static List<string> Check(Tokens t, SchemaObject view, Plan plan)
+    public static List<string> Check(Tokens t, KnownObject view, Plan plan)
     {
         var functions = new List<string>();
         if (!plan.Inventory.KnowsObjects || t.Has("WITH") && t[t.Find("WITH") + 1] is not ("CASCADED" or "LOCAL" or "CHECK" or "ROLLUP"))
@@ -46,7 +46,7 @@ internal static class ViewNeeds
         {
             if (t[at] == "`" && IsMissing(kind, at))
             {
-                plan.Obstacles.Add(t.PlaceOf(at), $"{view} uses {new SchemaObject(kind, Name(at))}, which does not exist; {remedy}");
+                plan.Obstacles.Add(t.PlaceOf(at), $"{view} uses {new KnownObject(kind, Name(at))}, which does not exist; {remedy}");
             }
         }
     }
