@@ -12,7 +12,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
     private (CancellationTokenSource Stop, Task Running)? _job;
     private (long Revision, FirstCopy Copy, Task<Outcome<LinkRecord>> Result)? _copy;
     private LinkComparison? _comparison;
-    private ServerFacts? _facts;
+    private ServerProfile? _facts;
 
     public LocalServer Server => server;
 
@@ -52,7 +52,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
             case LinkStep.PrepareSwitch:
                 return await PrepareSwitchAsync(both, link, withWayBack: !request!.Force);
             case LinkStep.DrainSource:
-                await Writers.LockSourceAsync(both, link, _facts ?? await ServerFacts.ReadAsync(both.Source));
+                await Writers.LockSourceAsync(both, link, _facts ?? await ServerProfile.ReadAsync(both.Source));
                 Require(await WayIn.CatchUpAsync(both) ? [] : ["the cluster did not catch up within a second; try again"]);
                 return link with { Shared = link.Shared is null ? null : await both.Cluster.ExecutedAsync() };
             case LinkStep.PrepareBack:
@@ -130,7 +130,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
 
     private async Task<LinkProgress> InProgressAsync(LinkSessions both, LinkRecord link, bool withWayBack)
     {
-        _facts = await ServerFacts.ReadAsync(both.Source);
+        _facts = await ServerProfile.ReadAsync(both.Source);
         var seen = (await ComparisonAsync(link, isWayIn: true)).AddTo(await WayIn.ProgressAsync(both, link));
         var noWayBack = withWayBack ? await WayBack.ObstaclesAsync(both, _facts) : [];
         return seen with

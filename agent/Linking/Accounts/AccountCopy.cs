@@ -16,7 +16,7 @@ internal static class AccountCopy
 
     /// <summary>Replaces the accounts that have changed since the last copy, and returns the new checksums.</summary>
     public static async Task<ImmutableSortedDictionary<string, string>> RunAsync(
-        LinkSessions both, ServerFacts source, List<SourceAccount> accounts, ImmutableSortedDictionary<string, string> before)
+        LinkSessions both, ServerProfile source, List<SourceAccount> accounts, ImmutableSortedDictionary<string, string> before)
     {
         var plugins = await PluginsAsync(both.Cluster);
         if (SourceCheck.AccountObstacles(accounts, plugins, both.Node.ClientUser, source) is { Count: > 0 } obstacles)

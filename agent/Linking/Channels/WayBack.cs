@@ -13,7 +13,7 @@ internal sealed class WayBack
     private static readonly TimeSpan Reconnect = TimeSpan.FromSeconds(5);
     private readonly Stopwatch _sinceStart = new();
 
-    public static async Task<List<string>> ObstaclesAsync(LinkSessions both, ServerFacts source)
+    public static async Task<List<string>> ObstaclesAsync(LinkSessions both, ServerProfile source)
     {
         var filter = source.CanReplicate ? LinkSessions.OwnTables : (await both.Source.ColumnAsync(
             "SELECT FILTER_RULE FROM performance_schema.replication_applier_global_filters"
@@ -51,7 +51,7 @@ internal sealed class WayBack
             await both.FenceAsync();
             _ = await both.Source.RunAsync(state.Name == Channel ? $"STOP REPLICA {For}; RESET REPLICA ALL {For}"
                 : "CALL mysql.rds_stop_replication;"
-                    + $" CALL mysql.{(await ServerFacts.ReadAsync(both.Source)).Procedure("rds_reset_external_source")}");
+                    + $" CALL mysql.{(await ServerProfile.ReadAsync(both.Source)).Procedure("rds_reset_external_source")}");
         }
     }
 
@@ -110,7 +110,7 @@ internal sealed class WayBack
     private static async Task StartAsync(LinkSessions both, GtidSet shared)
     {
         var from = Servers(both).FirstOrDefault() ?? throw LinkSessions.Refused("no follower can serve the source; see 'mysqlha status'");
-        var source = await ServerFacts.ReadAsync(both.Source);
+        var source = await ServerProfile.ReadAsync(both.Source);
         if (await ObstaclesAsync(both, source) is [var obstacle, ..])
         {
             throw LinkSessions.Refused(obstacle);

@@ -58,7 +58,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
 
     /// <summary>All are copied twice: a view needs its definer, and a grant needs its view.</summary>
     private async Task CopyAccountsAsync(LinkSessions both) => _accounts = await AccountCopy.RunAsync(
-        both, await ServerFacts.ReadAsync(both.Source), await SourceAccount.ReadAllAsync(both.Source),
+        both, await ServerProfile.ReadAsync(both.Source), await SourceAccount.ReadAllAsync(both.Source),
         _accounts.ToImmutableSortedDictionary(a => a.Key, _ => ""));
 
     /// <summary>Null: a definition has changed.</summary>

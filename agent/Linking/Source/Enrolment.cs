@@ -21,7 +21,7 @@ internal static class Enrolment
         var source = new LinkSource(login.Host, login.Port, await ResolveAsync(login.Host, null, cancellation), "", request.Ca);
         await using var both = new LinkSessions(node, source, new MysqlAccount(login.User, request.Password ?? ""), cancellation);
         var facts = await LoginAsync(both, source);
-        var findings = await new SourceCheck(both, facts, await ServerFacts.ReadAsync(both.Cluster)).RunAsync(request.Ca is not null);
+        var findings = await new SourceCheck(both, facts, await ServerProfile.ReadAsync(both.Cluster)).RunAsync(request.Ca is not null);
         if (!findings.Obstacles.IsEmpty)
         {
             var isEmpty = await SourceCheck.ContentAsync(both.Cluster) is [];
@@ -66,11 +66,11 @@ internal static class Enrolment
         }
     }
 
-    private static async Task<ServerFacts> LoginAsync(LinkSessions both, LinkSource source)
+    private static async Task<ServerProfile> LoginAsync(LinkSessions both, LinkSource source)
     {
         try
         {
-            return await ServerFacts.ReadAsync(both.Source);
+            return await ServerProfile.ReadAsync(both.Source);
         }
         catch (DbException e)
         {

@@ -4,7 +4,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Linking;
 
 /// <summary>Names what is in the way of a link, each with its remedy. It only reads.</summary>
-internal sealed class SourceCheck(LinkSessions both, ServerFacts source, ServerFacts cluster)
+internal sealed class SourceCheck(LinkSessions both, ServerProfile source, ServerProfile cluster)
 {
     public static readonly string[] Needed =
     [
@@ -27,7 +27,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerFacts source, ServerF
         $"the cluster is not empty ({NewNames.List(content)}); drop your schemas there, or use a new cluster";
 
     /// <summary>What would be left running on the source, or be refused by the cluster.</summary>
-    public static async Task<List<string>> BeforeSwitchAsync(LinkSessions both, ServerFacts source)
+    public static async Task<List<string>> BeforeSwitchAsync(LinkSessions both, ServerProfile source)
     {
         var found = new List<string>();
         if (source["event_scheduler"] == "ON" && !source.CanNameDefiners)
@@ -48,7 +48,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerFacts source, ServerF
         return found;
     }
 
-    public static List<string> AccountObstacles(List<SourceAccount> accounts, List<string> plugins, string clientUser, ServerFacts source)
+    public static List<string> AccountObstacles(List<SourceAccount> accounts, List<string> plugins, string clientUser, ServerProfile source)
     {
         var found = new List<string>();
         foreach (var plugin in accounts.Where(a => a is { IsCopied: true, IsLocked: false } && !plugins.Contains(a.Plugin))

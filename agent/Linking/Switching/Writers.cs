@@ -26,7 +26,7 @@ internal static class Writers
     }
 
     /// <summary>When it returns, no client of the source can commit any more.</summary>
-    public static async Task LockSourceAsync(LinkSessions both, LinkRecord link, ServerFacts source)
+    public static async Task LockSourceAsync(LinkSessions both, LinkRecord link, ServerProfile source)
     {
         await both.FenceAsync();
         if (await ScheduledEvents.SwitchAsync(both.Source, link.Locks!.Events, on: false) is { Count: > 0 } failed)

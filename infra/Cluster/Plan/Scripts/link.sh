@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 here() { "$AGENT" "$@" --address "$ADDRESS" 2>&1; }
 
 main() {

@@ -3,7 +3,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Linking;
 
 /// <summary>A server's global variables, the session's global privileges, and the procedures that RDS offers in place of others.</summary>
-internal sealed class ServerFacts(Dictionary<string, string> variables, List<Grant> grants, List<string> procedures)
+internal sealed class ServerProfile(Dictionary<string, string> variables, List<Grant> grants, List<string> procedures)
 {
     public Version Version { get; } = Version.Parse(variables["version"].Split('-')[0]);
 
@@ -17,7 +17,7 @@ internal sealed class ServerFacts(Dictionary<string, string> variables, List<Gra
     /// <summary>Empty: there is no such variable.</summary>
     public string this[string variable] => variables.GetValueOrDefault(variable, "");
 
-    public static async Task<ServerFacts> ReadAsync(TableReader server) => new(
+    public static async Task<ServerProfile> ReadAsync(TableReader server) => new(
         (await server.RunAsync("SHOW GLOBAL VARIABLES")).ToDictionary(r => r.First, r => r.Text("Value")),
         [.. (await server.ColumnAsync("SHOW GRANTS")).Select(Grant.Read).OfType<Grant>().Where(g => g.Schema is null)],
         await server.ColumnAsync("SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'mysql'"));
