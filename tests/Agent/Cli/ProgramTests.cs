@@ -34,7 +34,8 @@ public sealed class ProgramTests : IDisposable
     [Theory]
     [InlineData(
         "dsn --driver odbc",
-        "--driver: 'odbc' is not allowed; allowed: mysqlconnector, jdbc, go, python, php, pdo, pymysql, mysqlclient, ruby, node, mysql")]
+        "--driver: 'odbc' is not allowed; allowed: mysqlconnector, jdbc, go, python, php, pdo, pymysql, mysqlclient, ruby, node, mysql,"
+        + " url, sqlalchemy, rails, prisma, django, laravel, spring, knex, sequelize, typeorm, wordpress, mediawiki, gitea, mycli, my.cnf")]
     [InlineData("completion fish", "shell: 'fish' is not allowed; allowed: bash, zsh")]
     [InlineData("sandbox up --timing slow", "--timing: 'slow' is not allowed; allowed: fast, lan, balanced, wan")]
     [InlineData(

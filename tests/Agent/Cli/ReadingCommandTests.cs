@@ -102,7 +102,8 @@ public sealed class ReadingCommandTests
         var run = await CommandLineRun.AgainstAsync(api, "status");
 
         run.Expect(0);
-        Assert.Contains("\nbackups: none, so deleted data cannot be restored\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "\nbackups: none, so deleted data cannot be restored; set 'backup' in agent.yaml\n", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]

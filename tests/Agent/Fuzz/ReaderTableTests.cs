@@ -42,6 +42,14 @@ public sealed partial class ReaderTableTests
         ["Supervision/Damage/PageFile"] = [nameof(CheckInputTests)],
         ["Cli/Linking/LinkOptions"] = [Carries + "a password to the source, and certificates to the runtime's PEM reader"],
         ["Replication/Comparing/JsonLiteral"] = [Carries + "JSON that MySQL printed to the runtime's reader"],
+        ["Linking/Channels/WayBack"] = [Carries + "rows of MySQL's driver"],
+        ["Linking/Channels/WayIn"] = [Carries + "rows of MySQL's driver"],
+        ["Linking/Copying/FirstCopy"] = [Carries + "rows of MySQL's driver"],
+        ["Linking/LinkSteps"] = [Carries + "rows of MySQL's driver"],
+        ["Linking/Source/Enrolment"] = [Carries + "rows of MySQL's driver"],
+        ["Replication/Clients/SlowLogFile"] = [nameof(SlowLogFileTests)],
+        ["Runtime/Upkeep/CertificateUpkeep"] = [Carries + "the owner's certificate, only to notice a change"],
+        ["Runtime/Usage/TrendFile"] = [Carries + "lines that it wrote to the runtime's JSON reader"],
         ["Verification/CheckLedger"] = [nameof(CheckInputTests)],
         ["Verification/ReplacedRows"] = [Carries + "what it writes"],
         ["Backups/Objects/LogObjectFormat"] = ["objects of the archived log"],
@@ -198,7 +206,7 @@ public sealed partial class ReaderTableTests
     ];
 
     [GeneratedRegex(
-        @"\bFile\.(ReadAll\w+|ReadLines|Open(Read|Text)?)\(|new (FileStream|StreamReader)\(|FileStream \w+\(.*\) => new\("
+        @"\bFile\.(ReadAll\w+|ReadLines|Open(Read|Text)?)[()]|new (FileStream|StreamReader)\(|FileStream \w+\(.*\) => new\("
         + @"|JsonSerializer\.Deserialize|JsonDocument\.Parse|RandomAccess\.Read\(|Request\.Body|StandardOutput"
         + @"|\.(Receive(From)?(Async)?|ReadExactly(Async)?|ReadAtLeast(Async)?|Read(Large)?Async|ReadToEnd(Async)?|ReadLine)\("
         + @"|\.(ReadAs(ByteArray|String|Stream)Async|Get(ByteArray|String|Stream)Async|ReadFromJsonAsync|GetFromJsonAsync)\(")]

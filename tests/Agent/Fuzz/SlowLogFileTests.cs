@@ -2,7 +2,7 @@ using System.Text;
 using MySqlHa.Replication;
 using Xunit;
 
-namespace MySqlHa.Tests.Agent.Cli;
+namespace MySqlHa.Tests.Agent.Fuzz;
 
 public sealed class SlowLogFileTests
 {
