@@ -18,7 +18,7 @@ internal sealed record TableColumn(string Name, string Kind, string Type, string
     /// <summary>A text that no two values have in common, and that is short whatever the value's size.</summary>
     public string Digest => $"IFNULL({Kind switch
     {
-        "float" or "double" => $"CAST({Quoted} AS DOUBLE)", // a FLOAT shows six digits only
+        "float" or "double" => AllDigits,
         "bit" or "year" => $"{Quoted} + 0",
         "char" or "varchar" or "binary" or "varbinary" or "enum" or "set" => $"CONCAT(LENGTH({Quoted}), ':', CAST({Quoted} AS BINARY))",
         _ when IsNumber || IsTime => Quoted,
@@ -28,13 +28,16 @@ internal sealed record TableColumn(string Name, string Kind, string Type, string
     /// <summary>The value as an SQL literal in ASCII, without a comma. NULL: it would be longer than max_allowed_packet.</summary>
     public string Literal => $"IF({Quoted} <=> NULL, 'NULL', {Kind switch
     {
-        "float" or "double" => $"CONCAT('\\'', CAST({Quoted} AS DOUBLE), '\\'')",
+        "float" or "double" => $"CONCAT('\\'', {AllDigits}, '\\'')",
         "bit" or "year" or "enum" or "set" => $"CONCAT(CAST({Quoted} AS UNSIGNED))",
         "json" => Hex("_utf8mb4 ", $"CAST({Quoted} AS CHAR CHARACTER SET utf8mb4)"),
         _ when IsNumber => $"CONCAT({Quoted})",
         _ when IsTime => $"CONCAT('\\'', {Quoted}, '\\'')",
         _ => Hex(CharacterSet is null ? "_binary " : $"_{CharacterSet} ", Quoted),
     }})";
+
+    /// <summary>A FLOAT shows only six digits. The result of a CAST shows 22 characters, which are too few for some doubles.</summary>
+    private string AllDigits => Kind == "float" ? $"CAST({Quoted} AS DOUBLE)" : Quoted;
 
     private bool IsTime => Kind is "date" or "datetime" or "time" or "timestamp";
 

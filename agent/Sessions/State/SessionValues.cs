@@ -51,14 +51,17 @@ internal sealed class SessionValues
     {
         var names = Names.Select(name => $"@`{name}`").ToList();
         var longest = MostBytes / Math.Max(1, names.Count);
-        var columns = names.Select(n => $", IF(0, {n}, NULL), LEFT(CAST({n} AS BINARY), {longest + 1}), CAST(COLLATION({n}) AS BINARY)");
+        var columns = names.Select(
+            n => $", IF(LENGTH({n}) <= 32, {n}, NULL), LEFT(CAST({n} AS BINARY), {longest + 1}), CAST(COLLATION({n}) AS BINARY)");
         var result = await link.Add($"SELECT CAST(LAST_INSERT_ID() AS BINARY){string.Concat(columns)} LIMIT 1").RunAsync();
         _assignments = [.. names.Select((name, i) => $"{name} = {Literal(result, 1 + (3 * i))}")];
         CannotMove = result.Rows[0].Any(cell => cell?.Length > longest);
         (_insertId, _insertIdChanged, VariablesChanged) = (result.Text(0), false, false);
     }
 
-    /// <param name="at">The first of three columns: type, value and collation.</param>
+    /// <param name="at">
+    /// The first of three columns: type, value and collation. Only the first has all digits of a double, perhaps in a wide character set.
+    /// </param>
     private static string Literal(Result result, int at)
     {
         var (bytes, collation) = (result.Rows[0][at + 1], result.Text(at + 2));
@@ -67,7 +70,7 @@ internal sealed class SessionValues
         {
             (Integer, var unsigned) => $"CAST({number} AS {(unsigned ? "UNSIGNED" : "SIGNED")})",
             _ when bytes is null => "NULL",
-            (Double, _) => $"CAST('{number}' AS DOUBLE)",
+            (Double, _) => $"CAST('{result.Text(at).Replace("\0", "", StringComparison.Ordinal)}' AS DOUBLE)",
             (Decimal, _) => number.Contains('.', StringComparison.Ordinal) ? number : $"CAST({number} AS DECIMAL(65))",
             _ => $"_{collation.Split('_')[0]} X'{Convert.ToHexString(bytes)}' COLLATE `{collation}`",
         };

@@ -10,7 +10,8 @@ internal static class OldShop
     private static readonly (string Type, string Value)[] Kinds =
     [
         ("TINYINT", "n % 256 - 128"), ("SMALLINT", "-n"), ("MEDIUMINT ZEROFILL", "n"), ("BIGINT UNSIGNED", "~n"), ("BIT(64)", "~n"),
-        ("DECIMAL(65, 30)", "n / 7"), ("FLOAT", "RAND(n) * 1e20"), ("DOUBLE", "RAND(n) / 1e200"), ("YEAR", "1901 + n % 200"),
+        ("DECIMAL(65, 30)", "n / 7"), ("FLOAT", "RAND(n) * 1e20"), ("DOUBLE", "(RAND(n) - 0.5) * POW(10, n * 2 - 256)"),
+        ("YEAR", "1901 + n % 200"),
         ("DATE", "IF(n % 3, '0000-00-00', '2020-02-29')"), ("TIME(6)", "'-838:59:58.000001'"), ("DATETIME(6)", "NOW(6)"),
         ("TIMESTAMP(3) NULL", "FROM_UNIXTIME(n * 1000.5 + 1)"), ("CHAR(36)", "UUID()"), ("BINARY(5)", "RANDOM_BYTES(3)"),
         ("VARCHAR(40) CHARSET latin1", "X'E98100275C'"), ("VARCHAR(40) CHARSET utf16", "'{漢}🚀 '"), ("TINYTEXT CHARSET sjis", "'表'"),
@@ -19,7 +20,7 @@ internal static class OldShop
         ("GEOMETRY", "ST_GeomFromText('LINESTRING(0 0, 1 1.5)')"), ("LONGBLOB", "RANDOM_BYTES(100)"),
         ("JSON", "CASE n % 16 WHEN 0 THEN JSON_OBJECT('é\"', JSON_ARRAY(n + 0.50, NULL, TRUE, JSON_OBJECT()), 'on', DATE '2020-01-02',"
             + " 'at', NOW(6), 't', TIME '01:02:03') WHEN 1 THEN CAST(n + 0.10 AS JSON) WHEN 2 THEN NULL"
-            + " ELSE JSON_ARRAY(RAND(n) * 10000, 1e300, ~0, '{00}') END"),
+            + " ELSE JSON_ARRAY(RAND(n) * 10000, -RAND(n) / 1e200, ~0, '{00}') END"),
     ];
 
     private static string Columns => string.Join(", ", Kinds.Select((_, i) => $"c{i}"));

@@ -52,6 +52,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         ("SET @i = -7, @u = 18446744073709551615, @d = 1.50, @f = 0.1e0, @s = _latin1 X'E9' COLLATE latin1_bin, @b = X'00FF', @n = NULL",
             "SELECT @i / 2, @u - 1, @d, @d + 0.1 + 0.1 + 0.1 = 1.8, @f * 3, HEX(@s), COLLATION(@s), HEX(@b), COLLATION(@b), @n",
             "-3.5000 18446744073709551614 1.50 1 0.30000000000000004 E9 latin1_bin 00FF binary NULL", Closed),
+        ("SET @f = -1.5522042769493574e-201", "SELECT @f", "-1.5522042769493574e-201", Closed),
         ("SELECT @a := 5 | SELECT 6 INTO @`B c`", "SELECT @a, @`b C`", "5 6", Closed),
         ("CALL gives(@out)", "SELECT @out", "7", Closed),
         ("CALL sets()", "SELECT @set", "9", Closed),

@@ -26,6 +26,7 @@ internal sealed record PlantedDifference(string Schema, string Create, string Pl
         Value("utf16", "CHAR(3) CHARSET utf16", "'ж'", "'з'"),
         Value("float", "FLOAT", "1.0000001", "1.0000002"),
         Value("double", "DOUBLE", "0.1e0 + 0.2e0", "0.3e0"),
+        Value("long_double", "DOUBLE", "-1.5522042769493574e-201", "-1.552204276949357e-201"),
         Value("decimal", "DECIMAL(40, 20)", "1.00000000000000000001", "1"),
         Value("zero_date", "DATE NOT NULL", "'0000-00-00'", "'2020-01-01'"),
         Value("timestamp", "TIMESTAMP(6) NULL", "'2026-10-25 00:30:00.000001'", "'2026-10-25 00:30:00'"),
