@@ -156,7 +156,9 @@ public sealed class TrendsTests : IDisposable
         var members = view.Members.Select(m => m with
         {
             Executed = GtidSet.Parse($"{SampleCluster.Uuid1}:1-{executed}"),
-            Connections = 20, DiskSize = 1000, DiskFree = 1000 - (250 * m.Number),
+            Connections = 20,
+            DiskSize = 1000,
+            DiskFree = 1000 - (250 * m.Number),
             Usage = new NodeUsage { Clients = m.Number, Reads = 5, Cpu = m.Number / 4.0, DataBytes = m.Number },
         });
         history.Note(view with { Members = [.. members] }, Start.AddSeconds(second), TrendHistory.Every, 7);

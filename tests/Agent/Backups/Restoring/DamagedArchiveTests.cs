@@ -13,11 +13,11 @@ namespace MySqlHa.Tests.Agent.Backups.Restoring;
 public sealed class DamagedArchiveTests
 {
     [Fact]
-    public Task A_bad_object_costs_only_what_it_holds() => PlayAsync(0, 48);
+    public Task A_bad_object_costs_only_what_it_holds() => PlayAsync(0, 16);
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public Task A_bad_object_costs_only_what_it_holds_for_more_seeds() => PlayAsync(48, 1000);
+    public Task A_bad_object_costs_only_what_it_holds_for_more_seeds() => PlayAsync(16, 1032);
 
     private static async Task PlayAsync(int first, int count)
     {
