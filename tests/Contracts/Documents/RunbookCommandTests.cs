@@ -37,7 +37,7 @@ public sealed class RunbookCommandTests
     /// <summary>Commands mentioned by name only, without arguments. DocumentedCommandTests checks that they exist.</summary>
     private static readonly HashSet<string> Names =
     [
-        "mysqlha add", "mysqlha config", "mysqlha config set", "mysqlha drill", "mysqlha election", "mysqlha failover", "mysqlha stop",
+        "mysqlha add", "mysqlha config", "mysqlha config set", "mysqlha failover", "mysqlha stop",
         "mysqlha voters", "mysqlha import", "mysqlha link",
     ];
 
