@@ -148,6 +148,9 @@ internal static class Statements
 
     public const string StartApplier = "START REPLICA SQL_THREAD FOR CHANNEL ''";
 
+    public static string ApplyUntil(GtidSet set) =>
+        $"START REPLICA SQL_THREAD UNTIL SQL_AFTER_GTIDS = {Sql.Quoted(set.ToString())} FOR CHANNEL ''";
+
     public const string ForgetSource = "RESET REPLICA ALL FOR CHANNEL ''";
 
     /// <summary>

@@ -135,7 +135,7 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
     private async Task<bool> ApplyAsync(TableReader local, Probe probe, GtidSet moment)
     {
         HasChanged |= _ignored.Count > 0;
-        _ = await local.RunAsync($"{Filter(_ignored)}; {Statements.StartApplier} UNTIL SQL_AFTER_GTIDS = {Sql.Quoted(moment.ToString())}");
+        _ = await local.RunAsync($"{Filter(_ignored)}; {Statements.ApplyUntil(moment)}");
         while (await StatusAsync(probe) is { Applier.State: ReplicationState.On } status && !status.Executed.Contains(moment))
         {
             if (status.Receiver.State == ReplicationState.Off)
