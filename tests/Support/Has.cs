@@ -39,6 +39,8 @@ public static class Has
 
     public static bool ApplicationExtras => Programs.Tool("fetch-applications --extras") is not null;
 
+    public static bool Frameworks => Programs.Tool("fetch-applications --frameworks") is not null && Programs.Gitea is not null;
+
     public static bool Jdk => Programs.OnPath("javac") is not null;
 
     public static bool NodeDriver => Fetched(Path.Combine(Programs.NodePackages, "mysql2"));

@@ -13,6 +13,8 @@ internal static class Programs
 
     public static string Extras => Fetched("applications-extras");
 
+    public static string Frameworks => Fetched("frameworks");
+
     public static string NodePackages => Fetched("applications-node/node_modules");
 
     public static string Dotnet => Fetched("applications-dotnet/orders.dll");
@@ -20,6 +22,8 @@ internal static class Programs
     public static string Moto => Fetched("object-store/bin/moto_server");
 
     public static string? Minio => Tool("fetch-conda minio");
+
+    public static string? Gitea => Tool("fetch-conda gitea");
 
     public static string? Mysql80 => Tool("fetch-conda mysql80");
 

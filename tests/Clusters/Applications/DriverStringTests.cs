@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Applications;
@@ -34,7 +32,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         using var terminal = ClusterTerminal.Of(cluster);
         foreach (var driver in Code.Keys.Where(d => d != "node" || Has.NodeDriver))
         {
-            await SetAsync(terminal, driver);
+            await terminal.SetDsnAsync(cluster, driver);
             Assert.Contains("TLS_", await terminal.RunAsync(Code[driver]), StringComparison.Ordinal);
         }
     }
@@ -48,9 +46,9 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         var authority = Path.Combine(terminal.Folder, "ca.pem");
         foreach (var driver in Code.Keys.Where(d => d != "node"))
         {
-            await SetAsync(terminal, driver, "--write-ca", authority);
+            await terminal.SetDsnAsync(cluster, driver, "--write-ca", authority);
             Assert.Contains("TLS_", await terminal.RunAsync(Code[driver]), StringComparison.Ordinal);
-            await File.WriteAllTextAsync(authority, AnotherAuthority());
+            await File.WriteAllTextAsync(authority, Dsn.AnotherAuthority());
             var (_, output, errors) = await terminal.TryAsync(Code[driver]);
             Assert.False(output.Contains("TLS_", StringComparison.Ordinal), $"{driver} verifies nothing: {output}{errors}");
             File.Delete(authority);
@@ -63,10 +61,12 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
         (terminal["HOME"], terminal["EXTRAS"]) = (terminal.Folder, Programs.Extras);
-        await SetAsync(terminal, "my.cnf");
+        await terminal.SetDsnAsync(cluster, "my.cnf");
         _ = await terminal.RunAsync("echo \"$DSN\" > .my.cnf && mysql -e 'CREATE DATABASE IF NOT EXISTS site'");
-        await SetAsync(terminal, "django", "--database", "site", "--write-ca", Path.Combine(terminal.Folder, "ca.pem"));
+        await terminal.SetDsnAsync(cluster, "django", "--database", "site", "--write-ca", Path.Combine(terminal.Folder, "ca.pem"));
         await File.WriteAllTextAsync(Path.Combine(terminal.Folder, "both.py"), """
+            import multiprocessing
+            multiprocessing.set_start_method("fork", force=True) # the private Python cannot start itself
             from django.contrib.contenttypes.models import ContentType
             from django.test import TestCase
             class One(TestCase):
@@ -77,27 +77,6 @@ public sealed class DriverStringTests(SandboxCluster cluster)
             printf '%s\n' "$DSN" 'INSTALLED_APPS = ["django.contrib.contenttypes"]' > settings.py &&
             ln -s "$EXTRAS"/usr/lib/python3/dist-packages/* . && python3 -m django test both --settings settings --parallel 2 --noinput 2>&1
             """), StringComparison.Ordinal);
-    }
-
-    private async Task SetAsync(Terminal terminal, string driver, params string[] more)
-    {
-        var client = cluster.Client!;
-        (terminal["MYSQL_PWD"], terminal["ASKED"]) = (client.Password, "SHOW STATUS LIKE 'Ssl_cipher'");
-        var (exit, printed, errors) = await MysqlhaProgram.RunAsync(["dsn", "--driver", driver, "--user", client.User, .. more]);
-        Assert.True(exit == 0, errors);
-        // MySQL's client would prompt for the password; without the option it reads the environment.
-        terminal["DSN"] = printed.Trim().Replace(" --password", "", StringComparison.Ordinal)
-            .Replace("PASSWORD", client.Password, StringComparison.Ordinal)
-            .Replace($"\"{client.Password}\":", "\"PASSWORD\":", StringComparison.Ordinal); // Django's key
-    }
-
-    private static string AnotherAuthority()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=another", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        return certificate.ExportCertificatePem();
     }
 
     /// <summary>The first error that most users get. docs/clients.md lists it by number.</summary>
