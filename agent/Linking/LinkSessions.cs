@@ -61,8 +61,7 @@ internal static class Queries
     public static async Task<List<string>> ColumnAsync(this TableReader server, string sql) =>
         [.. (await server.RunAsync(sql)).Select(row => row.First)];
 
-    public static async Task<GtidSet> ExecutedAsync(this TableReader server) =>
-        (await server.RowAsync("SELECT @@global.gtid_executed AS executed")).Gtids("executed");
+    public static Task<GtidSet> ExecutedAsync(this TableReader server) => server.UseAsync(ServerFacts.ExecutedAsync);
 
     /// <summary>False: it ended with one of these errors.</summary>
     public static async Task<bool> TryAsync(this TableReader server, string sql, params int[] errors)

@@ -71,6 +71,7 @@ public sealed class SchemaRestore(Mysqldump dump, SchemaOrder order, ServerAcces
             foreach (var table in tables)
             {
                 await LongRows.MoveAsync(backup, new TableName(order.Schema, table), leader, order.As);
+                await MoveJsonAsync(backup, new TableName(order.Schema, table), leader);
             }
 
             await WidenAsync(restored, tables, cancellation);
@@ -98,6 +99,19 @@ public sealed class SchemaRestore(Mysqldump dump, SchemaOrder order, ServerAcces
         Task CopyAsync(string[] arguments) => dump.CopyAsync(
             restored, arguments, cluster, order.As,
             done => progress.Report(new RestoreProgress(RestoreStep.Load, Math.Min(done, bytes), bytes)), cancellation);
+    }
+
+    /// <summary>Moves the rows to the cluster whose JSON values a dump would change.</summary>
+    private async Task MoveJsonAsync(TableReader backup, TableName name, TableReader leader)
+    {
+        if (await backup.ShapeAsync(name) is { } table
+            && string.Join(" OR ", table.Columns.Where(c => c is { Kind: "json", IsGenerated: false }).Select(JsonLiteral.ChangesAsText))
+                is { Length: > 0 } changed)
+        {
+            _ = await leader.RunAsync("SET SESSION foreign_key_checks = OFF");
+            _ = await TableCopier.ReadAsync(backup, table, changed, leader.RunAsync, insertInto: name with { Schema = order.As });
+            _ = await backup.RunAsync($"SET SESSION foreign_key_checks = OFF; DELETE FROM {Sql.Name(name)} WHERE {changed}");
+        }
     }
 
     /// <summary>

@@ -114,7 +114,7 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
                     var begun = Stopwatch.GetTimestamp();
                     Rows.Done += await TableCopier.ReadAsync(
                         reader, table, new TableSumStatements(table).In(range), s => statements.Writer.WriteAsync(s, cancellation).AsTask(),
-                        "INSERT");
+                        insertInto: table.Name);
                     rows = TableReader.NextRows(rows, Stopwatch.GetElapsedTime(begun) / 4);
                 }
 

@@ -10,14 +10,19 @@ namespace MySqlHa.Replication;
 /// </summary>
 internal static partial class JsonLiteral
 {
+    /// <summary>A condition: the text of this value would be read as another one.</summary>
+    public static string ChangesAsText(TableColumn column) =>
+        $"{column.Quoted} <> CAST({AsText(column)} AS JSON)"
+        + $" OR CAST({AsText(column)} AS BINARY) <> CAST(CAST({AsText(column)} AS JSON) AS BINARY)";
+
     /// <summary>Selects a literal, or a description in braces for <see cref="Expand"/>.</summary>
     public static string Select(TableColumn column)
     {
-        var (value, text) = (column.Quoted, $"CAST({column.Quoted} AS CHAR CHARACTER SET utf8mb4)");
+        var (value, text) = (column.Quoted, AsText(column));
         var types = "SELECT JSON_OBJECTAGG(JSON_UNQUOTE(mysqlha_part), JSON_TYPE(mysqlha_part))"
             + $" FROM JSON_TABLE(JSON_EXTRACT(JSON_ARRAY({value}), '$**.*', '$**[*]'), '$[*]' COLUMNS (mysqlha_part JSON PATH '$')) parts"
             + " WHERE JSON_TYPE(mysqlha_part) IN ('DECIMAL', 'DATE', 'TIME', 'DATETIME', 'TIMESTAMP')";
-        return $"IF({value} <> CAST({text} AS JSON) OR CAST({text} AS BINARY) <> CAST(CAST({text} AS JSON) AS BINARY),"
+        return $"IF({ChangesAsText(column)},"
             + $" CONCAT('{{', HEX(CONCAT('[', {text}, ',', IFNULL(CAST(({types}) AS CHAR CHARACTER SET utf8mb4), '{{}}'), ']')), '}}'),"
             + $" {column.Literal})";
     }
@@ -46,6 +51,8 @@ internal static partial class JsonLiteral
             types.ContainsKey(number) || !number.Contains('.') || number.Contains('e') ? number : $"{number}e0",
         _ => value.GetRawText(),
     };
+
+    private static string AsText(TableColumn column) => $"CAST({column.Quoted} AS CHAR CHARACTER SET utf8mb4)";
 
     private static string Text(string text) => $"_utf8mb4 X'{Convert.ToHexString(Encoding.UTF8.GetBytes(text))}'";
 

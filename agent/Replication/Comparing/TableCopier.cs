@@ -49,15 +49,17 @@ internal sealed class TableCopier(TableReader source, TableReader local, TableNa
     }
 
     /// <summary>Passes the rows on as statements, and returns their number.</summary>
+    /// <param name="insertInto">Null: the statements replace rows of this table.</param>
     internal static Task<long> ReadAsync(
-        TableReader server, TableShape table, string condition, Func<string, Task> take, string verb = "REPLACE") =>
+        TableReader server, TableShape table, string condition, Func<string, Task> take, TableName? insertInto = null) =>
         server.UseAsync(async connection =>
         {
             var (sql, statement, rows) = (new TableSumStatements(table), new StringBuilder(), 0L);
+            var head = insertInto is null ? $"REPLACE{sql.Into}" : $"INSERT{new TableSumStatements(table with { Name = insertInto }).Into}";
             await foreach (var row in connection.StreamAsync(sql.Rows(condition)))
             {
                 rows++;
-                _ = statement.Append(statement.Length == 0 ? verb + sql.Into : ", ").Append(JsonLiteral.Expand(
+                _ = statement.Append(statement.Length == 0 ? head : ", ").Append(JsonLiteral.Expand(
                     row["literals"] ?? throw new RefusedException(
                         RefusalReason.Unfit,
                         $"A row of {table.Name} is too long for a statement; raise max_allowed_packet on both servers.")));

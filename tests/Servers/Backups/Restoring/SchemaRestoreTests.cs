@@ -32,7 +32,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
             INSERT INTO `shöp`.`or``ders` (text, raw, j, at, customer)
               VALUES ('a\nCREATE DEFINER=`a`@`b` 🙂', x'00FF0A27', '{"a": [1, null]}', '0000-00-00', 1)
             """,
-            "INSERT INTO `shöp`.`or``ders` (text, raw) VALUES (REPEAT('long ', 300000), NULL)");
+            "INSERT INTO `shöp`.`or``ders` (text, j) VALUES (REPEAT('long ', 300000), JSON_ARRAY(1.50, 9970.323666902561e0))");
         var before = await ReadAsync(server, Rows("shöp"));
         var plan = await server.PlanAsync("latest");
         _ = await server.DoAsync("DROP DATABASE `shöp`");
