@@ -27,7 +27,8 @@ internal sealed class LinkComparison(
     public LinkProgress AddTo(LinkProgress channel)
     {
         var result = _result;
-        var waits = result.EqualAt is not null ? null : result.Problem ?? _interruption ?? "the rows are still being compared";
+        var interruption = channel.WaitsFor.IsEmpty ? _interruption : null; // otherwise the channel is its cause
+        var waits = result.EqualAt is not null ? null : result.Problem ?? interruption ?? "the rows are still being compared";
         return channel with
         {
             Compared = result.Compared ?? _rows.Share,

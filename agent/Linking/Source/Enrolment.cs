@@ -18,15 +18,21 @@ internal static class Enrolment
     public static async Task<LinkResult> RunAsync(ILinkNode node, LinkRequest request, CancellationToken cancellation)
     {
         var login = LinkLogin.Read(request.From) ?? throw LinkSessions.Refused($"the source is not named; use {LinkLogin.Allowed}");
+        await using var cluster = new TableReader(node.Agent, cancellation);
+
+        // Before the source is asked: after a move it is locked or gone, and the stack repeats this request.
+        if (request.Action != LinkAction.Check && await SourceCheck.ContentAsync(cluster) is { Count: > 0 } content)
+        {
+            return new() { Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("not-empty", SourceCheck.NotEmpty(content))) };
+        }
+
         var source = new LinkSource(login.Host, login.Port, await ResolveAsync(login.Host, null, cancellation), "", request.Ca);
         await using var both = new LinkSessions(node, source, new MysqlAccount(login.User, request.Password ?? ""), cancellation);
         var facts = await LoginAsync(both, source);
         var findings = await new SourceCheck(both, facts, await ServerProfile.ReadAsync(both.Cluster)).RunAsync(request.Ca is not null);
         if (!findings.Obstacles.IsEmpty)
         {
-            var isEmpty = await SourceCheck.ContentAsync(both.Cluster) is [];
-            return Answer(
-                OperatorOutcome.Refused, new Reason(isEmpty ? "link" : "not-empty", $"{source} cannot be linked; remove the obstacles"));
+            return Answer(OperatorOutcome.Refused, new Reason("link", $"{source} cannot be linked; remove the obstacles"));
         }
 
         if (request.Action == LinkAction.Check)

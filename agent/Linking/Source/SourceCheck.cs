@@ -83,11 +83,14 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         await LogAsync();
         await TablesAsync();
         await AccountsAsync();
-        Add(_notes, Behaviour.Where(v => source[v] != cluster[v]).Select(v => $"{v}={source[v]}"),
+        Add(_notes, Behaviour.Where(v => Effective(source[v]) != Effective(cluster[v])).Select(v => $"{v}={source[v]}"),
             "the cluster has other values than these of the source", "if applications rely on them, use 'mysqlha config set'");
         return new LinkFindings(
             [.. _obstacles], [.. await BeforeSwitchAsync(both, source)], [.. await WayBack.ObstaclesAsync(both, source)], [.. _notes]);
     }
+
+    /// <summary>The cluster lacks this part of MySQL's default sql_mode on purpose, because it has only InnoDB.</summary>
+    private static string Effective(string value) => string.Join(',', value.Split(',').Except(["NO_ENGINE_SUBSTITUTION"]));
 
     private static void If(bool holds, List<string> list, string sentence) => list.AddRange(holds ? [sentence] : []);
 

@@ -3,6 +3,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Links;
 
 namespace MySqlHa.Tests.Clusters.Links;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Links;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Links;
@@ -45,10 +46,10 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
         return done.Said;
     }
 
-    /// <summary>Waits as long as the copy or the comparison advances, and three minutes more.</summary>
+    /// <summary>Waits as long as the copy, the lag or the comparison advances, and three minutes more.</summary>
     private protected async Task<LinkView> UntilAsync(string what, Func<LinkView, bool> holds)
     {
-        for (var (deadline, last) = (DateTime.MaxValue, ""); ; await Task.Delay(250))
+        for (var (deadline, last, leastLag) = (DateTime.MaxValue, "", double.MaxValue); ; await Task.Delay(250))
         {
             var json = (await cluster.ViewAsync(1)).GetProperty("link");
             var link = json.Deserialize(ViewJson.Default.LinkView);
@@ -57,7 +58,9 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
                 return link;
             }
 
-            if (FormattableString.Invariant($"{link?.Phase} {link?.Copied:0.0} {link?.Compared:0.0} {link?.Problem}") is var now
+            leastLag = link?.LagSeconds is { } lag && lag < leastLag - 20 ? lag : leastLag;
+            var lags = link?.LagSeconds is null ? "" : $"lag {(int)leastLag} s";
+            if (FormattableString.Invariant($"{link?.Phase} {link?.Copied:0.00} {link?.Compared:0.0} {lags} {link?.Problem}") is var now
                 && now != last)
             {
                 (deadline, last) = (DateTime.UtcNow.AddMinutes(3), now);

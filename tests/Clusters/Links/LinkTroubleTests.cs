@@ -2,6 +2,7 @@ using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -100,7 +101,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
 
         await Old.DoAsync("DROP SCHEMA bad", "DROP USER native, app", "SET GLOBAL event_scheduler = ON");
         _ = await LinkAsync(Refused, ["check", .. Source[..^1], Path.Combine(Path.GetDirectoryName(Old.CaFile)!, "client-cert.pem")]);
-        _ = await LinkAsync(0, ["check", .. Source]);
+        Assert.Contains("of the source: time_zone=+02:00;", await LinkAsync(0, ["check", .. Source]), StringComparison.Ordinal);
     }
 
     private async Task SkipAsync()

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
 
-namespace MySqlHa.Tests.Clusters.Links;
+namespace MySqlHa.Tests.Fixtures.Links;
 
 /// <summary>
 /// A real server to move in from. It can imitate RDS: a master user without SUPER, procedures in its place, and a heartbeat table.
@@ -40,6 +40,8 @@ internal sealed class OldServer : IAsyncDisposable
 
     public static string Host => SandboxCluster.AddressOf(9);
 
+    public string BindAddress { get; init; } = Host;
+
     public string PasswordFile => Path.Combine(_home, "password");
 
     public string CaFile => Path.Combine(_home, "data", "ca.pem");
@@ -56,7 +58,7 @@ internal sealed class OldServer : IAsyncDisposable
 
         _server = Process.Start(mysqld,
         [
-            .. common, $"--socket={Socket}", $"--bind-address={Host}", "--mysqlx=OFF", "--skip-name-resolve", "--max-binlog-size=1M",
+            .. common, $"--socket={Socket}", $"--bind-address={BindAddress}", "--mysqlx=OFF", "--skip-name-resolve", "--max-binlog-size=1M",
             $"--gtid-mode={(gtids ? "ON" : "OFF_PERMISSIVE")}", "--enforce-gtid-consistency", "--default-time-zone=+02:00",
             "--log-bin-trust-function-creators", "--loose-binlog-transaction-dependency-tracking=WRITESET",
             "--loose-restrict-fk-on-non-standard-key=OFF", "--skip-innodb-doublewrite",

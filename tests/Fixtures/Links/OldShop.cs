@@ -2,7 +2,7 @@ using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Repairs;
 
-namespace MySqlHa.Tests.Clusters.Links;
+namespace MySqlHa.Tests.Fixtures.Links;
 
 /// <summary>Data with every column type and every kind of object, and a reading of it that shares no code with the link.</summary>
 internal static class OldShop
@@ -50,7 +50,8 @@ internal static class OldShop
         "SET sql_mode = 'ANSI_QUOTES'", "CREATE DEFINER = shop PROCEDURE answer() BEGIN SELECT \"n\" FROM \"a\"; END", "SET sql_mode = ''",
         "CREATE TABLE `bulk é`.`a``b` LIKE kinds", "ALTER TABLE `bulk é`.`a``b` ADD pad BLOB", "SET sql_log_bin = 0",
         .. Enumerable.Repeat(
-            $"INSERT `bulk é`.`a``b` ({Columns}, pad) SELECT {Columns}, REPEAT(RANDOM_BYTES(925), 4) FROM kinds", megabytes),
+            $"INSERT `bulk é`.`a``b` ({Columns}, pad) SELECT {Columns}, REPEAT(RANDOM_BYTES(1000), 16) FROM kinds",
+            (megabytes + 3) / 4),
     ];
 
     public static async Task<List<string>> ReadAsync(DbConnection connection)

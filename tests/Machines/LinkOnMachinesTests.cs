@@ -1,0 +1,59 @@
+using MySqlHa.Machines.Hosts;
+using MySqlHa.Tests.Fixtures.Links;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Machines;
+
+[Collection("machines")]
+[Trait(Tier.Name, Tier.Nightly)]
+public sealed class LinkOnMachinesTests(StackFixture room) : IClassFixture<StackFixture>
+{
+    private const string Link = "sudo /usr/local/bin/mysqlha link";
+
+    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
+    public async Task LinkFrom_moves_a_server_in_and_is_ignored_afterwards()
+    {
+        // The old server listens on the machines' bridge, which the first run creates.
+        _ = await UpAsync([]);
+        await using var old = new OldServer { BindAddress = MachineNetwork.Gateway(room.Network).ToString() };
+        await old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: true, gtids: false);
+        await old.DoAsync([.. OldShop.Statements(1), "SET sql_log_bin = 1", "DROP EVENT tick"]);
+        var keys = new Dictionary<string, string>
+        {
+            ["linkFrom"] = $"admin@{old.BindAddress}", ["linkPassword"] = OldServer.Password,
+            ["linkCa"] = await File.ReadAllTextAsync(old.CaFile, TestContext.Current.CancellationToken),
+        };
+        var told = await UpAsync(keys);
+        Assert.Contains("is being copied", told, StringComparison.Ordinal);
+        Assert.DoesNotContain(OldServer.Password, told, StringComparison.Ordinal);
+
+        var (node, said) = (room.Machines[0], "");
+        Assert.True(await Shell.UntilAsync(SwitchAsync, TimeSpan.FromMinutes(3)), said);
+        _ = await room.ExecAsync(node, $"{Link} end --yes");
+        await using (var before = await old.ConnectAsync())
+        await using (var after = await room.ConnectToLiveLeaderAsync())
+        {
+            Assert.Equal(await OldShop.ReadAsync(before), await OldShop.ReadAsync(after));
+        }
+
+        File.Delete(room.Place.SettingsFile); // removes the keys
+        _ = await UpAsync([]);
+        Assert.Contains("already has tables", await UpAsync(keys), StringComparison.Ordinal);
+
+        async Task<bool> SwitchAsync()
+        {
+            var result = await room.SshAsync(node, $"{Link} switch");
+            said = result.Error;
+            return result.Good;
+        }
+    }
+
+    private async Task<string> UpAsync(Dictionary<string, string> keys)
+    {
+        var (good, told) = await room.UpAsync(keys);
+        Assert.True(good, told);
+        return told;
+    }
+}
