@@ -60,7 +60,7 @@ public sealed class StackFixture : IAsyncLifetime
             ["waitSeconds"] = "90",
             ["clientsFrom"] = $"""["{MachineNetwork.Gateway(_network)}/32"]""",
         };
-        // The full tier has a native agent already. In any other run the stack builds its agent from the sources.
+        // The full tier has built an agent already. In any other run the stack builds its agent from the sources.
         if (Environment.GetEnvironmentVariable("HA_TEST_TIER") == Tier.Full)
         {
             _ = given.TryAdd("agentArchive", _package ??= await AgentPackage.MakeAsync(Repository.Version, _home));

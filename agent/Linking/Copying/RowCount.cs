@@ -6,9 +6,21 @@ namespace MySqlHa.Linking;
 /// <summary>How many of a server's rows are done, by MySQL's estimate of their number.</summary>
 internal sealed class RowCount(long estimate)
 {
-    private readonly Stopwatch _time = Stopwatch.StartNew();
+    private readonly Stopwatch _time = new();
 
-    public long Done { get; set; }
+    /// <summary>The time counts from the first rows, because a comparison first waits until the other side has caught up.</summary>
+    public long Done
+    {
+        get;
+        set
+        {
+            field = value;
+            if (value > 0)
+            {
+                _time.Start();
+            }
+        }
+    }
 
     /// <summary>Never 1, because the estimate may be too low.</summary>
     public double Share => Math.Min(0.99, Math.Round((double)Done / Math.Max(1, estimate), 3));

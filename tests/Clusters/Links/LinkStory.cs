@@ -59,7 +59,7 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
             }
 
             leastLag = link?.LagSeconds is { } lag && lag < leastLag - 20 ? lag : leastLag;
-            var lags = link?.LagSeconds is null ? "" : $"lag {(int)leastLag} s";
+            var lags = leastLag < double.MaxValue ? $"lag {(int)leastLag} s" : "";
             if (FormattableString.Invariant($"{link?.Phase} {link?.Copied:0.00} {link?.Compared:0.0} {lags} {link?.Problem}") is var now
                 && now != last)
             {
