@@ -99,7 +99,8 @@ internal sealed class LinkDriver(NodeContext node)
             return false;
         }
 
-        (_step, _next) = (null, node.Now + Every);
+        // A request that is repeated quickly must not postpone the regular step that it waits for.
+        (_step, _next) = (null, step.Request is null ? node.Now + Every : _next);
         var (result, changes) = (done.Result, step.Step is LinkStep.Close or LinkStep.DrainSource or LinkStep.DrainCluster);
         if (!node.State.IsOpenFor(node.Self, step.Epoch) || (step.Link?.Revision ?? 0) != Revision)
         {

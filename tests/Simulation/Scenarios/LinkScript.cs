@@ -22,6 +22,7 @@ internal static class LinkScript
         for (var attempt = 0; seen.Record?.Phase != phase; attempt++)
         {
             s.Demand("Converges", attempt < 12, $"link {action} does not succeed");
+            s.Until("an agent runs", () => s.World.Nodes.Any(n => n.AgentUp));
             var at = s.World.Nodes.Last(n => n.AgentUp);
             var (answers, life) = (at.Answers.Count, at.AgentLife);
             s.Ask(at, new LinkRequest(0, action));
