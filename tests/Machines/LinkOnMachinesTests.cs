@@ -1,4 +1,6 @@
 using MySqlHa.Machines.Hosts;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
@@ -32,6 +34,8 @@ public sealed class LinkOnMachinesTests(StackFixture room) : IClassFixture<Stack
         var (node, said) = (room.Machines[0], "");
         Assert.True(await Shell.UntilAsync(SwitchAsync, TimeSpan.FromMinutes(3)), said);
         _ = await room.ExecAsync(node, $"{Link} end --yes");
+        await using var application =
+            await SandboxCluster.OpenAsync(MysqlDriver.Remote(node.Record.Address, 6450, "admin", OldServer.Password), within: 30);
         await using (var before = await old.ConnectAsync())
         await using (var after = await room.ConnectToLiveLeaderAsync())
         {

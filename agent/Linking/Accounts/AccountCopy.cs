@@ -34,8 +34,15 @@ internal static class AccountCopy
                 ?? (line.StartsWith("GRANT `", StringComparison.Ordinal) ? [line] : [])).ToList()
             select (account.Name, account.IsLocked, Create: create, Grants: grants, Sum: Sum(both, grants.Append(create)))).ToList();
         var changed = wanted.FindAll(a => before.GetValueOrDefault(a.Name) != a.Sum);
-        changed = changed.Exists(a => a.IsLocked) ? wanted : changed; // its users lose a role that is dropped
-        foreach (var statement in before.Keys.Except(wanted.Select(a => a.Name)).Concat(changed.Select(a => a.Name))
+        changed = changed.Exists(a => a.IsLocked) ? [.. wanted] : changed; // its users lose a role that is dropped
+        var own = AccountStatements.Account(both.Node.ClientUser, "%");
+        _ = changed.RemoveAll(a => a.Name == own);
+        if (accounts.Find(a => a.Name == own) is { } merged)
+        {
+            _ = await both.Cluster.UseAsync(c => ApplicationPassword.AdmitAsync(c, merged.User, both.Node.Agent.User, merged.Hash));
+        }
+
+        foreach (var statement in before.Keys.Except([own, .. wanted.Select(a => a.Name)]).Concat(changed.Select(a => a.Name))
             .Select(name => $"DROP USER IF EXISTS {name}").Concat(changed.Select(a => a.Create)))
         {
             _ = await both.Cluster.RunAsync(statement);

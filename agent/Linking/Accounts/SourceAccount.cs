@@ -12,16 +12,27 @@ internal sealed record SourceAccount(string User, string Host, string Plugin, bo
 
     private static readonly string[] Harmless = ["USAGE", "PROCESS", "REPLICATION SLAVE", "REPLICATION CLIENT"];
 
+    /// <summary>The hash of the password, in hexadecimal digits.</summary>
+    public string Hash { get; private init; } = "";
+
     public string Name => AccountStatements.Account(User, Host);
 
     /// <summary>The cluster has a root of its own, and an account without a name would lock its members out.</summary>
     public bool IsCopied => User.Length > 0 && (User, Host) != ("root", "localhost");
 
-    public bool IsSystemUser => Grants.Exists(g => Grant.Read(g)?.Privileges.Contains("SYSTEM_USER") == true);
+    public bool IsSystemUser => Has("SYSTEM_USER");
 
     /// <summary>Readers are locked too, so that none is left with old data. Replicas go on.</summary>
     public bool MustBeLocked =>
         !IsLocked && !(IsCopied && Grants.TrueForAll(g => Grant.Read(g)?.Privileges.All(p => Harmless.Contains(p)) == true));
+
+    /// <summary>
+    /// Whether its password may open the cluster's account of the same name. That gives no more rights only to an account that can change
+    /// every other one, like the master user of RDS.
+    /// </summary>
+    public bool CanBeMerged(List<SourceAccount> all) =>
+        this is { Host: "%", Plugin: "caching_sha2_password", IsLocked: false, Hash.Length: > 0 }
+        && all.Exists(a => a.Has("CREATE USER") && (a == this || HasRole(a)));
 
     public static async Task<IEnumerable<string>> NamesAsync(TableReader server, string where) =>
         (await server.RunAsync(List(where))).Select(r => AccountStatements.Account(r.Text("User"), r.Text("Host")));
@@ -35,7 +46,7 @@ internal sealed record SourceAccount(string User, string Host, string Plugin, bo
             var shown = await source.UseAsync(c => c.QueryAllAsync($"SHOW CREATE USER {name}; SHOW GRANTS FOR {name}"));
             all.Add(new SourceAccount(
                 row.Text("User"), row.Text("Host"), row.Text("plugin"), row["account_locked"] == "Y", shown[0][0].First,
-                [.. shown[1].Select(r => r.First)]));
+                [.. shown[1].Select(r => r.First)]) { Hash = row.Text("hash") });
         }
 
         return all;
@@ -43,6 +54,11 @@ internal sealed record SourceAccount(string User, string Host, string Plugin, bo
 
     public override string ToString() => Name;
 
-    private static string List(string where) =>
-        $"SELECT User, Host, plugin, account_locked FROM mysql.user WHERE User NOT REGEXP '{Internal}' AND {where} ORDER BY 1, 2";
+    private bool Has(string privilege) => Grants.Exists(g => Grant.Read(g)?.Privileges.Contains(privilege) == true);
+
+    private bool HasRole(SourceAccount role) => Grants.Exists(g => g.StartsWith("GRANT `", StringComparison.Ordinal)
+        && g.Contains($"{Sql.Name(role.User)}@{Sql.Name(role.Host)}", StringComparison.Ordinal));
+
+    private static string List(string where) => "SELECT User, Host, plugin, account_locked, HEX(authentication_string) AS hash"
+        + $" FROM mysql.user WHERE User NOT REGEXP '{Internal}' AND {where} ORDER BY 1, 2";
 }

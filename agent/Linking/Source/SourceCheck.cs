@@ -59,8 +59,9 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
                     : ", or with MySQL 8.4 'mysqlha config set mysql_native_password=ON' and 'mysqlha restart --rolling'"));
         }
 
-        Add(found, accounts.Where(a => a.User == clientUser).Select(a => a.Name), "the cluster's own account has the same name as",
-            "create the cluster with another client-user, or rename the account on the source");
+        Add(found, accounts.Where(a => a.User == clientUser && !a.CanBeMerged(accounts)).Select(a => a.Name),
+            "the cluster's own account has the same name as", "create the cluster with another client-user, or rename the account on the"
+            + " source. An administrator for all hosts ('%') only needs ALTER USER … IDENTIFIED WITH caching_sha2_password BY '…'");
         Add(found, accounts.Where(a => a.IsSystemUser && !a.IsLocked && !source.May("SYSTEM_USER")).Select(a => a.Name),
             "these accounts have SYSTEM_USER, so a switch could not lock them", "lock them, or use an account that has SYSTEM_USER too");
         return found;
@@ -180,6 +181,8 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         Add(_notes, copied.Select(a => a.Name)
             .Intersect(await SourceAccount.NamesAsync(both.Cluster, "User <> " + Sql.Quoted(both.Node.ClientUser))),
             "these accounts of the cluster will be replaced", "rename those that you need");
+        Add(_notes, copied.Where(a => a.User == both.Node.ClientUser && a.CanBeMerged(accounts)).Select(a => a.Name),
+            "the cluster's own account will also accept the password of", "after the move, 'mysqlha user rotate --finish' ends that");
         foreach (var account in copied)
         {
             Add(_notes, account.Grants.Select(Grant.Read).OfType<Grant>().SelectMany(g => g.Dropped).Distinct(),

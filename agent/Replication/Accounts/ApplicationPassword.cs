@@ -10,6 +10,7 @@ namespace MySqlHa.Replication;
 /// which no client can change. One statement sets both, so they agree on every follower and clone, and after every crash.
 /// </summary>
 /// <param name="Rotation">Null: the password was never rotated.</param>
+/// <param name="Salt">Empty: the account has the cluster's first password.</param>
 internal sealed record ApplicationPassword(PasswordRotation? Rotation, string Salt)
 {
     public const string Query =
@@ -57,6 +58,19 @@ internal sealed record ApplicationPassword(PasswordRotation? Rotation, string Sa
         };
     }
 
+    /// <summary>Accepts another server's password as the old one of a rotation. The cluster's own password stays.</summary>
+    /// <param name="hash">Of caching_sha2_password, in hexadecimal digits.</param>
+    public static async Task<Nothing> AdmitAsync(DbConnection connection, string user, string agent, string hash)
+    {
+        const string Set = "IDENTIFIED WITH caching_sha2_password AS 0x";
+        var (account, number) = (AccountStatements.Account(user, "%"), (Of(await connection.RowAsync(Query)).Rotation?.Number ?? 0) + 1);
+        var own = await connection.RowAsync(
+            $"SELECT HEX(authentication_string) FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%'");
+        await connection.ExecuteAsync($"ALTER USER {account} {Set}{hash}, {account} {Set}{own.First} RETAIN CURRENT PASSWORD,"
+            + Noted(agent, string.Create(CultureInfo.InvariantCulture, $$"""{"number": {{number}}, "finished": false}""")));
+        return default;
+    }
+
     public static async Task<OperatorAnswer> FinishAsync(DbConnection connection, AccountOrder order)
     {
         await ToolAccounts.RequireAcknowledgementsAsync(connection);
@@ -94,10 +108,12 @@ internal sealed record ApplicationPassword(PasswordRotation? Rotation, string Sa
     }
 
     public MysqlAccount AccountOf(AccountOrder order) =>
-        Rotation is null ? order.Accounts.Application! : order.Accounts.Application! with { Password = order.SaltedPassword(Salt) };
+        Salt.Length == 0 ? order.Accounts.Application! : order.Accounts.Application! with { Password = order.SaltedPassword(Salt) };
 
     /// <summary>MySQL merges the attribute into those of both accounts. The application's copy is never read.</summary>
     private static string Alter(ClusterAccounts accounts, string change, string rotation) =>
-        $"ALTER USER {AccountStatements.Account(accounts.Application!.User, "%")} {change},"
-        + $" {AccountStatements.Account(accounts.Agent.User, "localhost")} ATTRIBUTE '{{\"rotation\": {rotation}}}'";
+        $"ALTER USER {AccountStatements.Account(accounts.Application!.User, "%")} {change},{Noted(accounts.Agent.User, rotation)}";
+
+    private static string Noted(string agent, string rotation) =>
+        $" {AccountStatements.Account(agent, "localhost")} ATTRIBUTE '{{\"rotation\": {rotation}}}'";
 }

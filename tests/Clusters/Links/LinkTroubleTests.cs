@@ -1,6 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;
@@ -20,7 +21,9 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         await Old.StartAsync(Programs.Mysql80!, isRds: true, gtids: false, "--binlog-order-commits=OFF", "--binlog-format=MIXED");
         await Old.DoAsync([.. OldShop.Statements(1)]);
         await NewClusterAsync("--backup", Path.Combine(Path.GetDirectoryName(Old.PasswordFile)!, "backups"));
+        Assert.Equal(0, (await MysqlhaProgram.RunAsync("backup", "now")).Exit);
         await CheckAsync();
+        await Old.DoAsync("CREATE USER app IDENTIFIED BY 'old app' DEFAULT ROLE rds_superuser_role");
 
         await using var customers = new Customers(perSecond: 20);
         _ = await LinkAsync(0, ["start", .. Source]);
@@ -58,6 +61,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         _ = await LinkAsync(0, "end", "--yes");
         _ = await LinkAsync(Refused, "status");
         Assert.Equal("0", await Old.AskAsync("SELECT COUNT(*) FROM performance_schema.replication_connection_configuration"));
+        await AssertMergedAsync();
         Assert.Contains("[not-empty]", await LinkAsync(Refused, ["start", .. Source]), StringComparison.Ordinal);
         await AssertRestoredAsync();
     }
@@ -125,6 +129,22 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         var own = await Old.AskAsync("SELECT User FROM mysql.user WHERE User LIKE 'mysqlha%'");
         await using var rescue = await SandboxCluster.OpenAsync(MysqlDriver.Remote(OldServer.Host, 3306, own, OldServer.Password), 30);
         Assert.Equal("Y", (await rescue.RowAsync("SELECT account_locked FROM mysql.user WHERE User = 'admin'")).First);
+    }
+
+    /// <summary>An administrator with the name of the cluster's account logs in with either password, until a rotation ends.</summary>
+    private async Task AssertMergedAsync()
+    {
+        var own = Cluster.Client!.Password;
+        Assert.Equal(0, (await MysqlhaProgram.RunAsync("user", "rotate")).Exit);
+        Assert.Equal((3, 3), (await NodesAsync("old app"), await NodesAsync(own)));
+        Assert.Equal(0, (await MysqlhaProgram.RunAsync("user", "rotate", "--finish")).Exit);
+        Assert.Equal((0, 3), (await NodesAsync("old app"), await NodesAsync(own)));
+
+        static async Task<int> NodesAsync(string password) => (await Task.WhenAll(SandboxCluster.Numbers.Select(async node =>
+        {
+            await using var connection = MysqlDriver.Remote(SandboxCluster.AddressOf(node), 3306, "app", password);
+            return await Record.ExceptionAsync(() => connection.OpenAsync());
+        }))).Count(error => error is null);
     }
 
     private async Task AssertRestoredAsync()
