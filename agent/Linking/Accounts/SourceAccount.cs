@@ -46,7 +46,10 @@ internal sealed record SourceAccount(string User, string Host, string Plugin, bo
             var shown = await source.UseAsync(c => c.QueryAllAsync($"SHOW CREATE USER {name}; SHOW GRANTS FOR {name}"));
             all.Add(new SourceAccount(
                 row.Text("User"), row.Text("Host"), row.Text("plugin"), row["account_locked"] == "Y", shown[0][0].First,
-                [.. shown[1].Select(r => r.First)]) { Hash = row.Text("hash") });
+                [.. shown[1].Select(r => r.First)])
+            {
+                Hash = row.Text("hash"),
+            });
         }
 
         return all;
