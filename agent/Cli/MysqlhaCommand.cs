@@ -66,6 +66,7 @@ public static class MysqlhaCommand
         CompareCommand.Build(),
         LinkCommand.Build(),
         RestartCommand.Build(),
+        UpgradeCommand.Build(),
         ReinitCommand.Build(),
         VotersCommand.Build(),
         AddCommand.Build(),
@@ -86,6 +87,7 @@ public static class MysqlhaCommand
     {
         var sandbox = SandboxCommand.Build(new SandboxQuestion(Confirmation.Yes, Confirmation.IsAgreed));
         LinkCommand.AddTo(sandbox);
+        sandbox.Subcommands.Add(UpgradeCommand.BuildForSandbox());
         sandbox.Subcommands.Add(DrillCommand.BuildForSandbox());
         sandbox.Subcommands.Add(ElectionCommand.BuildForSandbox());
         sandbox.Subcommands.Add(UserCommand.BuildForSandbox());

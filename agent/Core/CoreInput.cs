@@ -105,6 +105,9 @@ public sealed record ChecksNoted(DataChecks Checks) : CoreInput;
 /// <summary>The notes about this node's server have changed.</summary>
 public sealed record ServerNoted(ServerNotes Notes) : CoreInput;
 
+/// <summary>The check of an upgrade on this node has advanced.</summary>
+public sealed record UpgradeChecked(UpgradeCheck Check) : CoreInput;
+
 /// <summary>Sent every ten seconds. It decides nothing.</summary>
 public sealed record UsageMeasured(NodeUsage Usage) : CoreInput;
 

@@ -41,6 +41,12 @@ public sealed record CheckSettings(
 /// </summary>
 public sealed record RewindBinlog(long Id, long Epoch, string ServerUuid, GtidSet Began, GtidSet Keep) : Effect(Id);
 
+/// <summary>
+/// While mysqld is down: the present program recovers the data without clients, and shuts down. A newer one may refuse crashed data.
+/// </summary>
+/// <param name="Next">The program that the node takes afterwards, also after a failure.</param>
+public sealed record CloseData(long Id, ProgramOrder Next) : Effect(Id);
+
 /// <summary>While mysqld is down: read from its binary log which transactions it holds.</summary>
 /// <param name="Began">The transactions with which the last epoch that it led began. The engine has them.</param>
 public sealed record ReadOwnLog(long Id, long Epoch, GtidSet Began) : Effect(Id);

@@ -189,6 +189,10 @@ public sealed class NodeCore
                 _node.Host.Notes = noted.Notes;
                 _node.Reporter.ReportSoon();
                 break;
+            case UpgradeChecked found:
+                _node.Host.UpgradeCheck = found.Check;
+                _node.Reporter.ReportSoon();
+                break;
             case UsageMeasured measured:
                 _node.Host.Usage = measured.Usage;
                 break;

@@ -291,6 +291,12 @@ public sealed record ClusterView
 
     /// <summary>The link to a server outside of the cluster; null: there is none.</summary>
     public LinkView? Link { get; init; }
+
+    /// <summary>The upgrade of MySQL that is under way, or the last one; null: there never was one.</summary>
+    public UpgradeView? Upgrade { get; init; }
+
+    /// <summary>When a leader last had another series of MySQL than the one before; null: not within the history.</summary>
+    public DateTimeOffset? SeriesChangedAt { get; init; }
     public ImmutableArray<NodeId> Ackers { get; init; } = [];
 
     /// <summary>W: acknowledgements that a commit needs.</summary>

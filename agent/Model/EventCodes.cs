@@ -18,5 +18,5 @@ public static class EventCodes
         "ring-key", "rolling-ended", "rolling-restart", "rolling-step", "rolling-stopped", "rows-archived", "session-ended",
         "statement-ended", "drain-incomplete", "session-proxy",
         "suitability", "switchover-dropped", "switchover-planned", "switchover-started", "unguarded", "vote-wished", "voters",
-        "voters-target", "link");
+        "voters-target", "link", "upgrade");
 }

@@ -9,6 +9,7 @@ namespace MySqlHa.Model;
 [JsonDerivedType(typeof(SwitchoverRequest), "switchover")]
 [JsonDerivedType(typeof(SwitchoverCheckRequest), "switchover-check")]
 [JsonDerivedType(typeof(LinkRequest), "link")]
+[JsonDerivedType(typeof(UpgradeRequest), "upgrade")]
 [JsonDerivedType(typeof(FailoverRequest), "failover")]
 [JsonDerivedType(typeof(StepDownRequest), "step-down")]
 [JsonDerivedType(typeof(PauseRequest), "pause")]

@@ -18,6 +18,7 @@ namespace MySqlHa.Model;
         typeof(CamelCaseEnum<LinkPhase>),
     ])]
 [JsonSerializable(typeof(ClusterView))]
+[JsonSerializable(typeof(UpgradeView))]
 [JsonSerializable(typeof(ImmutableArray<EpochView>))]
 [JsonSerializable(typeof(ImmutableArray<MemberView>))]
 [JsonSerializable(typeof(ImmutableArray<AuditView>))]

@@ -106,6 +106,7 @@ public static class AgentRunner
         using var announced = new AnnouncedFile(Path.Combine(options.StateDirectory, "announced"));
         using var guard = new GuardClient(
             options.RunDirectory, Path.Combine(options.Data, "guard.log"), options.Guard == GuardOwner.Agent, options.Timing, logger);
+        local = local.WithConfigured(options.Mysqld);
         // The effect runner needs the loop, the loop needs the core, and the core needs what the runner finds. This object breaks the
         // cycle.
         var late = new DeferredLoop();
@@ -119,8 +120,7 @@ public static class AgentRunner
         }
 
         // A running mysqld shows that its program works. Calling the program for its version would take a tenth of the lease.
-        var program = options.Mysqld ?? StartChecks.FindMysqld()!;
-        var binary = state == MysqldState.Running ? null : await MysqldBinary.InspectAsync(program, stopping);
+        var binary = state == MysqldState.Running ? null : await MysqldBinary.InspectAsync(effects.Program, stopping);
         if (effects.Adopts)
         {
             effects.RequireFit(binary!.Version);
@@ -158,6 +158,7 @@ public static class AgentRunner
             guard.WatchAsync(loop, ends.Token),
             effects.Upkeep.RunAsync(ends.Token),
             effects.Backups.RunAsync(ends.Token),
+            effects.UpgradeChecks.RunAsync(ends.Token),
             RestoredConfiguration.RunAsync(options.MysqldDirectory, loop, logger, ends.Token),
             effects.Verifier.RunAsync(ends.Token),
             RunHooksAsync(options, loop, logger, ends.Token));

@@ -283,7 +283,7 @@ public static class SandboxCommand
                 return await OwnCommand.RunAsync(
                     [
                         "restore-schema", parsed.GetRequiredValue(schema), "--from", folder, "--key", place.BackupKeyFile,
-                        "--temp", Path.Combine(place.Directory, "restore"), "--mysqld", settings.Mysqld,
+                        "--temp", Path.Combine(place.Directory, "restore"), "--mysqld", Mysqld.Choose(null, settings),
                         "--to", parsed.GetValue(to) ?? "latest", .. parsed.GetValue(before) ? ["--before"] : Array.Empty<string>(),
                         .. (parsed.GetValue(tables) ?? []).SelectMany(table => new[] { "--table", table }),
                         .. parsed.GetValue(name) is { } other ? new[] { "--as", other } : [],

@@ -20,6 +20,7 @@ internal static class OperatorBody
         ["step-down"] = [SeenEpoch, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
         ["pause"] = [SeenEpoch, Paused],
         ["link"] = [SeenEpoch, .. BodyProperty.Link],
+        ["upgrade"] = [SeenEpoch, .. BodyProperty.Upgrade],
         ["reinit"] = [SeenEpoch, BodyProperty.Node, BodyProperty.WaitMilliseconds, BodyProperty.Flag("force")],
         ["voters"] = [SeenEpoch, BodyProperty.Count],
         ["remove"] = [SeenEpoch, BodyProperty.Node, DryRun],

@@ -42,6 +42,16 @@ internal sealed record BodyProperty(string Name, Func<JsonElement, bool> Fits, s
         Flag("force"),
     ];
 
+    /// <summary>The properties of an <see cref="UpgradeRequest"/>.</summary>
+    public static BodyProperty[] Upgrade { get; } =
+    [
+        new("action", e => IsText(e) && e.GetString() is "check" or "start" or "finish" or "back", "check, start, finish or back",
+            """{"type":"string","enum":["check","start","finish","back"]}""", Needed: true),
+        Optional("mysqld", UpgradeRequest.IsPath, UpgradeRequest.Paths),
+        Flag("noRehearsal"),
+        Flag("interruptWrites"),
+    ];
+
     private static BodyProperty Optional(string name, Func<string, bool> fits, string allowed) =>
         new(name, e => IsNull(e) || (IsText(e) && fits(e.GetString()!)), allowed, """{"type":["string","null"]}""");
 

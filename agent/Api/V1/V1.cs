@@ -165,6 +165,8 @@ internal static class V1
             "restart --rolling --cancel", a => new StopRollingRequest(a.SeenEpoch)),
         Asks("link", HttpMethods.Post, "/v1/link", "Checks, starts, switches or ends the link to a server outside of the cluster",
             "link", a => a.Link, BodyProperty.Link),
+        Asks("upgrade", HttpMethods.Post, "/v1/upgrade", "Checks, starts, finishes or undoes an upgrade of MySQL; done when that has begun",
+            "upgrade", a => a.Upgrade, BodyProperty.Upgrade),
         Asks("drill", HttpMethods.Post, "/v1/drill", "Tests a failover: kills the leader's mysqld", "drill",
             a => new DrillRequest(a.SeenEpoch, a.DryRun), DryRun),
     ];

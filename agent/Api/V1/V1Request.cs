@@ -37,6 +37,10 @@ internal sealed record V1Request(JsonElement Body, ClusterView View, NodeId Memb
         SeenEpoch, Enum.Parse<LinkAction>(Given("action")!.Value.GetString()!, ignoreCase: true), Given("from")?.GetString(),
         Given("password")?.GetString(), Given("ca")?.GetString(), Force, Given("transaction")?.GetString());
 
+    public UpgradeRequest Upgrade => new(
+        SeenEpoch, Enum.Parse<UpgradeAction>(Given("action")!.Value.GetString()!, ignoreCase: true), Given("mysqld")?.GetString(),
+        Flag("noRehearsal"), InterruptWrites);
+
     public int Count => Given("count")!.Value.GetInt32();
 
     public long ForMilliseconds => Given("forMilliseconds")!.Value.GetInt64();

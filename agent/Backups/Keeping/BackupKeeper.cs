@@ -20,6 +20,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private readonly BackupLoop _loop;
     private readonly SemaphoreSlim _copyDue = new(0);
     private readonly SemaphoreSlim _surveyDue = new(0);
+    private Task _cleared = Task.CompletedTask;
 
     public BackupKeeper(IBackupNode node, ILogger logger)
     {
@@ -41,8 +42,9 @@ internal sealed class BackupKeeper : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs until cancelled. Does nothing if the configuration names no backups.</summary>
-    public Task RunAsync(CancellationToken cancellation) => _log is null ? Task.CompletedTask : Task.WhenAll(
+    /// <summary>Runs until cancelled, or until it has cleaned up if the configuration names no backups.</summary>
+    public Task RunAsync(CancellationToken cancellation) => _log is null ? ClearRehearsalAsync() : Task.WhenAll(
+        ClearRehearsalAsync(),
         _log.RunAsync(cancellation),
         _loop.RunAsync(
             "supply transactions that the leader has to archive", TimeSpan.FromSeconds(1), _filling!.SupplyAsync, null, cancellation),
@@ -55,6 +57,26 @@ internal sealed class BackupKeeper : IAsyncDisposable
     /// A replay of the archived log may go wrong as this node's applier did, so a new base copy is due if it is this node's job.
     /// </summary>
     public void RequestCopy() => _copies?.NeededAfter = DateTimeOffset.UtcNow;
+
+    /// <summary>Waits for a base copy or a proof, because a server makes only one clone at a time.</summary>
+    public async Task<UpgradeCheck> RehearseAsync(string program, UpgradeCheck check, Action<string> report, CancellationToken cancellation)
+    {
+        await _cleared;
+        while (!_turn.Take("rehearsing an upgrade"))
+        {
+            report($"the rehearsal waits for this: {_turn.Doing}");
+            await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
+        }
+
+        try
+        {
+            return await new Rehearsal(_node, program, report).RunAsync(check, cancellation);
+        }
+        finally
+        {
+            _turn.End();
+        }
+    }
 
     public async Task<OperatorAnswer> AnswerAsync(ServerRequest request, CancellationToken cancellation)
     {
@@ -114,6 +136,9 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private static void Wake(params SemaphoreSlim[] loops) => Array.ForEach(loops, loop => _ = loop.CurrentCount > 0 ? 0 : loop.Release());
 
     private static OperatorAnswer Refused(string code, string why) => new(OperatorOutcome.Refused, new Reason(code, why));
+
+    /// <summary>If that fails, the next rehearsal tries again and reports why.</summary>
+    private Task ClearRehearsalAsync() => _cleared = Task.Run(() => Rehearsal.Clear(_node)).ContinueWith(_ => { }, TaskScheduler.Default);
 
     private async Task<OperatorAnswer> ListAsync(BackupVault vault, CancellationToken cancellation)
     {

@@ -127,7 +127,8 @@ internal sealed class BaseCopying(
         }
 
         var isDue =
-            IsDue(DateTimeOffset.UtcNow - newest, settings.Every, GapOf(view), _madeFor) || newest < NeededAfter || newest < ReplaceAfter;
+            IsDue(DateTimeOffset.UtcNow - newest, settings.Every, GapOf(view), _madeFor) || newest < NeededAfter || newest < ReplaceAfter
+            || (HasLeadersSeries(view, view.Self) && newest < view.SeriesChangedAt);
         if (!isDue)
         {
             ClearProblems();
@@ -185,11 +186,16 @@ internal sealed class BaseCopying(
     }
 
     /// <summary>
-    /// The healthy follower with the highest number, because those with low numbers are more likely to lead next. A single node copies
-    /// itself.
+    /// The healthy follower with the highest number, because those with low numbers are more likely to lead next; one with the leader's
+    /// series of MySQL if there is one. A single node copies itself.
     /// </summary>
     public static NodeId? Copier(ClusterView view) => view.Standalone ? view.Self
-        : view.Members.Where(m => m is { Role: MemberRole.Follower, Health: MemberHealth.Ok }).MaxBy(m => m.Number)?.Id;
+        : view.Members.Where(m => m is { Role: MemberRole.Follower, Health: MemberHealth.Ok })
+            .MaxBy(m => (HasLeadersSeries(view, m.Id), m.Number))?.Id;
+
+    /// <summary>A server restores only copies and logs of its own series or an older one, so each change needs a new copy.</summary>
+    internal static bool HasLeadersSeries(ClusterView view, NodeId member) => view.Leader is not { } leader
+        || MysqlVersions.CompareSeries(view.Member(member)?.MysqlVersion, view.Member(leader)?.MysqlVersion) == 0;
 
     /// <summary>Every member lists and proves base copies, so the newest format is used only while all run the same version.</summary>
     internal static int FormatFor(IEnumerable<string> versions) =>

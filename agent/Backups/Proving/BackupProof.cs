@@ -83,6 +83,10 @@ public sealed class BackupProof
                 ending => RestoreAsync(archive, plan, record, definitions, tables, ending), null,
                 (lack, e) => new ProofException(lack, e) { LacksSpace = true }, cancellation);
         }
+        catch (RestoreRefusedException e) when (e.NeedsNewerServer)
+        {
+            throw new ProofException(e.Message, e); // that says nothing about the backups
+        }
         catch (Exception e) when (e is RestoreRefusedException or RestoreFailedException or BackupDamagedException or SupervisionException)
         {
             cancellation.ThrowIfCancellationRequested();

@@ -52,6 +52,9 @@ public sealed class RestoreRefusedException(string sentence) : Exception(sentenc
     /// <summary>The wanted transactions that the backups do not contain.</summary>
     public GtidSet Missing { get; init; } = GtidSet.Empty;
 
+    /// <summary>The backups are of a newer series of MySQL than the program.</summary>
+    public bool NeedsNewerServer { get; init; }
+
     /// <summary>
     /// The last moment before the wanted one that can be restored; null: there is none, or the restore was refused for another reason.
     /// </summary>

@@ -12,7 +12,7 @@ namespace MySqlHa.Backups;
 /// (<c>adopt</c>).
 /// </summary>
 /// <param name="archive">The backups of the former cluster.</param>
-/// <param name="mysqld">The server program. It must not be older than the server that wrote the log.</param>
+/// <param name="mysqld">The server program. Its series must not be older than that of the copy and the log.</param>
 /// <param name="directory">An empty directory, or one that does not exist yet.</param>
 public sealed class RestoreRun(ArchiveReader archive, string mysqld, string directory)
 {
@@ -210,25 +210,19 @@ public sealed class RestoreRun(ArchiveReader archive, string mysqld, string dire
     /// <summary>Returns what to advise if the replay fails; empty: the server is of the same series.</summary>
     private string RequireVersion(RestorePlan plan, Version server)
     {
-        var newest = plan.Log.Select(o => o.Head.Server).Append(plan.Copy.Copy.Server).Select(VersionOf).Max();
-        if (newest > server)
+        var newest = plan.Log.Select(o => o.Head.Server).Append(plan.Copy.Copy.Server).Select(MysqlVersions.Of).Max() ?? new Version(0, 0);
+        if (MysqlVersions.CompareSeries($"{newest}", $"{server}") > 0)
         {
             throw new RestoreRefusedException(
                 $"the backup is of MySQL {newest}, and '{mysqld}' is {server}: a server cannot use the data of a newer one; "
-                + "use a newer mysqld");
+                + "use a newer mysqld")
+            {
+                NeedsNewerServer = true,
+            };
         }
 
-        return newest!.ToString(2) is var series && series == server.ToString(2) ? ""
+        return newest.ToString(2) is var series && series == server.ToString(2) ? ""
             : $". MySQL {server} may refuse statements of {series}: restore with MySQL {series} (--mysqld), and upgrade afterwards";
-    }
-
-    /// <summary>Parses a version such as '8.4.7' or '9.7.4-debug'.</summary>
-    private static Version VersionOf(string text)
-    {
-        var numbers = new string([.. text.TakeWhile(c => char.IsAsciiDigit(c) || c == '.')]).Split('.');
-        return numbers.Length >= 3 && numbers.Take(3).All(n => int.TryParse(n, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-            ? Version.Parse(string.Join('.', numbers.Take(3)))
-            : new Version(0, 0, 0);
     }
 
     /// <summary>Reports at once, on the caller's thread, so that reports stay in order.</summary>

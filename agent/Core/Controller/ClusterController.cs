@@ -115,7 +115,8 @@ internal sealed class ClusterController(NodeContext node)
     /// <summary>Commands that can wait until nothing else has to be decided.</summary>
     private ClusterCommand? Housekeeping() =>
         node.Restart.EndIfOver() ?? node.Changes.PhasesToNote() ?? MovedMember() ?? OperatorPreferences.Retagged(_observed!)
-        ?? node.Rolling.Next();
+        ?? node.Rolling.Next()
+        ?? (node.State.Upgrade is { } upgrade && upgrade.IsOpen() ? UpgradePolicy.Decide(node.Observer.Observe(), upgrade).Propose : null);
 
     private void ForgetRequests()
     {

@@ -96,6 +96,9 @@ internal static class LogAnnouncements
             case SetRolling { Text.Length: > 0 } rolling:
                 Publish(rolling.Next, rolling.Text);
                 break;
+            case SetUpgrade upgrade when state.Upgrade != before.Upgrade:
+                Agreed("upgrade", upgrade.Text);
+                break;
             case NotePhases note:
                 Agreed("phases", $"epoch {note.Epoch}: {note.Phases}", state.Current?.Leader, note.Epoch);
                 break;

@@ -140,6 +140,9 @@ internal sealed class MysqldEffects(NodeContext node)
             case StartMysqld:
                 node.Settings.Started(result);
                 break;
+            case CloseData close:
+                node.KeepLocal(node.Local with { Program = close.Next, Settings = node.Local.Settings.TriedAgain() });
+                break;
             case ReadOwnLog read:
                 _readAtRest = (node.Mysqld.Stops, read.Epoch, result.Ok ? new ServerAtRest(result.ServerUuid, result.Set) : null);
                 if (result.Ok)

@@ -160,6 +160,11 @@ internal sealed class MysqldReconciler(NodeContext node)
             case MysqldAction.Start:
                 ForgoRewind();
                 return Begin(new StartMysqld(mysqld.NextId()) { Settings = node.Settings.ToStartWith() });
+            case MysqldAction.ChangeProgram change:
+                ForgoRewind();
+                return Begin(new CloseData(mysqld.NextId(), change.Program));
+            case MysqldAction.TakeProgram take:
+                return Note(local with { Program = take.Program });
             case MysqldAction.Kill kill:
                 return Kill(kill.Why);
             case MysqldAction.Release release:

@@ -317,6 +317,9 @@ internal sealed class MysqldTracker(Timing timing)
                 Exited(now);
                 Starts.CannotStart = true;
                 break;
+            case CloseData:
+                Starts.Reset();
+                break;
             case DiscardData:
                 State = result.Ok ? MysqldState.Absent : State;
                 Starts.Reset();

@@ -42,22 +42,10 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
         switch (request)
         {
             case PlanSwitchoverRequest wish:
-                var planned = HandlePlan(wish, seen);
-                if (planned.Answer.Outcome != OperatorOutcome.Done || planned.Command is null)
-                {
-                    return (planned.Answer, null);
-                }
-
-                (whenDone, command) = planned;
+                (whenDone, command) = HandlePlan(wish, seen);
                 break;
             case CancelSwitchoverRequest:
-                var cancelled = HandleCancel(seen);
-                if (cancelled.Command is null)
-                {
-                    return (cancelled.Answer, null);
-                }
-
-                (whenDone, command) = cancelled;
+                (whenDone, command) = HandleCancel(seen);
                 break;
             case DrillRequest drill:
                 var against = DrillPolicy.Refusals(seen);
@@ -169,16 +157,18 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 command = new SetMember(seen.State.Members[vote.Node] with { Votes = vote.Votes });
                 break;
             case RollingRequest or StopRollingRequest:
-                var rolled = RollingRequests.Handle(request, seen, origin, callId, entry);
-                if (rolled.Command is null)
-                {
-                    return (rolled.Answer, null);
-                }
-
-                (whenDone, command) = rolled;
+                (whenDone, command) = RollingRequests.Handle(request, seen, origin, callId, entry);
+                break;
+            case UpgradeRequest upgrade:
+                (whenDone, command) = UpgradeRequests.Handle(upgrade, seen);
                 break;
             default:
                 return (Refused("unknown-verb", $"the controller does not know the request {request.GetType().Name}"), null);
+        }
+
+        if (whenDone is not null && command is null)
+        {
+            return (whenDone, null);
         }
 
         var deadline = now + Timeout + WaitOf(request);
@@ -356,6 +346,10 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                     : state.Rolling.At == next.At && (state.Rolling.Stopping is null) == (next.Stopping is null) ? call.WhenDone
                     : Refused("rolling-restart", "the next step, or another rolling restart, began at the same moment;"
                         + " see 'mysqlha status' and try again");
+            case UpgradeRequest when call.Command is SetUpgrade { Next: var next }:
+                return !(state.Upgrade?.Revision >= next.Revision) ? null
+                    : (state.Upgrade.At, state.Upgrade.Asked) == (next.At, next.Asked) ? call.WhenDone
+                    : Refused("upgrade", "the next step of the upgrade began at the same moment; try again");
             case CancelSwitchoverRequest:
                 return current is not { Closed: false } || current.Number != epoch ? TooLate()
                     : state.Switchover is null && leaderLeadsOn ? call.WhenDone

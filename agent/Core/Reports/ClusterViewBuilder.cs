@@ -18,7 +18,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var (state, raft) = (node.State, node.Raft);
         var current = state.Current;
         var open = current is { Closed: false };
-        var members = _members.Build(now);
+        var (members, upgrade) = (_members.Build(now), Upgrade());
         return new ClusterView
         {
             ServiceGroup = node.Options.Group,
@@ -54,7 +54,9 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             Members = members,
             Backups = BackupsStatus.Of(node.Reports.All.Values.Select(r => r.Report.SeenOfBackups)),
             BackupsConfigured = node.Options.BackupsConfigured,
-            Reasons = [.. Reasons()],
+            Upgrade = upgrade,
+            SeriesChangedAt = MixedSeries.ChangedAt(state) is { } changed ? Time(changed) : null,
+            Reasons = [.. Reasons(), .. Versions(upgrade, members) is { } versions ? [versions] : (Reason[])[]],
             ExplanationWhenRead = Explain(members),
             History = [.. state.Epochs.Select(EpochViewOf)],
             Changes = node.Changes.Counts,
@@ -102,6 +104,17 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             yield return new Reason("paused", "automatic failover is paused");
         }
     }
+
+    private Reason? Versions(UpgradeView? upgrade, ImmutableArray<MemberView> members) =>
+        upgrade is null || !node.State.Upgrade!.IsOpen() ? MixedSeries.Warning(members)
+            : new Reason("upgrade", $"upgrade: {upgrade.Doing}{(upgrade.Problem is { } problem ? $"; {problem}" : "")}");
+
+    private UpgradeView? Upgrade() => node.State.Upgrade is { } last && node.Raft is not null
+        && UpgradePolicy.Decide(node.Observer.Observe(), last) is var step
+            ? new UpgradeView(
+                last.Revision, Time(last.At), last.Phase, last.To.Path!, last.From.Version, last.To.Version, last.Rehearser, step.Doing,
+                step.Problem, last.Obstacles, last.Notes)
+            : null;
 
     private bool IsInLastDay(long unixMilliseconds) => node.WallClock - unixMilliseconds < TimeSpan.FromDays(1).TotalMilliseconds;
 

@@ -34,6 +34,8 @@ internal sealed class HostConditions(NodeContext node)
 
     public ServerNotes? Notes { get; set; }
 
+    public UpgradeCheck? UpgradeCheck { get; set; }
+
     public int? SyncMilliseconds { get; set; }
 
     public NodeUsage? Usage { get; set; }

@@ -144,6 +144,8 @@ internal sealed class StatusReporter(NodeContext node)
             CannotReceive = node.Receiver.Error,
             CannotStart = mysqld.Starts.CannotStart,
             Collation = local.Collation,
+            Program = local.Program,
+            UpgradeCheck = node.State.Upgrade is { Phase: UpgradePhase.Checking } ? host.UpgradeCheck : null,
             Defect = local.Defect,
             WantsRepair = node.Repairs.IsWanted,
             Repairing = node.Repairs.IsUnderWay,

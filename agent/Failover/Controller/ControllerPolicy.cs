@@ -315,6 +315,7 @@ public static class ControllerPolicy
             Number = number,
             Leader = leader.Node,
             ServerUuid = leader.Status!.ServerUuid,
+            Series = MysqlVersions.Series(leader.Status.Version),
             FirstSet = leader.Status.Executed,
             Ackers = ackers,
             AcksNeeded = AcksNeeded(seen, ackers),

@@ -150,4 +150,16 @@ public sealed record ControllerRules
 
     /// <summary>R18: a request to accept a loss keeps no other node from leading.</summary>
     public bool LimitAcceptedLoss { get; init; } = true;
+
+    /// <summary>R22: a node with the last leader's series of MySQL leads before others.</summary>
+    public bool PreferLeadersSeries { get; init; } = true;
+
+    /// <summary>R22: a leader hands over if too few voters have its series or a newer one.</summary>
+    public bool LeaveLoneNewSeries { get; init; } = true;
+
+    /// <summary>R22: a node changes its program only after the one before has caught up.</summary>
+    public bool UpgradeInTurn { get; init; } = true;
+
+    /// <summary>R22: one node stays in the old series until an operator finishes the upgrade.</summary>
+    public bool KeepWayBack { get; init; } = true;
 }

@@ -83,7 +83,7 @@ internal static class LeaderSelection
             .ThenBy(r => OperatorPreferences.Rank(seen, r.Node)) // a node that is neither tagged nofailover nor in maintenance
             .ThenBy(r => r.DiskFull || r.Unguarded) // a node with disk space and a guard
             .ThenBy(r => LeaderReachability.IsOutOfReach(seen, r.Node)) // a node that enough ackers can reach
-            .ThenBy(r => OperatorPreferences.Order(seen, r.Node)) // the highest priority
+            .ThenBy(r => OperatorPreferences.Order(seen, r.Node)) // the last leader's series, then the highest priority
             .ThenBy(r => PurgedForOthers(seen, r)) // the fewest voters that would have to be cloned
             .ThenByDescending(r => ErrantsHeld(seen, r)) // the most errant transactions, which may include XA outcomes
             .ThenBy(r => r.Status!.LagSeconds ?? 0) // the least lag
@@ -211,7 +211,7 @@ internal static class LeaderSelection
         ControllerInput seen, EpochRecord closed, ImmutableSortedDictionary<NodeId, Counted> promises, MemberReport best)
     {
         var wanted = Wanted(seen, closed);
-        var unwanted = wanted is null && OperatorPreferences.AgainstLeading(seen, best.Node) is not null;
+        var unwanted = wanted is null && Unwanted(seen, best.Node) is not null;
         var inPlace = wanted is null ? best.Node != closed.Leader || seen.State.Switchover?.Epoch != closed.Number : best.Node == wanted;
         if ((inPlace && !unwanted) || seen.PreferredTimedOut)
         {
@@ -219,7 +219,7 @@ internal static class LeaderSelection
         }
 
         var late = closed.Ackers.Add(closed.Leader)
-            .Where(n => unwanted ? OperatorPreferences.AgainstLeading(seen, n) is null : wanted is null ? n != closed.Leader : n == wanted)
+            .Where(n => unwanted ? Unwanted(seen, n) is null : wanted is null ? n != closed.Leader : n == wanted)
             .Where(n => !promises.ContainsKey(n) && seen.Reports.GetValueOrDefault(n) is { Mysqld: MysqldState.Running })
             .Select(n => (NodeId?)n).FirstOrDefault();
         return late is { } node
@@ -231,10 +231,13 @@ internal static class LeaderSelection
     /// R13: a node that operators do not want could lead at once, and another one can as soon as it has applied what it holds.
     /// </summary>
     private static Reason? WaitForApply(ControllerInput seen, EpochRecord closed, List<MemberReport> candidates, MemberReport best) =>
-        !seen.PreferredTimedOut && Wanted(seen, closed) is null && OperatorPreferences.AgainstLeading(seen, best.Node) is { } why
-        && candidates.Find(c => OperatorPreferences.AgainstLeading(seen, c.Node) is null && c.Status!.ApplierRunning) is { } better
+        !seen.PreferredTimedOut && Wanted(seen, closed) is null && Unwanted(seen, best.Node) is { } why
+        && candidates.Find(c => Unwanted(seen, c.Node) is null && c.Status!.ApplierRunning) is { } better
             ? new Reason("applying", $"{seen.State.NameOf(better.Node)} should lead, but still applies what it received; {why.Text}")
             : null;
+
+    private static Reason? Unwanted(ControllerInput seen, NodeId node) =>
+        OperatorPreferences.AgainstLeading(seen, node) ?? MixedSeries.OtherThanLeader(seen, node);
 
     private static string ApplierTrouble(MemberReport report) =>
         Readers.InTheWayOf(report) is { Length: > 0 } blocking ? $", blocked by {blocking}"

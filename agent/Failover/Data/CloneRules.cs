@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MySqlHa.Model;
 
 namespace MySqlHa.Failover;
 
@@ -24,7 +25,7 @@ public static class CloneRules
         MysqldStatus own, string ownName, MysqldStatus donor, string donorName)
     {
         var found = ImmutableArray.CreateBuilder<string>();
-        if (own.Version.Length > 0 && donor.Version.Length > 0 && Series(own.Version) != Series(donor.Version))
+        if (MysqlVersions.CompareSeries(own.Version, donor.Version) != 0)
         {
             found.Add($"{ownName} runs MySQL {own.Version} and {donorName} {donor.Version}: the series must be the same");
         }
@@ -82,6 +83,4 @@ public static class CloneRules
             ? power < 0 ? number : number > long.MaxValue >> (10 * (power + 1)) ? long.MaxValue : number << (10 * (power + 1))
             : null;
     }
-
-    private static string Series(string version) => string.Join('.', version.Split('.').Take(2));
 }

@@ -17,6 +17,12 @@ public abstract record MysqldAction(Reason Why)
 
     public sealed record Start(Reason Why) : MysqldAction(Why);
 
+    /// <summary>R22, while mysqld is down: let the present program close the data cleanly, then take the new one.</summary>
+    public sealed record ChangeProgram(ProgramOrder Program, Reason Why) : MysqldAction(Why);
+
+    /// <summary>R22, while there is no data: record this program.</summary>
+    public sealed record TakeProgram(ProgramOrder Program, Reason Why) : MysqldAction(Why);
+
     /// <summary>
     /// While mysqld is down: archive the transactions beyond <paramref name="Keep"/> in the last binary log of the epoch's leader, and cut
     /// them off (R10).

@@ -30,12 +30,12 @@ public static class MysqldPolicy
         return seen.Mysqld switch
         {
             { Busy: true } => ClonePolicy.Abandon(seen) ?? (MysqldAction)Hold("busy", "an earlier step on mysqld is under way"),
-            { State: MysqldState.Absent } when seen.State.Members.ContainsKey(seen.Self) =>
-                new MysqldAction.Initialise(new Reason("initialise", seen.State.Adopter == seen.Self && seen.State.Current is null
+            { State: MysqldState.Absent } when seen.State.Members.ContainsKey(seen.Self) => ProgramPolicy.BeforeInitialising(seen)
+                ?? new MysqldAction.Initialise(new Reason("initialise", seen.State.Adopter == seen.Self && seen.State.Current is null
                     ? "this node's existing data is not taken over yet"
                     : "there is no data directory yet")),
             { State: MysqldState.Stopped } => StartIfAllowed(seen),
-            { State: MysqldState.Running, Status: not null } => LeaderPolicy.AheadOfLog(seen) ?? Serve(seen),
+            { State: MysqldState.Running, Status: not null } => LeaderPolicy.AheadOfLog(seen) ?? ProgramPolicy.End(seen) ?? Serve(seen),
             _ => Hold("mysqld-not-running", $"mysqld is {seen.Mysqld.State.ToString().ToLowerInvariant()}"),
         };
     }
@@ -63,7 +63,7 @@ public static class MysqldPolicy
             && !seen.ReinitAsked =>
             Hold("maintenance", $"this node is in maintenance until {PlanPolicy.Text(maintenance.Until)}: mysqld is left down"),
         { Mysqld.HeldDown: true } => Hold("held-down", "mysqld died again soon after its start; the next start is delayed"),
-        _ => LogRewinding.Decide(seen)
+        _ => LogRewinding.Decide(seen) ?? ProgramPolicy.BeforeStart(seen)
             ?? new MysqldAction.Start(new Reason("start", "a majority of the voters confirmed the current epoch")),
     };
 

@@ -202,4 +202,10 @@ public sealed record MysqldRules
 
     /// <summary>R10: after an accepted loss, the old leader is cloned and not rewound.</summary>
     public bool NoRewindAfterLoss { get; init; } = true;
+
+    /// <summary>R22: a node ends its mysqld for an upgrade only while enough others acknowledge.</summary>
+    public bool UpgradeOnlyIfSpare { get; init; } = true;
+
+    /// <summary>R22: a node that returns to an older series gives its data up, and is cloned.</summary>
+    public bool ReplaceNewerData { get; init; } = true;
 }

@@ -26,7 +26,7 @@ internal static class OperatorPreferences
             ? new Reason("nofailover", $"{seen.State.NameOf(node)} is tagged nofailover")
         : seen.Rules.RequireClusterSettings && seen.Reports.GetValueOrDefault(node)?.Settings?.AreRefused() == true
             ? new Reason("configuration-refused", $"{seen.State.NameOf(node)} runs without the cluster's settings (see 'mysqlha config')")
-        : Soundness.AgainstLeading(seen, node);
+        : Soundness.AgainstLeading(seen, node) ?? MixedSeries.AgainstLeading(seen, node);
 
     public static NodeTags Tags(ClusterState state, NodeId node) => state.Members.GetValueOrDefault(node)?.Tags ?? NodeTags.None;
 
@@ -35,11 +35,12 @@ internal static class OperatorPreferences
     /// moment.
     /// </summary>
     public static int Rank(ControllerInput seen, NodeId node) =>
-        AgainstLeading(seen, node)?.Code switch { null => 0, "nofailover" or "slow-disk" => 1, "damaged" => 3, _ => 2 };
+        AgainstLeading(seen, node)?.Code switch { null => 0, "nofailover" or "slow-disk" or "newer-series" => 1, "damaged" => 3, _ => 2 };
 
-    /// <summary>The lowest number leads first: by rank, then by higher priority.</summary>
+    /// <summary>The lowest number leads first: by rank, then by the last leader's series, then by higher priority.</summary>
     public static int Order(ControllerInput seen, NodeId node) =>
-        (Rank(seen, node) * 10_000) - (seen.Rules.HonourPreferences ? Tags(seen.State, node).Priority : 0);
+        (Rank(seen, node) * 100_000) + (MixedSeries.OtherThanLeader(seen, node) is null ? 0 : 10_000)
+        - (seen.Rules.HonourPreferences ? Tags(seen.State, node).Priority : 0);
 
     /// <summary>
     /// The followers that should acknowledge: all except those tagged nosync. If too few of the others are alive and can apply, the tagged

@@ -41,6 +41,11 @@ public static class RollingPolicy
                 + " 'mysqlha restart --rolling --cancel' ends it")];
         }
 
+        if (seen.State.Upgrade?.ChangesNodes() == true)
+        {
+            return [new Reason("upgrade", "an upgrade of MySQL is restarting the nodes; wait for its end")];
+        }
+
         if (seen.State.Current is not { Closed: false, Established: true } open)
         {
             return [new Reason("no-leader", "there is no leader, or none of its commits was acknowledged yet, so nothing is restarted")];

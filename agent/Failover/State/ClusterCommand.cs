@@ -32,6 +32,7 @@ namespace MySqlHa.Failover;
 [JsonDerivedType(typeof(NoteAnswer), "answered")]
 [JsonDerivedType(typeof(ChangeSettings), "settings")]
 [JsonDerivedType(typeof(SetRolling), "rolling")]
+[JsonDerivedType(typeof(SetUpgrade), "upgrade")]
 public abstract record ClusterCommand;
 
 /// <summary>Opens the next epoch. It is ignored unless the epoch before is closed.</summary>

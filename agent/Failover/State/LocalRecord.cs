@@ -142,4 +142,14 @@ public sealed record LocalRecord
 
     /// <summary>The default collation of the cluster's first leader, which stays when the program changes; null: not known yet.</summary>
     public string? Collation { get; init; }
+
+    /// <summary>R22: the program that may open this node's data, stored before it does; null: the configured one.</summary>
+    public ProgramOrder? Program { get; init; }
+
+    /// <summary>The key mysqld of the configuration at the agent's last start; null: it had none.</summary>
+    public string? ConfiguredProgram { get; init; }
+
+    /// <summary>An operator who names another program in the configuration overrides that of an upgrade.</summary>
+    public LocalRecord WithConfigured(string? program) => program == ConfiguredProgram ? this
+        : this with { ConfiguredProgram = program, Program = Program is null ? null : Program with { Path = null } };
 }

@@ -183,7 +183,10 @@ public sealed record MemberReport
     /// <summary>Knows links to servers outside of the cluster.</summary>
     public const int Links = 14;
 
-    public const int Present = Links;
+    /// <summary>Knows upgrades of MySQL.</summary>
+    public const int Upgrades = 15;
+
+    public const int Present = Upgrades;
 
     /// <summary>
     /// How long a GTID set may be, in characters, so that it fits into every message between agents: 4 Mi, which is more than 150,000 gaps.
@@ -192,6 +195,12 @@ public sealed record MemberReport
 
     /// <summary>The applier ends with an error each time it is started; false too if the agent is older.</summary>
     public bool CannotApply { get; init; }
+
+    /// <summary>See <see cref="LocalRecord.Program"/>.</summary>
+    public ProgramOrder? Program { get; init; }
+
+    /// <summary>While an upgrade is being checked: what this node has found.</summary>
+    public UpgradeCheck? UpgradeCheck { get; init; }
 
     /// <summary>See <see cref="LocalRecord.Collation"/>.</summary>
     public string? Collation { get; init; }

@@ -26,7 +26,7 @@ internal static class AdoptionNotes
     /// <summary>Other plugins of a server come from its own options, which the cluster does not read.</summary>
     private const string BuiltIn = "PLUGIN_NAME IN ('caching_sha2_password', 'sha256_password')";
 
-    private const string OldHash = "'(^|[^a-z0-9_])(md5|sha1?)[(]'";
+    public const string OldHash = "'(^|[^a-z0-9_])(md5|sha1?)[(]'";
 
     private static (string Query, string Remedy)[] All(bool ownOptions) =>
     [

@@ -48,6 +48,15 @@ internal sealed class DataEffects(
         return new EffectResult();
     }
 
+    /// <summary>R22: leaves the data as after a clean shutdown.</summary>
+    public async Task<EffectResult> CloseAsync()
+    {
+        await KillStartingAsync();
+        var mysqld = await PrivateMysqld.StartAsync(setup.WithCluster(), host.AgentEnded);
+        mysqld.ShutDown();
+        return await mysqld.Exited is { ExitCode: not 0 } exit ? EffectResults.Failed("effect-failed", exit.Sentence) : new EffectResult();
+    }
+
     /// <summary>R10: reads which transactions a stopped mysqld holds.</summary>
     public EffectResult ReadLog(ReadOwnLog read)
     {
@@ -154,12 +163,7 @@ internal sealed class DataEffects(
     /// </summary>
     public async Task<EffectResult> DiscardAsync(DiscardData discard)
     {
-        if (MysqldProcess.TryAdopt(setup.Options) is { } starting)
-        {
-            starting.Kill();
-            _ = await starting.Exited;
-        }
-
+        await KillStartingAsync();
         switch (DataDirectory.Inspect(Directory))
         {
             case DataDirectoryState.ForeignData:
@@ -176,6 +180,15 @@ internal sealed class DataEffects(
 
     /// <summary>Kills the mysqld that receives a clone, if there is one. The clone then fails as after a crash of that process.</summary>
     public void AbandonClone() => _recipient?.Kill();
+
+    private async Task KillStartingAsync()
+    {
+        if (MysqldProcess.TryAdopt(setup.Options) is { } starting)
+        {
+            starting.Kill();
+            _ = await starting.Exited;
+        }
+    }
 
     private async Task<EffectResult> AdoptAsync(InitialiseData initialise)
     {

@@ -43,12 +43,15 @@ internal sealed class EffectRunner : IAsyncDisposable
         _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
         ProxyAnswers = new ProxyAnswers(options, self, _setup, _host, Upkeep.Notes);
+        UpgradeChecks = new UpgradeChecks(options, _setup, Backups, loop);
     }
 
     /// <summary>Regular work on the running server that the core does not request.</summary>
     public ServerUpkeep Upkeep { get; }
 
     public ProxyAnswers ProxyAnswers { get; }
+
+    public UpgradeChecks UpgradeChecks { get; }
 
     public BackupKeeper Backups { get; }
 
@@ -63,6 +66,8 @@ internal sealed class EffectRunner : IAsyncDisposable
     public ServerAccess Agent => _setup.Agent;
 
     public string ErrorLog => _setup.Options.ErrorLog;
+
+    public string Program => _setup.Options.Command;
 
     /// <summary>What the agent finds at its start: nothing, data, or a running mysqld from before its restart, which is adopted.</summary>
     /// <param name="cluster">The cluster of this node; empty: none yet.</param>
@@ -175,7 +180,8 @@ internal sealed class EffectRunner : IAsyncDisposable
 
     private async Task<EffectResult> DoAsync(Effect effect, Task kept, CancellationToken leads, CancellationToken life)
     {
-        if (effect is InitialiseData or DiscardData or ReadOwnLog or RewindBinlog or PurgeLogs { Stopped: true } or StartMysqld)
+        if (effect is InitialiseData or DiscardData or CloseData or ReadOwnLog or RewindBinlog or PurgeLogs { Stopped: true }
+            or StartMysqld)
         {
             await _host.Gone.WaitAsync(_host.AgentEnded);
         }
@@ -189,6 +195,8 @@ internal sealed class EffectRunner : IAsyncDisposable
                 return await _data.DiscardAsync(discard);
             case RunRequest { Request: CompareRequest compare }:
                 return new EffectResult { Answer = await Verifier.Requested.AnswerAsync(compare, _host.AgentEnded) };
+            case CloseData:
+                return await _data.CloseAsync();
             case ReadOwnLog read:
                 return _data.ReadLog(read);
             case RewindBinlog rewind:

@@ -254,6 +254,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     {
         if (MysqldProcess.TryAdopt(setup.Options) is not { } found)
         {
+            PrivateMysqld.EndEarlier(setup.Options); // of an agent that ended while it closed the data
             var wanted = setup.ToStart();
             if (OpenFiles.TooFewFor(wanted.Defaults.SetItems(wanted.Settings), OpenFiles.Raise()) is { } few)
             {

@@ -20,8 +20,11 @@ internal sealed class MysqldSetup(
     private const string CommitDelay = "binlog_group_commit_sync_delay";
     private const string TrustsCreators = "log_bin_trust_function_creators";
 
-    /// <summary>Without the cluster's settings.</summary>
-    public MysqldOptions Options { get; } = new()
+    /// <summary>Without the cluster's settings. A machine that was added after an upgrade may have its program elsewhere.</summary>
+    public MysqldOptions Options =>
+        local().Program?.Path is { } path && File.Exists(path) ? Configured with { Command = path } : Configured;
+
+    private MysqldOptions Configured { get; } = new()
     {
         Command = options.Mysqld ?? StartChecks.FindMysqld() ?? "mysqld",
         DataDirectory = options.MysqldDirectory,

@@ -1,0 +1,132 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Text.Json;
+using MySqlHa.ApiClient;
+using MySqlHa.Model;
+
+namespace MySqlHa.Cli;
+
+/// <summary><c>mysqlha upgrade</c>: requests an upgrade of MySQL, and prints its steps. The cluster goes on without this command.</summary>
+internal static class UpgradeCommand
+{
+    private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>How long a problem, or the silence of all nodes, may last. Agents retry some things by themselves.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private static readonly Option<string?> Mysqld = new("--mysqld")
+    {
+        Description = "The new server program, at the same path on every node", HelpName = "PATH",
+    };
+
+    private static readonly Option<bool> Check = new("--check") { Description = "Only name the obstacles, and rehearse on a copy" };
+    private static readonly Option<bool> Finish = new("--finish") { Description = "Also upgrade the node that was kept as the way back" };
+    private static readonly Option<bool> Back = new("--back") { Description = "Return all nodes to the old version" };
+    private static readonly Option<bool> NoRehearsal = new("--no-rehearsal") { Description = "Do not try the upgrade on a copy first" };
+
+    private static readonly Option<bool> Interrupt = new("--interrupt-writes")
+    {
+        Description = "Upgrade a single node, which takes no writes meanwhile",
+    };
+
+    public static Command Build() => Declare().Client(RunAsync);
+
+    public static Command BuildForSandbox() => Declare().Client(NodeAddresses.OfSandbox, RunAsync);
+
+    private static Command Declare()
+    {
+        var command = new Command("upgrade", "Changes the version of MySQL node by node; without options it shows the last upgrade")
+        {
+            Mysqld, Check, Finish, Back, NoRehearsal, Interrupt, ClientOptions.Json,
+        };
+        command.Validators.Add(result =>
+        {
+            var path = result.GetValue(Mysqld);
+            if (new[] { path is not null, result.GetValue(Finish), result.GetValue(Back) }.Count(given => given) > 1)
+            {
+                result.AddError("pass only one of --mysqld, --finish and --back");
+            }
+            else if (path is null && (result.GetValue(Check) || result.GetValue(NoRehearsal) || result.GetValue(Interrupt)))
+            {
+                result.AddError("--check, --no-rehearsal and --interrupt-writes require --mysqld PATH");
+            }
+            else if (path is not null && (path.Length == 0 || path.Contains('\0') || !UpgradeRequest.IsPath(OnNodes(path))))
+            {
+                result.AddError($"--mysqld '{PlainText.OneLine(path)}': name {UpgradeRequest.Paths}");
+            }
+        });
+        return command;
+    }
+
+    private static string OnNodes(string path) => path.StartsWith('/') ? path : Path.GetFullPath(path);
+
+    private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var request = parse.GetValue(Mysqld) is { } path
+            ? new UpgradeRequest(
+                0, parse.GetValue(Check) ? UpgradeAction.Check : UpgradeAction.Start, OnNodes(path), parse.GetValue(NoRehearsal),
+                parse.GetValue(Interrupt))
+            : parse.GetValue(Finish) ? new UpgradeRequest(0, UpgradeAction.Finish)
+            : parse.GetValue(Back) ? new UpgradeRequest(0, UpgradeAction.Back)
+            : null;
+        var last = (await client.ViewAsync(cancellation)).Upgrade;
+        if (request is null)
+        {
+            return End(parse, last ?? throw new ClientException(ExitCodes.Refused, "there was no upgrade; begin one with --mysqld PATH"));
+        }
+
+        var answer = await client.AskAsync(request, cancellation);
+        return answer.Outcome != OperatorOutcome.Done ? await OperatorCall.PrintAsync(parse, answer)
+            : End(parse, await FollowAsync(parse, client, answer.Reason.Code == "upgrade" ? last?.Revision ?? 0 : 0, cancellation));
+    }
+
+    /// <param name="before">Revisions up to this one are from before the request.</param>
+    private static async Task<UpgradeView> FollowAsync(ParseResult parse, ClusterClient client, long before, CancellationToken cancellation)
+    {
+        var (shown, heard, well) = ("", Stopwatch.StartNew(), Stopwatch.StartNew());
+        for (; heard.Elapsed < Patience; await Task.Delay(Every, cancellation))
+        {
+            if (await PollAsync(client, cancellation) is not { } upgrade || upgrade.Revision <= before)
+            {
+                continue;
+            }
+
+            heard.Restart();
+            well = upgrade.Problem is null ? Stopwatch.StartNew() : well;
+            if (upgrade.Phase is not (UpgradePhase.Checking or UpgradePhase.Rolling or UpgradePhase.Finishing or UpgradePhase.Returning)
+                || well.Elapsed > Patience)
+            {
+                return upgrade;
+            }
+
+            if (upgrade.Doing != shown)
+            {
+                await parse.InvocationConfiguration.Error.WriteLineAsync(PlainText.OneLine(shown = upgrade.Doing));
+            }
+        }
+
+        throw new ClientException(
+            ExitCodes.Unknown, "no node with a majority answers; the upgrade goes on when there is one, and 'mysqlha upgrade' shows it");
+    }
+
+    private static async Task<UpgradeView?> PollAsync(ClusterClient client, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.ViewAsync(cancellation) is { Election: not ElectionStatus.NoQuorum } view ? view.Upgrade : null;
+        }
+        catch (ClientException)
+        {
+            return null;
+        }
+    }
+
+    private static int End(ParseResult parse, UpgradeView upgrade)
+    {
+        string[] lines = parse.GetValue(ClientOptions.Json) ? [JsonSerializer.Serialize(upgrade, ViewJson.Default.UpgradeView)]
+            : [.. upgrade.Notes.Select(note => $"note: {note}").Concat(upgrade.Obstacles.Select(obstacle => $"obstacle: {obstacle}"))
+                .Append(upgrade.Doing).Concat(upgrade.Problem is { } problem ? [$"PROBLEM: {problem}"] : []).Select(PlainText.OneLine)];
+        Array.ForEach(lines, parse.InvocationConfiguration.Output.WriteLine);
+        return upgrade.Phase == UpgradePhase.Refused ? ExitCodes.Refused : upgrade.Problem is null ? ExitCodes.Ok : ExitCodes.Error;
+    }
+}

@@ -1,0 +1,189 @@
+using System.Collections.Immutable;
+using MySqlHa.Model;
+
+namespace MySqlHa.Failover;
+
+/// <summary>What an upgrade does or waits for now.</summary>
+/// <param name="Problem">Why it cannot go on without an operator; null: it can.</param>
+public sealed record UpgradeStep(string Doing, ClusterCommand? Propose = null, string? Problem = null);
+
+/// <summary>
+/// R22: changes the program of one mysqld after another, the leader's last. It has no time limit and no memory, so any controller goes on
+/// where another one stopped. Between two series, one node keeps the old program until an operator finishes or goes back.
+/// </summary>
+public static class UpgradePolicy
+{
+    public static UpgradeStep Decide(ControllerInput seen, UpgradeRecord upgrade) => upgrade.Phase switch
+    {
+        UpgradePhase.Checking => Check(seen, upgrade),
+        UpgradePhase.Checked => new($"The check found no obstacle to MySQL {upgrade.To.Version}. Nothing was changed"),
+        UpgradePhase.Refused => new("no node was changed; remove the obstacles, and try again"),
+        UpgradePhase.Finished => new($"all nodes run MySQL {upgrade.To.Version}"),
+        UpgradePhase.Returned => new($"all nodes run MySQL {MysqlVersions.Of(upgrade.From.Version)} again"),
+        UpgradePhase.Kept => Keep(seen, upgrade),
+        _ when seen.State.Paused => new("the upgrade waits", Problem: "the cluster is paused; run 'mysqlha resume'"),
+        _ when seen.State is { Current: { Closed: false, Established: true } open, Switchover: null } => Roll(seen, upgrade, open),
+        _ => new("waiting for the change of leader"),
+    };
+
+    /// <summary>Why the old series cannot lead again; null: it can, as far as is known.</summary>
+    public static string? WhyNoWayBack(ControllerInput seen, UpgradeRecord upgrade)
+    {
+        var old = Members(seen).Where(m => seen.Voters.Contains(m) && !IsOrdered(seen, upgrade, m, upgrade.To))
+            .Select(m => (Node: m, Report: seen.Reports.GetValueOrDefault(m)))
+            .Where(m => MysqlVersions.CompareSeries(m.Report?.Status?.Version, upgrade.From.Version) == 0).ToList();
+        return !upgrade.ChangesSeries() || old.Exists(m => m.Report?.ApplierHasFailed() != true) ? null
+            : "the way back is gone: " + (old is [var (node, report), ..]
+                ? $"{Name(seen, node)} cannot apply what the leader committed ({report?.Status?.ApplierError})"
+                : $"no voter runs MySQL {upgrade.From.Version} any more") + "; run 'mysqlha upgrade --finish'";
+    }
+
+    private static UpgradeStep Check(ControllerInput seen, UpgradeRecord upgrade)
+    {
+        var checks = Members(seen).Select(m => (Name: Name(seen, m), Check: seen.Reports.GetValueOrDefault(m)?.UpgradeCheck))
+            .Select(m => m.Check?.For == upgrade.At ? m : (m.Name, null)).ToList();
+        if (checks.Find(m => m.Check is not { Doing: null }) is ({ } name, var open))
+        {
+            return new UpgradeStep($"{name}: {open?.Doing ?? "waiting for its check"}");
+        }
+
+        var versions = checks.Select(m => m.Check!.Version).Where(v => v.Length > 0).Distinct().ToList();
+        ImmutableArray<string> Of(Func<UpgradeCheck, ImmutableArray<string>> texts) =>
+        [
+            .. checks.SelectMany(m => texts(m.Check!), (m, text) => (m.Name, Text: text)).GroupBy(f => f.Text, f => f.Name)
+                .Select(same => $"{string.Join(", ", same)}: {same.Key}"),
+        ];
+        var obstacles = Of(check => check.Obstacles);
+        if (versions.Count > 1)
+        {
+            obstacles = obstacles.Add($"{upgrade.To.Path} is {string.Join(" or ", versions)}; install the same version on all nodes");
+        }
+
+        if (upgrade.Rehearser is { } rehearser && !Members(seen).Contains(rehearser))
+        {
+            obstacles = obstacles.Add("the node that rehearsed has left the cluster; try again");
+        }
+
+        return Enter(seen, upgrade with
+        {
+            Phase = !obstacles.IsEmpty ? UpgradePhase.Refused : upgrade.OnlyChecks ? UpgradePhase.Checked : UpgradePhase.Rolling,
+            To = upgrade.To with { Version = versions.FirstOrDefault("") },
+            Obstacles = obstacles,
+            Notes = Of(check => check.Notes),
+        });
+    }
+
+    private static UpgradeStep Keep(ControllerInput seen, UpgradeRecord upgrade) => WhyNoWayBack(seen, upgrade) is { } gone
+        ? new UpgradeStep($"the upgrade to MySQL {upgrade.To.Version} is not finished", Problem: gone)
+        : new UpgradeStep(
+            $"{string.Join(", ", Members(seen).Where(m => !IsOrdered(seen, upgrade, m, upgrade.To)).Select(m => Name(seen, m)))} stays on"
+            + $" MySQL {upgrade.From.Version} as the way back, and the others run {upgrade.To.Version}. Use nothing that only the new"
+            + " series has until you run 'mysqlha upgrade --finish'; or run 'mysqlha upgrade --back'");
+
+    private static UpgradeStep Roll(ControllerInput seen, UpgradeRecord upgrade, EpochRecord open)
+    {
+        var returns = upgrade.Phase == UpgradePhase.Returning;
+        var goal = returns ? upgrade.From : upgrade.To;
+        var left = Members(seen).Where(m => !IsOrdered(seen, upgrade, m, goal) && !Runs(seen, upgrade, m, goal))
+            .OrderBy(m => m == open.Leader).ThenBy(m => !IsBroken(seen, m)).ThenBy(open.Ackers.Contains).ToList();
+        if (returns && upgrade.ChangesSeries() && left.Contains(open.Leader))
+        {
+            // The other nodes are cloned from a leader of the old series.
+            return WhyNoWayBack(seen, upgrade) is { } gone ? new UpgradeStep("the upgrade waits", Problem: gone)
+                : SwitchOver(seen, open, left);
+        }
+
+        if (seen.Rules.UpgradeInTurn && Members(seen).Where(m => IsOrdered(seen, upgrade, m, goal))
+            .Select(m => Awaited(seen, upgrade, open, m, goal)).OfType<UpgradeStep>().FirstOrDefault() is { } awaited)
+        {
+            return awaited;
+        }
+
+        if (left is not [var next, ..])
+        {
+            return Enter(seen, upgrade with { Phase = returns ? UpgradePhase.Returned : UpgradePhase.Finished });
+        }
+
+        if (next == open.Leader && seen.Voters.Count > 1)
+        {
+            return SwitchOver(seen, open, left);
+        }
+
+        return left.Count == 1 && upgrade.Phase == UpgradePhase.Rolling && upgrade.ChangesSeries() && seen.Voters.Count > 1
+            && seen.Rules.KeepWayBack
+                ? Enter(seen, upgrade with { Phase = UpgradePhase.Kept })
+                : Order(seen, upgrade, next, goal);
+    }
+
+    private static UpgradeStep Order(ControllerInput seen, UpgradeRecord upgrade, NodeId node, ProgramOrder goal)
+    {
+        var against = IsBroken(seen, node) || !seen.Rules.UpgradeInTurn ? []
+            : SettingsPolicy.RestartRefusals(seen, node, interruptWrites: node == seen.State.Current!.Leader);
+        var text = $"{Name(seen, node)} changes to MySQL {MysqlVersions.Of(goal.Version)}";
+        var orders = upgrade.Orders.RemoveRange(upgrade.Orders.Keys.Except(seen.State.Members.Keys))
+            .SetItem(node, goal with { Number = upgrade.Revision + 1 });
+        return against is [var why, ..] ? new UpgradeStep($"{Name(seen, node)} is next, but {why.Text}")
+            : new UpgradeStep(text, (upgrade with { Orders = orders }).Next(text));
+    }
+
+    private static UpgradeStep SwitchOver(ControllerInput seen, EpochRecord open, List<NodeId> left)
+    {
+        var able = ControllerPolicy.SwitchoverTargets(seen).Except(left).OrderBy(n => OperatorPreferences.Order(seen, n)).ToList();
+        var why = able.Count == 0 ? "no node with the wanted version can lead; see 'mysqlha explain'"
+            : seen.State.SwitchoverDropped.Length > 0 && !seen.SwitchoverLongAgo ? seen.State.SwitchoverDropped
+            : ControllerPolicy.SwitchoverRefusals(seen, able[0]).FirstOrDefault()?.Text;
+        return why is not null ? new UpgradeStep($"{Name(seen, open.Leader)} has to hand over, but {why}")
+            : new UpgradeStep(
+                $"{Name(seen, open.Leader)} hands over", ControllerPolicy.SwitchoverTo(seen, open, able[0], "MySQL's version changes"));
+    }
+
+    /// <summary>Null: the node runs the program, and leads or has caught up.</summary>
+    private static UpgradeStep? Awaited(ControllerInput seen, UpgradeRecord upgrade, EpochRecord open, NodeId node, ProgramOrder goal)
+    {
+        var (name, report) = (Name(seen, node), seen.Reports.GetValueOrDefault(node));
+        var (runs, taken) = (Runs(seen, upgrade, node, goal), report?.Program?.Number >= upgrade.Orders[node].Number);
+        if (runs && (node == open.Leader || ControllerPolicy.FollowerRefusals(seen, open, node).IsEmpty))
+        {
+            return null;
+        }
+
+        var fault = !taken ? null
+            : report!.CannotStart ? $"the mysqld of {name} does not start (see 'mysqlha status')"
+            : report.ApplierHasFailed() ? $"the applier of {name} has stopped ({report.Status?.ApplierError})"
+            : !runs && report.Status is { } status ? $"{name} runs MySQL {status.Version}, so its program has changed since the check"
+            : report.Problems.FirstOrDefault(p => p.Code == "not-cloneable")?.Text;
+        var state = report is null ? "it is not heard" : report.Activity.Length > 0 ? report.Activity : runs ? "catching up" : "restarting";
+        return new UpgradeStep(
+            $"{name} changes to MySQL {MysqlVersions.Of(goal.Version)}: {state}"
+                + (seen.Voters.Count == 3 && seen.Voters.Contains(node) ? "; no failover is possible meanwhile" : ""),
+            Problem: fault is null ? null
+                : $"{fault}; remove the cause{(upgrade.Phase == UpgradePhase.Rolling ? ", or run 'mysqlha upgrade --back'" : "")}");
+    }
+
+    private static UpgradeStep Enter(ControllerInput seen, UpgradeRecord next) => new(
+        "the next step begins",
+        next.Next(next.ChangesNodes() ? $"the upgrade to MySQL {next.To.Version} begins" : Decide(seen, next).Doing));
+
+    /// <summary>The node's last order is for this program, and it has not taken the leader's instead because it lost its data.</summary>
+    private static bool IsOrdered(ControllerInput seen, UpgradeRecord upgrade, NodeId node, ProgramOrder goal) =>
+        upgrade.Orders.GetValueOrDefault(node) is { } order && (order.Path, order.Version) == (goal.Path, goal.Version)
+        && (seen.Reports.GetValueOrDefault(node)?.Program is not { } own || own.Number < order.Number || own.Path == goal.Path);
+
+    /// <summary>The configured programs of the nodes may differ within a series.</summary>
+    private static bool Runs(ControllerInput seen, UpgradeRecord upgrade, NodeId node, ProgramOrder goal) =>
+        seen.Reports.GetValueOrDefault(node) is { Mysqld: MysqldState.Running, Status: { } status } report
+        && report.Program?.Path == goal.Path && (report.Program?.Number ?? 0) >= (upgrade.Orders.GetValueOrDefault(node)?.Number ?? 0)
+        && (goal.Path is null ? MysqlVersions.CompareSeries(status.Version, goal.Version) == 0
+            : MysqlVersions.Of(status.Version) == MysqlVersions.Of(goal.Version));
+
+    /// <summary>The node acknowledges nothing as it is, so the cluster loses nothing while it changes.</summary>
+    private static bool IsBroken(ControllerInput seen, NodeId node) =>
+        seen.Reports.GetValueOrDefault(node) is { } report && (report.CannotStart || report.ApplierHasFailed()
+            || report.Problems.Any(p => p.Code == "not-cloneable"));
+
+    private static IEnumerable<NodeId> Members(ControllerInput seen) =>
+        MemberOrder.ByAddress(seen.State.Members.Values).Select(m => m.Id)
+            .Where(m => seen.State.Leaving is not { Stays: false } leaving || leaving.Node != m);
+
+    private static string Name(ControllerInput seen, NodeId node) => seen.State.Members[node].Name;
+}
