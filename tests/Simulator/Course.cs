@@ -94,6 +94,7 @@ internal sealed class Course
             RepairTables e => (34, $"{e.Epoch} {e.Tables.Length}"),
             DiscardData e => (35, $"{e.Keep}"),
             RunLinkStep e => (36, $"{e.Epoch} {(int)e.Step}"),
+            CloseData e => (37, $"{e.Next.Number}"),
             _ => throw new InvalidOperationException($"a new effect needs a number here: {effect.GetType().Name}"),
         };
         Add(kind);

@@ -33,6 +33,8 @@ public static class Has
 
     public static bool Mysql80 => Programs.Mysql80 is not null;
 
+    public static bool ThreeMysqlVersions => Programs.Mysql840 is not null && Programs.NewestMysql is not null;
+
     public static bool PulumiCli => Programs.Pulumi is not null;
 
     public static bool Applications => Programs.Tool("fetch-applications --short") is not null;

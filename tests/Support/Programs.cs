@@ -27,6 +27,10 @@ internal static class Programs
 
     public static string? Mysql80 => Tool("fetch-conda mysql80");
 
+    public static string? Mysql840 => Tool("fetch-conda mysql840");
+
+    public static string? NewestMysql => Tool("fetch-mysql --where newest");
+
     public static string? Pulumi => Tool("fetch-conda pulumi");
 
     public static string? Haproxy => Tool("fetch-balancer haproxy --where");

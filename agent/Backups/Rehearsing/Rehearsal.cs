@@ -31,7 +31,8 @@ internal sealed class Rehearsal(IBackupNode node, string program, Action<string>
             _ = await copying.EndAsync(); // of a killed agent
             _scratch.Clear();
             _scratch.Begin();
-            var space = new ScratchSpace(FolderOf(node), folder => new DriveInfo(folder).AvailableFreeSpace, MachineMemory.Available);
+            var space = new ScratchSpace(
+                FolderOf(node), folder => new DriveInfo(folder).AvailableFreeSpace, () => MachineMemory.Available());
             var data = ScratchSpace.SizeOf(node.MysqldDirectory, PageCheck.HasPages);
             return space.FindShortage(data) is { } shortage ? throw new ProofException(shortage) : await space.WithinAsync(
                 ending => RehearseAsync(copying, check, ending), null, (lack, e) => new ProofException(lack, e), cancellation);

@@ -41,7 +41,7 @@ public static class UpgradePolicy
     private static UpgradeStep Check(ControllerInput seen, UpgradeRecord upgrade)
     {
         var checks = Members(seen).Select(m => (Name: Name(seen, m), Check: seen.Reports.GetValueOrDefault(m)?.UpgradeCheck))
-            .Select(m => m.Check?.For == upgrade.At ? m : (m.Name, null)).ToList();
+            .Select(m => (m.Name, Check: m.Check?.For == upgrade.At ? m.Check : null)).ToList();
         if (checks.Find(m => m.Check is not { Doing: null }) is ({ } name, var open))
         {
             return new UpgradeStep($"{name}: {open?.Doing ?? "waiting for its check"}");

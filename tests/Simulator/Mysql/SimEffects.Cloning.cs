@@ -29,7 +29,8 @@ internal static partial class SimEffects
         }
 
         var (donor, recipientsLife) = (world.Node(reseed.Donor.Id), node.Mysqld.Life);
-        if (donor.Mysqld.Running && donor.Mysqld.Clone != node.Mysqld.Clone)
+        if (donor.Mysqld.Running
+            && (donor.Mysqld.Clone != node.Mysqld.Clone || MysqlVersions.CompareSeries(donor.Mysqld.Version, node.Mysqld.Version) != 0))
         {
             node.Mysqld.KeepData();
             node.Mysqld.Die();

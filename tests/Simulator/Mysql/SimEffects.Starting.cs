@@ -7,6 +7,9 @@ namespace MySqlHa.Tests.Simulator;
 /// <summary>Initialisation of the data directory, and the start of mysqld.</summary>
 internal static partial class SimEffects
 {
+    private static bool NeedsServer(Effect effect) =>
+        effect is not (InitialiseData or DiscardData or CloseData or StartMysqld or RewindBinlog or ReadOwnLog);
+
     private static EffectResult Start(SimNode node, StartMysqld start, long life)
     {
         if (!node.Mysqld.Running)

@@ -20,7 +20,7 @@ internal static partial class SimEffects
         var (least, most) = effect switch
         {
             InitialiseData => (100_000, 300_000),
-            StartMysqld => (100_000, 400_000),
+            StartMysqld or CloseData => (100_000, 400_000),
             RewindBinlog or ReadOwnLog => (2_000, 50_000),
             KillMysqld => (300, 2_000),
             ProbeMysqld => (300, 4_000),
@@ -109,8 +109,7 @@ internal static partial class SimEffects
                 node.Mysqld.TakeLock(life);
             }
 
-            if (effect is not (InitialiseData or DiscardData or StartMysqld or ReseedServer or RewindBinlog or ReadOwnLog)
-                && mysqld != node.Mysqld.Life)
+            if (NeedsServer(effect) && effect is not ReseedServer && mysqld != node.Mysqld.Life)
             {
                 // Its connection ended with that process: a statement does not move to the next one.
                 Reply(Failed("the connection to mysqld is lost"));
@@ -139,7 +138,7 @@ internal static partial class SimEffects
     private static void Do(World world, SimNode node, Effect effect, long life, Action<EffectResult> tell)
     {
         var mysqld = node.Mysqld;
-        if (effect is not (InitialiseData or DiscardData or StartMysqld or RewindBinlog or ReadOwnLog) && !mysqld.Running)
+        if (NeedsServer(effect) && !mysqld.Running)
         {
             tell(Failed("mysqld does not run"));
             return;
@@ -150,7 +149,10 @@ internal static partial class SimEffects
             case InitialiseData initialise:
                 tell(Initialise(mysqld, initialise));
                 break;
-            case StartMysqld when mysqld.CannotStart || mysqld.SystemFileLost:
+            case CloseData:
+                tell(new EffectResult());
+                break;
+            case StartMysqld when mysqld.CannotStart || mysqld.SystemFileLost || !mysqld.OpenData():
                 tell(Failed("mysqld ended right after its start"));
                 break;
             case StartMysqld start:

@@ -76,9 +76,9 @@ internal sealed partial class SimMysqld
             return true;
         }
 
-        if (_conflicts.Contains(next.Content))
+        if (_conflicts.Contains(next.Content) || IsTooNew(next))
         {
-            EndApplier(error: 1062);
+            EndApplier(error: IsTooNew(next) ? 1064 : 1062);
             return true;
         }
 

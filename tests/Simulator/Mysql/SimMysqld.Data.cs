@@ -8,6 +8,7 @@ internal sealed partial class SimMysqld
     public void Initialise()
     {
         (HasData, HalfMade) = (true, false);
+        TakeProgram();
         Wipe();
     }
 

@@ -177,6 +177,7 @@ internal sealed partial class SimMysqld(World world, SimNode node)
     public MysqldStatus Status() => new()
     {
         ServerUuid = Uuid,
+        Version = Version,
         Writable = !ReadOnly,
         ReadOnlyToClients = !ReadOnly && _refusesClients,
         OfflineMode = Offline,

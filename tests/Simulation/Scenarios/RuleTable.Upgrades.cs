@@ -1,0 +1,23 @@
+using MySqlHa.Failover;
+
+namespace MySqlHa.Tests.Simulation.Scenarios;
+
+/// <summary>The rows of R22.</summary>
+internal static partial class RuleTable
+{
+    private static RuleRow[] UpgradeRows =>
+    [
+        new("R22", UpgradeScenarios.WithinSeries, "a node changes its program before the last one has caught up",
+            new() { Controller = new ControllerRules { UpgradeInTurn = false } }, "Undisturbed"),
+        new("R22", UpgradeScenarios.LateOrder, "a node follows a late order although it alone acknowledges",
+            new() { Mysqld = new MysqldRules { UpgradeOnlyIfSpare = false } }, "Undisturbed"),
+        new("R22", UpgradeScenarios.ThereAndBack, "no node stays in the old series",
+            new() { Controller = new ControllerRules { KeepWayBack = false } }, "Undisturbed"),
+        new("R22", UpgradeScenarios.ThereAndBack, "the old program is started on data of the new series",
+            new() { Mysqld = new MysqldRules { ReplaceNewerData = false } }, "Converges"),
+        new("R22", UpgradeScenarios.FailoverWhileKept, "a failover ignores the series",
+            new() { Controller = new ControllerRules { PreferLeadersSeries = false } }, "Undisturbed"),
+        new("R22", UpgradeScenarios.LoneNewLeader, "the only node of a new series goes on leading",
+            new() { Controller = new ControllerRules { LeaveLoneNewSeries = false } }, "Undisturbed"),
+    ];
+}
