@@ -52,14 +52,13 @@ internal static class UpgradeScenarios
     /// <summary>The order is agreed while both followers acknowledge, and reaches n1 when only n1 does.</summary>
     public static readonly Scenario LateOrder = new("a node that alone acknowledges postpones its upgrade", 3, s =>
     {
-        s.MakeController(s[0]);
+        s.MakeController(s[2]);
         Begin(s, New);
-        s.CutControl(s[1]);
+        s[1].StopAgent();
         s.Until("n1 is ordered", () => Upgrade(s)?.Orders.ContainsKey(s[1].Id) == true);
         Script.BreakMysqld(s[2]);
-        s.World.Network.Restore(s[1], s[2], control: true, data: false);
-        s.For(0.3);
-        s.HealControl(s[1]);
+        s.For(0.1);
+        s[1].StartAgent();
         _ = s.Within("n1 ends its mysqld", () => !s[1].Mysqld.Running, 3);
         s.Demand("Undisturbed", s[1].Mysqld.Running, "the only acker ended its mysqld");
         s[2].Mysqld.CannotStart = false;
