@@ -58,7 +58,8 @@ internal sealed record ServerContent(
             }
             catch (DbException e) when (MysqlSession.IsServersAnswer(e))
             {
-                objects[what] = (Quoted.Of(e.Message), false);
+                // MySQL looks for an unknown function in the default schema, and reports that there is none.
+                objects[what] = (e.SqlState == "3D000" ? "it calls a function that is gone, such as MD5()" : Quoted.Of(e.Message), false);
             }
         }
     }

@@ -84,7 +84,7 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
         _ = await AskAsync(Leader, "INSERT kept.hashed (id) VALUES (1)");
         var servers = _status.Nodes.Select(n => n.MysqldPid).ToList();
         await RefusedAsync(["--mysqld", "/nowhere/mysqld"], "/nowhere/mysqld");
-        await RefusedAsync(["--mysqld", Newest], "hashed", "library");
+        await RefusedAsync(["--mysqld", Newest], "hashed", "LIBRARY");
         await WholeAsync();
         Assert.Equal(servers, _status.Nodes.Select(n => n.MysqldPid));
         _ = await AskAsync(Leader, "ALTER TABLE kept.hashed MODIFY h CHAR(32)");
