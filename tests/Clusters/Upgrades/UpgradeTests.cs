@@ -105,7 +105,9 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
         _ = await AskAsync(Leader, "INSERT kept.notes VALUES (1)");
         await Eventually.HoldsAsync("the loss of the way back is named", async () =>
             (await SandboxCluster.TryAtAsync(Source, ["upgrade"], 60)).Output.Contains("way back is gone", StringComparison.Ordinal));
-        await RefusedAsync(["--back"], "--finish");
+        // While the applier is being retried, the request is accepted, and the upgrade then waits with the same advice.
+        var back = await SandboxCluster.TryAtAsync(Source, ["upgrade", "--back"], within: 300);
+        Assert.True(back.Exit != 0 && (back.Output + back.Errors).Contains("--finish", StringComparison.Ordinal), $"{back}");
         await UpgradeAsync(["--finish"], "9.", "9.", "9.");
         await RefusedAsync(["--mysqld", Pinned], "cannot open the data");
         await AllHaveTheLeadersRowsAsync("SELECT CONCAT(h, (SELECT COUNT(*) FROM kept.vectors)) FROM kept.hashed, kept.notes");
