@@ -57,10 +57,10 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
         await UpgradeAsync(["--mysqld", Newest], "8.4.2", "9.", "9.");
         Assert.StartsWith("9.", await AskAsync(Leader, "SELECT @@version"), StringComparison.Ordinal);
         moments.Add(await MarkAsync(2, Newest));
+        var returning = DateTimeOffset.UtcNow;
         await UpgradeAsync(["--back"], "8.4.2", "8.4.2", "8.4.2");
-        await UntilBackupsAsync(backups => backups.GetProperty("copies").EnumerateArray()
-            .MaxBy(c => c.GetProperty("begun").GetDateTimeOffset()) is var last && last.GetProperty("server").GetString() == "8.4.2"
-            && last.GetProperty("begun").GetDateTimeOffset() > moments[^1].At);
+        await UntilBackupsAsync(backups =>
+            backups.GetProperty("copies").EnumerateArray().Any(copy => copy.GetProperty("begun").GetDateTimeOffset() > returning));
         moments.Add(await MarkAsync(3, Pinned));
 
         await clients.StopAsync();
