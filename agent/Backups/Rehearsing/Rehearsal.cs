@@ -72,8 +72,8 @@ internal sealed class Rehearsal(IBackupNode node, string program, Action<string>
         var (reserved, more) = (before.NewlyReservedIn(after), obstacles.Count - MaxObstacles);
         string?[] notes =
         [
-            Invariant($"in the rehearsal MySQL {check.Version} took {start.TotalSeconds:0} s to start on a copy of the data,")
-                + Invariant($" and read {after.Objects.Count(o => o.Value.Works)} tables and views"),
+            Invariant($"in the rehearsal MySQL {check.Version} took {start.TotalSeconds:0} s to start on a copy of the data;")
+                + Invariant($" tables and views read: {after.Objects.Count(o => o.Value.Works)}"),
             reserved.Count == 0 ? null : $"these names become reserved words: {NewNames.List(reserved)}; quote them in all statements",
         ];
         return check with

@@ -79,7 +79,7 @@ internal static class UpgradeRequests
     }
 
     private static (OperatorAnswer, SetUpgrade?) Ask(UpgradeRecord next, string text) =>
-        (OperatorRequestHandler.Done("upgrade", text), (next with { Asked = next.Revision + 1 }).Next(text));
+        (OperatorRequestHandler.Done("upgrade", text), (next with { Asked = next.Revision + 1, Notes = [] }).Next(text));
 
     private static (OperatorAnswer, SetUpgrade?) Refused(string why) => (OperatorRequestHandler.Refused("upgrade", why), null);
 }

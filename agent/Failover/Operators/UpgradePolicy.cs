@@ -161,7 +161,7 @@ public static class UpgradePolicy
     }
 
     private static UpgradeStep Enter(ControllerInput seen, UpgradeRecord next) => new(
-        "the next step begins",
+        "recording the result",
         next.Next(next.ChangesNodes() ? $"the upgrade to MySQL {next.To.Version} begins" : Decide(seen, next).Doing));
 
     /// <summary>The node's last order is for this program, and it has not taken the leader's instead because it lost its data.</summary>
