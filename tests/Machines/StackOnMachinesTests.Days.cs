@@ -11,13 +11,14 @@ namespace MySqlHa.Tests.Machines;
 /// <summary>Day-two operations, on the same machines.</summary>
 public sealed partial class StackOnMachinesTests
 {
-    /// <summary>Publishes the machine's MySQL packages in a local archive under a much higher version.</summary>
+    /// <summary>Publishes the machine's MySQL packages in a local archive under a much higher version, with a mark.</summary>
     private const string OfferNewer =
         """
         set -eu
         rm -rf /srv/newer; mkdir /srv/newer; cd /srv/newer
         for deb in /var/cache/apt/archives/mysql-server-core*.deb /var/cache/apt/archives/mysql-client-core*.deb; do
             dpkg-deb -R "$deb" whole
+            [ ! -e whole/usr/sbin/mysqld ] || printf newer >>whole/usr/sbin/mysqld
             sed -i -E 's/^(Version: [0-9]+[.][0-9]+[.]).*/\199-1/' whole/DEBIAN/control
             name=$(basename "${deb%%_*}").deb
             dpkg-deb -Znone -b whole "$name" >/dev/null
@@ -103,12 +104,12 @@ public sealed partial class StackOnMachinesTests
         {
             (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = version });
             Assert.True(good, told);
-            var changed = Changes().Matches(told).Select(m => m.Groups[1].Value).ToList();
-            Assert.Equal(3, changed.Distinct().Count());
-            Assert.Equal(3, changed.Count);
-            Assert.Equal(leader.Record.Name, changed[^1]);
+            Assert.Single(Changes().Matches(told));
+            Assert.NotEqual(leader.Record.Name, (await LeaderAsync()).Record.Name);
             foreach (var machine in room.Machines)
             {
+                Assert.Equal($"/opt/mysqlha/mysql/{version}/usr/lib/mysql/plugin/", await ReadAsync(machine, "@@plugin_dir"));
+                Assert.Equal(version, (await room.ExecAsync(machine, "ls /opt/mysqlha/mysql")).Trim());
                 Assert.StartsWith(
                     version, await room.ExecAsync(machine, "dpkg-query -W -f '${Version}' mysql-server-core"), StringComparison.Ordinal);
                 Assert.Contains("mysql-server-core", await room.ExecAsync(machine, "apt-mark showhold"), StringComparison.Ordinal);
@@ -120,7 +121,7 @@ public sealed partial class StackOnMachinesTests
         await writer.NothingIsLostAsync(atLeast: 100);
     }
 
-    [GeneratedRegex(@": (node\d): changing MySQL ")]
+    [GeneratedRegex(@": node\d: upgrading all nodes to MySQL ")]
     private static partial Regex Changes();
 
     private async Task<Machine> LeaderAsync()

@@ -1,6 +1,7 @@
 # MySQL's programs: which version a machine has, and which it gets. MYSQL is the version that is asked for, or nothing. The cloud stack
 # and 'mysqlha install' have this file in common.
 program=/usr/sbin/mysqld
+beside=/opt/mysqlha/mysql
 
 apt_get() { # a failure becomes one sentence
     local log i
@@ -23,7 +24,7 @@ apt_get() { # a failure becomes one sentence
     fail "apt-get $* failed: fix the error above, then run $AGAIN again"
 }
 
-# What replaces programs by itself on an Ubuntu leaves ours alone: a mysqld changes by a rollout only, and an agent is not restarted
+# What replaces programs by itself on an Ubuntu leaves ours alone: a mysqld changes by an upgrade only, and an agent is not restarted
 # for the sake of a mysqld that would run on.
 keep() {
     apt-mark -q hold "$(package)" >/dev/null
@@ -102,15 +103,27 @@ fits() {
     [ "$(series "$now")" = "$(series "$MYSQL")" ] && dpkg --compare-versions "$now" gt "$MYSQL" && [ -z "$(exactly "$MYSQL")" ]
 }
 
-# What a rollout will install, so that a node is away for seconds; refused here, before anything is changed.
+# Puts the wanted version beside the installed one, for 'mysqlha upgrade'. It is refused here, before anything is changed.
 fetch() {
-    local now found
-    now=$(installed)
-    [ "$(series "$now")" = "$(series "$MYSQL")" ] ||
-        fail "mysqlVersion '$MYSQL': $now is installed, and a rollout changes versions within a series only; nothing was changed: choose a version of the installed series"
-    apt_get -o APT::Update::Error-Mode=any update
-    found=$(exactly "$MYSQL")
-    [ -n "$found" ] || fail "mysqlVersion '$MYSQL': $now is installed, and the package archive has only $(list); nothing was changed: choose a listed version"
-    say "downloading MySQL ${found% *}"
-    install_mysql "$found" --download-only
+    local now found folder=$beside/$MYSQL
+    [ ! -x "$folder$program" ] || return 0
+    rm -rf "$folder" "$beside/new"
+    install -d -m 0755 "$beside" "$beside/new"
+    if fits; then
+        ln -s /usr "$beside/new/usr"
+    else
+        now=$(installed)
+        [ "$(series "$now")" = "$(series "$MYSQL")" ] ||
+            fail "mysqlVersion '$MYSQL': $now is installed, and the key changes versions within a series only; nothing was changed: choose a version of the installed series"
+        apt_get -o APT::Update::Error-Mode=any update
+        found=$(exactly "$MYSQL")
+        [ -n "$found" ] || fail "mysqlVersion '$MYSQL': $now is installed, and the package archive has only $(list); nothing was changed: choose a listed version"
+        say "downloading MySQL ${found% *}"
+        (cd "$beside/new" && apt_get download "${found#* }=${found% *}")
+        apt_get satisfy -y --no-install-recommends "$(dpkg-deb -f "$beside"/new/*.deb Depends)"
+        dpkg-deb -x "$beside"/new/*.deb "$beside/new"
+        rm "$beside"/new/*.deb
+        sync -f "$beside/new"
+    fi
+    mv -T "$beside/new" "$folder"
 }

@@ -8,6 +8,7 @@ namespace MySqlHa.Infra.Components;
 /// Activates each node's release, one node at a time. The first round skips the leader. The second round updates the remaining nodes, with
 /// a switchover, and waits for every node. Both rounds cover all nodes because the leader is known only at run time. A failed step stops
 /// the rollout, and the next up resumes there. A first installation works the same way, without a switchover.
+/// MySQL's version changes last, because that needs the new agent on all members.
 /// </summary>
 public sealed class Rollout : ComponentResource
 {
@@ -35,12 +36,18 @@ public sealed class Rollout : ComponentResource
         Members = first.Machine.Step("members", members, this, before, Change.Of(plan.Resource("members"), this, Release.Hash(members)).Id);
         Password = first.Machine.Secret(
             "password", Shell.Runner, Steps.ReadPassword(plan), this, [Members], of: installations.Select(node => node.Machine.VolumeId));
-        var newer = first.Machine.Step("newer-mysql", image.Apply(id => Steps.Newer(plan, id)), this, [Members]);
+        before = [Members];
+        foreach (var node in installations.Where(_ => plan.Settings.MysqlVersion is not null))
+        {
+            before = [node.Machine.Step("mysql-version", Steps.Upgrade(plan, node.Machine.Node), this, before, node.Change)];
+        }
+
+        var newer = first.Machine.Step("newer-mysql", image.Apply(id => Steps.Newer(plan, id)), this, before);
         NewerMysql = newer.Stdout.Apply(text => text.Trim());
         RegisterOutputs();
     }
 
-    /// <summary>The last step: as many nodes vote as planned, and only planned ones are members.</summary>
+    /// <summary>After it as many nodes vote as planned, and only planned ones are members.</summary>
     public Remote.Command Members { get; }
 
     /// <summary>Describes an available MySQL update and how to apply it; empty if there is none.</summary>

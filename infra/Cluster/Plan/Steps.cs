@@ -150,6 +150,10 @@ public static class Steps
             ("NAMES", string.Join(' ', plan.Nodes.Select(n => n.Name))),
         ]);
 
+    /// <summary>Runs <c>mysqlha upgrade</c> unless the node runs the wanted MySQL, and then installs that version's package.</summary>
+    internal static string Upgrade(ClusterPlan plan, PlannedNode node) =>
+        Shell.Step(["mysql", "upgrade"], [.. Common(plan, node), .. Mysql(plan), ("AGENT", $"{Paths.Current}/mysqlha")]);
+
     /// <summary>Prints a notice if a newer MySQL is available.</summary>
     /// <param name="image">
     /// The image for new machines. Ubuntu publishes one every few weeks and for urgent fixes; each new image reruns the check.
@@ -161,10 +165,10 @@ public static class Steps
     public static string ReadPassword(ClusterPlan plan) => Shell.Step("password", [.. Common(plan, plan.Nodes[0]), ("DATA", Paths.Data)]);
 
     private static string Rollout(ClusterPlan plan, PlannedNode node, Release release, string round) => Shell.Step(
-        ["mysql", "rollout"],
+        "rollout",
         [
             .. Common(plan, node),
-            .. Mysql(plan),
+            ("DATA", Paths.Data),
             ("RELEASE", release.Id),
             ("MYSQLD", release.MysqldId),
             ("VERSION", release.Version),

@@ -74,14 +74,13 @@ programs() {
     local found
     # Should a server package come along some day: its service is not ours and never starts.
     ln -sfn /dev/null /etc/systemd/system/mysql.service
-    if [ -x /usr/sbin/mysqld ] && [ -x /usr/bin/mysql ]; then
-        fits || fetch
-    else
+    if [ ! -x /usr/sbin/mysqld ] || [ ! -x /usr/bin/mysql ]; then
         choose
         say "installing MySQL ${found% *}"
         install_mysql "$found"
     fi
     keep
+    [ -z "$MYSQL" ] || fetch
 }
 
 # Where a profile confines mysqld, it may not go to our folder until it is told so.

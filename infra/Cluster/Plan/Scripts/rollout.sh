@@ -4,36 +4,6 @@ role() { "$mysqlha" role --address "$ADDRESS" 2>/dev/null || echo none; }
 alone() { grep -qxs 'topology: standalone' /etc/mysqlha/agent.yaml; }
 runs() { [ "$(cat /etc/mysqlha/release 2>/dev/null)" = "$RELEASE" ] && systemctl -q is-active mysqlha.service; }
 
-server() { # its mysqld's process
-    local found
-    # Some processes end while it looks.
-    for found in $({ grep -lx mysqld /proc/[0-9]*/comm 2>/dev/null || true; } | cut -d / -f 3); do
-        ! grep -qszxF -- "--datadir=$DATA/mysql" "/proc/$found/cmdline" || echo "$found"
-    done
-}
-
-# Another version of MySQL. A server that was killed may be refused by the next version, so this one ends in order: it does not lead,
-# and no client waits for its word.
-renew() {
-    local found pid= i
-    found=$(exactly "$MYSQL")
-    [ -n "$found" ] || fail "mysqlVersion '$MYSQL': the package archive has only $(list); nothing was changed: choose a listed version"
-    say "changing MySQL $(installed) to ${found% *}"
-    systemctl stop mysqlha.service
-    for i in $(seq "$WAIT"); do
-        pid=$(server)
-        [ -n "$pid" ] || break
-        [ "$i" != 1 ] || kill -TERM $pid
-        sleep 1
-    done
-    if [ -n "$pid" ]; then
-        systemctl start mysqlha.service
-        fail "mysqld did not stop within $WAIT s, so its version is unchanged: raise waitSeconds, then run pulumi up again"
-    fi
-    install_mysql "$found"
-    keep
-}
-
 activate() {
     local release=/etc/mysqlha/releases/$RELEASE unit
     [ -d "$release" ] || fail "release $RELEASE is not staged: run pulumi up again"
@@ -138,12 +108,11 @@ main() {
     ! led "$mysqlha" || had_leader=yes
     case "$ROUND" in
         first)
-            if ! runs || ! fits; then
+            if ! runs; then
                 if [ "$(role)" = leader ] && ! alone; then
                     say "the leader gets release $RELEASE last"
                     return
                 fi
-                fits || renew
                 activate
             fi
             answers
@@ -151,9 +120,8 @@ main() {
             if [ "$had_leader" = yes ]; then in_order; else say "running release $RELEASE; the cluster has no leader yet"; fi
             ;;
         last)
-            if ! runs || ! fits; then
+            if ! runs; then
                 [ "$(role)" != leader ] || alone || hand_over
-                fits || renew
                 activate
             fi
             answers
