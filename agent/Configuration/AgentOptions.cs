@@ -86,6 +86,11 @@ public sealed record AgentOptions
 
     public const int UsualCheckPercent = 1;
 
+    /// <summary>The share of the time for which a follower may read the leader's working set; 0: never.</summary>
+    public int WarmPercent { get; init; } = UsualWarmPercent;
+
+    public const int UsualWarmPercent = 20;
+
     /// <summary>The operator's preferences for this node compared with the others. Default: none.</summary>
     public NodeTags Tags { get; init; } = NodeTags.None;
 

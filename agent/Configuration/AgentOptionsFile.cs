@@ -16,7 +16,7 @@ public static class AgentOptionsFile
     [
         "group", "topology", "name", "listen", "http-listen", "api", "ports", "proxy", "data", "peers", "ring-key", "voters", "timing",
         "mysqld", "memory", "adopt", "durability", "flow-control", "guard", "settings", "client-user", "client-names", "reader-patience",
-        "log-level", "check-percent",
+        "log-level", "check-percent", "warm-percent",
         "tags", "hooks", "webhooks", "telemetry", "backup",
     ];
 
@@ -93,6 +93,7 @@ public static class AgentOptionsFile
             ClientNames = read.Path("client-names", "a file with a name or an IP address on each line"),
             ReaderPatience = read.Optional("reader-patience", ValueText.TryLag, ValueText.Lags, TimeSpan.FromSeconds(30)),
             CheckPercent = read.Optional("check-percent", ValueText.TryPercent, ValueText.Percents, AgentOptions.UsualCheckPercent),
+            WarmPercent = read.Optional("warm-percent", ValueText.TryPercent, ValueText.Percents, AgentOptions.UsualWarmPercent),
             LogLevel = read.Optional("log-level", ValueText.TryLogLevel, ValueText.LogLevels, LogLevel.Information),
             Webhooks = WebhookSettings.Read(read),
             Telemetry = TelemetrySettings.Read(read, Environment.GetEnvironmentVariable, problems),

@@ -169,6 +169,10 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DataChecks? Checks { get; init; }
 
+    /// <summary>Its mysqld still reads the pages that it had cached before its start.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LoadsCache { get; init; }
+
     /// <summary>How long a sync of its disk takes, as a median; null: unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? SyncMilliseconds { get; init; }

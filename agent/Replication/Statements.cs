@@ -60,7 +60,7 @@ internal static class Statements
               WHERE OBJECT_TYPE = 'ACL CACHE' AND LOCK_TYPE = 'EXCLUSIVE' AND LOCK_STATUS = 'GRANTED'), 0) AS logins_wait
           FROM performance_schema.global_status WHERE VARIABLE_NAME IN
           ('Rpl_semi_sync_source_status', 'Rpl_semi_sync_source_clients', 'Rpl_semi_sync_source_wait_sessions',
-           'Rpl_semi_sync_replica_status', 'Threads_connected');
+           'Rpl_semi_sync_replica_status', 'Threads_connected', 'Innodb_buffer_pool_load_status');
         SELECT c.HOST AS host, c.PORT AS port, c.USER AS user, CONCAT(s.SOURCE_UUID, ' ') AS source_uuid, s.SERVICE_STATE AS state,
           s.LAST_ERROR_NUMBER AS error_number, s.LAST_ERROR_MESSAGE AS error_text,
           TIMESTAMPDIFF(SECOND, '2000-01-01', s.LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP) AS queued_at, TIMESTAMPDIFF(

@@ -76,6 +76,7 @@ public static partial class MysqldSettings
         ["innodb_buffer_pool_size"] = "64M",
         ["innodb_redo_log_capacity"] = "128M",
         ["innodb_log_buffer_size"] = "8M",
+        ["innodb_buffer_pool_dump_pct"] = "100", // a restart keeps the whole cache
         ["table_open_cache"] = "400",
         ["table_definition_cache"] = "800",
         ["temptable_max_ram"] = "64M",

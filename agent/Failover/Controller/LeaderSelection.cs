@@ -86,7 +86,7 @@ internal static class LeaderSelection
             .ThenBy(r => OperatorPreferences.Order(seen, r.Node)) // the last leader's series, then the highest priority
             .ThenBy(r => PurgedForOthers(seen, r)) // the fewest voters that would have to be cloned
             .ThenByDescending(r => ErrantsHeld(seen, r)) // the most errant transactions, which may include XA outcomes
-            .ThenBy(r => r.Status!.LagSeconds ?? 0) // the least lag
+            .ThenBy(r => (r.Status!.LagSeconds ?? 0) + (r.Status.LoadsCache ? 1 : 0)) // the least lag; a cold cache counts as a second
             .ThenBy(r => r.Node == closed.Leader) // any other node before the old leader
             .ThenBy(r => r.Node); // the lowest id, so that the choice is deterministic
 

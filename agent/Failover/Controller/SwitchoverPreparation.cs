@@ -31,6 +31,7 @@ internal static class SwitchoverPreparation
         var plain = new StartSwitchover(open.Number, target, reason);
         var able = ControllerPolicy.SwitchoverTargets(seen)
             .OrderBy(n => OperatorPreferences.Order(seen, n))
+            .ThenBy(n => OperatorPreferences.LoadsCache(seen, n))
             .ThenBy(n => seen.Reports[n].Status?.LagSeconds ?? double.MaxValue).ThenBy(n => n).ToList();
         if (!open.Established || able.Count == 0 || (target is { } named && !able.Contains(named)) || !AllUnderstand(seen))
         {

@@ -42,6 +42,12 @@ internal static class OperatorPreferences
         (Rank(seen, node) * 100_000) + (MixedSeries.OtherThanLeader(seen, node) is null ? 0 : 10_000)
         - (seen.Rules.HonourPreferences ? Tags(seen.State, node).Priority : 0);
 
+    public static bool LoadsCache(ControllerInput seen, NodeId node) => seen.Reports.GetValueOrDefault(node)?.Status?.LoadsCache == true;
+
+    /// <summary>The node to which the leader would hand over now has not loaded its cache yet.</summary>
+    public static bool NextIsCold(ControllerInput seen) => ControllerPolicy.SwitchoverTargets(seen)
+        .OrderBy(node => Order(seen, node)).ThenBy(node => LoadsCache(seen, node)).Take(1).Any(node => LoadsCache(seen, node));
+
     /// <summary>
     /// The followers that should acknowledge: all except those tagged nosync. If too few of the others are alive and can apply, the tagged
     /// ones acknowledge too, because commits would wait for dead nodes for ever. A node that cannot apply acknowledges nothing until it

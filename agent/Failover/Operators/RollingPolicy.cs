@@ -170,6 +170,11 @@ public static class RollingPolicy
             }
 
             var hands = node == open.Leader && seen.Rules.HandOverBeforeRestart;
+            if (hands && sight.For < BackTimeout && OperatorPreferences.NextIsCold(seen))
+            {
+                return RollingAct.Wait;
+            }
+
             var text = hands ? $"{seen.State.NameOf(node)} leads, and hands over" : $"the mysqld of {seen.State.NameOf(node)} is restarted";
             var step = new RollingStep(node, hands, seen.WallClock)
             {

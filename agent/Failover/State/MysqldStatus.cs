@@ -54,6 +54,10 @@ public sealed record MysqldStatus
     [JsonIgnore]
     public GtidSet UnderWay { get; init; } = GtidSet.Empty;
 
+    /// <summary>It still reads the pages that it had cached before its start, and would be slow as a leader.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LoadsCache { get; init; }
+
     /// <summary>How many attached receivers acknowledge.</summary>
     public int AttachedAckers { get; init; }
 

@@ -82,7 +82,10 @@ internal sealed partial class Probe(ServerAccess access) : IAsyncDisposable
             new CloneSettings(
                 variables.Text("character_set"), variables.Text("collation"), variables.Text("page_size"), variables.Text("data_file_path"),
                 variables.Text("lower_case"), variables.Number("max_packet")))
-        { UnderWay = Owned(variables.Text("gtid_owned")) };
+        {
+            UnderWay = Owned(variables.Text("gtid_owned")),
+            LoadsCache = counters["innodb_buffer_pool_load_status"].Text("value").StartsWith("Load", StringComparison.Ordinal),
+        };
     }
 
     /// <summary>

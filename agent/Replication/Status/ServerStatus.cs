@@ -86,6 +86,9 @@ public sealed record ServerStatus(
     /// </summary>
     public GtidSet UnderWay { get; init; } = GtidSet.Empty;
 
+    /// <summary>It still reads the pages that it had cached before its start.</summary>
+    public bool LoadsCache { get; init; }
+
     /// <summary>All this server holds, applied or not.</summary>
     public GtidSet Held => Executed.Union(Received);
 

@@ -32,6 +32,7 @@ internal static class SeenServer
         Connections = status.ThreadsConnected,
         UnderWay = status.UnderWay,
         LoginsWait = status.LoginsWait,
+        LoadsCache = status.LoadsCache,
         AttachedAckers = status.SemiSync.SourceClients,
         // Enabled and active: MySQL deactivates it when a wait times out.
         SemiSyncSource = status.SemiSync is { SourceEnabled: true, SourceActive: true },

@@ -8,7 +8,7 @@ namespace MySqlHa.Runtime;
 
 /// <summary>
 /// Regular work on the running server besides the core's effects: accounts, scheduled events and time zones on a leader, and the
-/// certificate, the busy clients, the statistics and the notes on every server.
+/// certificate, the busy clients, the statistics, the cache and the notes on every server.
 /// </summary>
 internal sealed class ServerUpkeep(
     AgentOptions options, MysqldSetup setup, MysqldHost host, CertificateKeeper certificate, DeferredLoop loop, ILogger logger)
@@ -30,6 +30,7 @@ internal sealed class ServerUpkeep(
         var load = new LoadUpkeep();
         var engines = new EngineUpkeep(options.MysqldDirectory, loop);
         var shown = new CertificateUpkeep(setup, host, certificate, loop);
+        var cache = new CacheUpkeep(options, setup, host, loop);
         return Task.WhenAll(
             RepeatAsync(AccountsEvery, WhileLeading(accounts.CheckAsync), EffectLog.AccountsNotKept, cancellation),
             RepeatAsync(Every, WhileLeading(accounts.EndReadLocksAsync), EffectLog.ReadLocksNotKnown, cancellation),
@@ -42,6 +43,8 @@ internal sealed class ServerUpkeep(
             RepeatAsync(
                 LoadEvery, () => host.Server is { } server ? load.CheckAsync(server, host.Life) : Task.FromResult(""),
                 Failed("the statistics of statements"), cancellation),
+            RepeatAsync(() => cache.UntilSaving, cache.SaveAsync, Failed("the list of cached pages"), cancellation),
+            RepeatAsync(() => cache.UntilWarming, cache.WarmAsync, Failed("the leader's working set"), cancellation),
             CertificateAsync(shown, cancellation));
     }
 

@@ -58,16 +58,17 @@ internal sealed class AgentCluster(
             }
 
             await File.WriteAllTextAsync(ConfigFile(node), Configuration(node));
+            await Network.SendAsync(node, Folder(node), RingKeyFile);
             StartNode(node);
         }
 
-        _ = await ReadyAsync(within: 90);
-        _client = ClientAccount.Parse(await File.ReadAllLinesAsync(Path.Combine(Data(Nodes[0]), "client.cnf")));
+        _ = await ReadyAsync(within: 180);
+        _client = ClientAccount.Parse((await Network.RunAsync(Nodes[0], "cat", Path.Combine(Data(Nodes[0]), "client.cnf"))).Split('\n'));
         await UntilZonesAreLoadedAsync();
     }
 
     public override void StartNode(int node) =>
-        Network.Start(node, Path.Combine(Folder(node), "agent.log"), BenchmarkPlan.Agent, "agent", "--config", ConfigFile(node));
+        Network.Start(node, Path.Combine(Folder(node), "agent.log"), Network.Agent, "agent", "--config", ConfigFile(node));
 
     protected override void RestartMysqld(int node)
     {
@@ -76,6 +77,8 @@ internal sealed class AgentCluster(
 
     public override Task SwitchoverAsync(int from, int to) =>
         CommandAsync(from, "switchover", "--to", to.ToString(CultureInfo.InvariantCulture));
+
+    public Task RestartAllAsync(int node) => CommandAsync(node, "restart", "--rolling", "--all");
 
     /// <summary>Begins a base copy of a node.</summary>
     public Task BackUpAsync(int node) => CommandAsync(node, "backup", "now", "--no-wait", "--node", BenchmarkNetwork.Host(node));
@@ -151,8 +154,8 @@ internal sealed class AgentCluster(
         }
     }
 
-    private Task CommandAsync(int at, params string[] words) => Network.RunAsync(
-        at, [BenchmarkPlan.Agent, .. words, "--address", BenchmarkNetwork.Address(at), "--ring-key", RingKeyFile]);
+    private Task<string> CommandAsync(int at, params string[] words) => Network.RunAsync(
+        at, [Network.Agent, .. words, "--address", BenchmarkNetwork.Address(at), "--ring-key", RingKeyFile]);
 
     private string ConfigFile(int node) => Path.Combine(Folder(node), "agent.yaml");
 

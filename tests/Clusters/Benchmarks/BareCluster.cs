@@ -14,7 +14,10 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 internal abstract class BareCluster(BenchmarkNetwork network, string home) : BenchmarkedCluster(network, home)
 {
     private const string User = "app";
-    private const string Password = "app";
+    private const string Admin = "admin";
+
+    /// <summary>Of all accounts. Other machines may be reachable by anyone.</summary>
+    protected static string Password { get; } = $"{Guid.NewGuid():N}";
 
     /// <summary>Additional my.cnf lines for this kind of cluster.</summary>
     protected abstract IEnumerable<string> Settings(int node);
@@ -34,6 +37,7 @@ internal abstract class BareCluster(BenchmarkNetwork network, string home) : Ben
 
             var settings = Settings(node).Prepend("offline_mode = OFF").Select(line => line + "\n");
             await File.WriteAllTextAsync(ConfigFile(node), MysqldSettings.Render(options) + string.Concat(settings));
+            await Network.SendAsync(node, Folder(node));
             StartMysqld(node);
         }
 
@@ -57,9 +61,12 @@ internal abstract class BareCluster(BenchmarkNetwork network, string home) : Ben
         Network.Start(node, Path.Combine(Folder(node), "mysqld.out"), program);
     }
 
-    /// <summary>Opens a root connection over the server's socket.</summary>
-    protected async Task<DbConnection> RootAsync(int node) =>
-        await SandboxCluster.OpenAsync(MysqlDriver.Local(Options(node).Socket, "root", ""), within: 2);
+    /// <summary>Opens a connection with all rights, over the server's socket if that is on this machine.</summary>
+    protected Task<DbConnection> RootAsync(int node) => SandboxCluster.OpenAsync(
+        Network is SshHosts
+            ? MysqlDriver.Remote(BenchmarkNetwork.Address(node), 3306, Admin, Password)
+            : MysqlDriver.Local(Options(node).Socket, "root", ""),
+        within: 2);
 
     protected override DbConnection Application(int node) =>
         MysqlDriver.Remote(BenchmarkNetwork.Address(node), 3306, User, Password);
@@ -91,7 +98,9 @@ internal abstract class BareCluster(BenchmarkNetwork network, string home) : Ben
                 kill: false,
                 $"CREATE USER {User}@'%' IDENTIFIED BY '{Password}'",
                 $"GRANT ALL ON t.* TO {User}@'%'",
-                $"CREATE USER {GroupReplication.Recovery}@'%' IDENTIFIED BY '{GroupReplication.Recovery}'",
+                $"CREATE USER {Admin}@'%' IDENTIFIED BY '{Password}'",
+                $"GRANT ALL ON *.* TO {Admin}@'%'",
+                $"CREATE USER {GroupReplication.Recovery}@'%' IDENTIFIED BY '{Password}'",
                 "GRANT REPLICATION SLAVE, CONNECTION_ADMIN, BACKUP_ADMIN, GROUP_REPLICATION_STREAM ON *.*"
                     + $" TO {GroupReplication.Recovery}@'%'",
                 "RESET BINARY LOGS AND GTIDS");

@@ -13,17 +13,19 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 /// Three hosts on one bridge, each a network namespace with one address; the client is outside, on the bridge. Every measured system runs
 /// on these hosts, so all get the same failures and partitions. The addresses are in the range reserved for benchmarks.
 /// </summary>
-internal sealed class BenchmarkNetwork : IAsyncDisposable
+internal class BenchmarkNetwork : IAsyncDisposable
 {
     /// <summary>The bridge's name. Each host's namespace and link append the host's number to it.</summary>
     private const string Name = "habench";
     private const string Prefix = "198.18.101";
 
-    public const string Subnet = $"{Prefix}.0/24";
-
     public static IReadOnlyList<int> Numbers { get; } = [1, 2, 3];
 
-    public static string Address(int node) => $"{Prefix}.{Digits(node)}";
+    /// <summary>The agent's program on the hosts.</summary>
+    public virtual string Agent => BenchmarkPlan.Agent;
+
+    public static string Address(int node) =>
+        BenchmarkPlan.Machines.Count > 0 ? BenchmarkPlan.Machines[node - 1].Split('@')[^1] : $"{Prefix}.{Digits(node)}";
 
     /// <summary>The namespace of a host, as ip knows it.</summary>
     public static string Host(int node) => Name + Digits(node);
@@ -31,6 +33,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
     /// <summary>Recreates the network, and kills any processes left by an earlier run.</summary>
     public static async Task<BenchmarkNetwork> UpAsync()
     {
+        Assert.True(Environment.IsPrivilegedProcess, "the benchmark makes network namespaces, which needs root");
         var network = new BenchmarkNetwork();
         await network.DisposeAsync();
         await IpAsync("link", "add", Name, "type", "bridge");
@@ -52,7 +55,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
     /// <summary>Takes the host's link down, so that packets are dropped silently.</summary>
     public Task CutAsync(int node) => IpAsync("link", "set", Host(node), "down");
 
-    public Task HealAsync(int node) => IpAsync("link", "set", Host(node), "up");
+    public virtual Task HealAsync(int node) => IpAsync("link", "set", Host(node), "up");
 
     /// <summary>Opens something from an additional client address, then silently removes that address.</summary>
     /// <param name="open">Receives the address.</param>
@@ -91,12 +94,18 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
     /// <summary>Starts a program on a host in its own session, with empty input and its output appended to a file.</summary>
     public void Start(int node, string log, params string[] program)
     {
-        const string Detached = "log=$1; shift; exec setsid \"$@\" </dev/null >>\"$log\" 2>&1";
-        using var process = Process.Start("ip", ["netns", "exec", Host(node), "/bin/sh", "-c", Detached, "sh", log, .. program]);
+        const string Detached = "log=$1; shift; exec setsid -f \"$@\" </dev/null >>\"$log\" 2>&1";
+        var words = On(node, ["/bin/sh", "-c", Detached, "sh", log, .. program]);
+        using var process = Process.Start(words[0], words[1..]);
     }
 
     /// <summary>Runs a program on a host until it exits. Throws with the end of its output if it fails.</summary>
-    public Task RunAsync(int node, params string[] program) => IpAsync(["netns", "exec", Host(node), .. program]);
+    public Task<string> RunAsync(int node, params string[] program) => Shell.MustAsync(On(node, program)[0], On(node, program)[1..]);
+
+    /// <summary>Makes files and folders of this machine available to a host, at the same paths.</summary>
+    public virtual Task SendAsync(int node, params string[] paths) => Task.CompletedTask;
+
+    public virtual Task KillMysqldAsync(int node) => KillAsync(node, p => p.Name == "mysqld");
 
     public async Task<IReadOnlyList<LiveProcess>> ProcessesAsync(int node) =>
         [.. (await Shell.MustAsync("ip", "netns", "pids", Host(node))).Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -115,7 +124,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
     }
 
     /// <summary>Kills all processes on a node, including newly started ones: an agent restarts its mysqld.</summary>
-    public async Task KillAllAsync(int node)
+    public virtual async Task KillAllAsync(int node)
     {
         while ((await ProcessesAsync(node)).Any(p => p.Alive))
         {
@@ -123,7 +132,7 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         foreach (var node in Numbers.Where(n => File.Exists($"/run/netns/{Host(n)}")))
         {
@@ -137,6 +146,9 @@ internal sealed class BenchmarkNetwork : IAsyncDisposable
             _ = await Shell.RunAsync("ip", ["link", "delete", link]);
         }
     }
+
+    /// <summary>The command that runs a program on a host.</summary>
+    protected virtual string[] On(int node, string[] program) => ["ip", "netns", "exec", Host(node), .. program];
 
     private static async Task IpAsync(params string[] words) => _ = await Shell.MustAsync("ip", words);
 

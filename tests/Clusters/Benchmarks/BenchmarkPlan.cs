@@ -15,7 +15,13 @@ internal static class BenchmarkPlan
     /// <summary>A measurement runs only if its name contains all of these words.</summary>
     public static IReadOnlyList<string> Words { get; } = (Text("WORDS") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    public static bool OnlySessions => Words.Contains(SessionRace.Part);
+    /// <summary>Each has its own raw numbers and machine facts, so that it can be measured again without the others.</summary>
+    public static IReadOnlyList<string> Parts { get; } = [SessionRace.Part, AwsTables.Part, WarmLeader.Part];
+
+    /// <summary>Three targets of ssh, USER@ADDRESS; empty: the hosts are on this machine.</summary>
+    public static IReadOnlyList<string> Machines { get; } = (Text("MACHINES") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
+
+    public static bool Measures(string part) => Words.Count == 0 || Words.Contains(part);
 
     /// <summary>How long an idle cluster is measured, summed over all runs.</summary>
     public static TimeSpan Rest { get; } = TimeSpan.FromSeconds(Number("REST", 60));

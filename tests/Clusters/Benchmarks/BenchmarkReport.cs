@@ -42,10 +42,10 @@ internal static partial class BenchmarkReport
             raw, "queries", "Queries per second, one row by its primary key", "", Connections, logarithmic: false, whose: Contender.Routes);
         Save(ProxyPlot, ways);
         var name = Path.GetFileName(folder);
-        var part = Path.Combine(folder, SessionRace.Part);
-        var sessions = !File.Exists(Path.Combine(part, RawNumbers.FileName)) ? "Not measured."
-            : Fill(Template("sessions.md"), $"{name}/{SessionRace.Part}", MachineFacts.LoadOrDetect(part), new RawNumbers(part).All);
-        Save($"../{name}.md", Fill(Template("report.md"), name, machine, raw, sessions.TrimEnd()));
+        string Section(string part) => Path.Combine(folder, part) is var own && File.Exists(Path.Combine(own, RawNumbers.FileName))
+            ? Fill(Template($"{part}.md"), $"{name}/{part}", MachineFacts.LoadOrDetect(own), new RawNumbers(own).All).TrimEnd()
+            : "Not measured.";
+        Save($"../{name}.md", Fill(Template("report.md"), name, machine, raw, Section));
     }
 
     public static string Template(string name) => File.ReadAllText(Path.Combine(Repository.Root, "tests/Clusters/Benchmarks", name));
@@ -53,7 +53,7 @@ internal static partial class BenchmarkReport
     /// <summary>Throws <see cref="FormatException"/> for an unknown placeholder.</summary>
     public static string Fill(
         string template, string folder, IReadOnlyList<(string Name, string Value)> machine, IReadOnlyList<RawNumber> raw,
-        string sessions = "") =>
+        Func<string, string>? section = null) =>
         Brace().Replace(Prune(template, raw), match => match.Groups[1].Value switch
         {
             "folder" => folder,
@@ -85,7 +85,15 @@ internal static partial class BenchmarkReport
             "proxy-memory-table" => Contenders(raw, "memory", AtRest, of => of, Contender.Routes),
             "beside-haproxy" => BesideHaproxy(raw),
             "paced-beside-haproxy" => CompareP99(raw, "calm-most"),
-            "sessions" => sessions,
+            var part when BenchmarkPlan.Parts.Contains(part) => section?.Invoke(part) ?? "",
+            "aws-aims-table" => Table([.. Comparison.Heads, "result"], AwsTables.Aims(raw)),
+            "aws-delivered-table" =>
+                Table(["", ""], Delivered.Columns.Select(of => (of, (IEnumerable<string>)[$"{Of(raw, Floor.Id, Delivered.Kind, of)}"]))),
+            "aws-rate-table" or "aws-median-table" or "aws-tail-table" or "aws-behind-table" or "aws-idle-table" =>
+                Contenders(raw, match.Value.Split('-')[1], [.. CommitLoads.All.Select(load => load.Name)], of => of),
+            "warm-table" => Table(
+                ["", "seconds until 90 %", "reads per second before", "percent of that in 5 s", "pages from the disk in 5 s", "aim"],
+                AwsTables.Warm(raw)),
             "session-aims-table" => Table(SessionAims.Heads, SessionAims.Rows(raw)),
             "session-queries-table" => Contenders(raw, SessionRace.Kind, Connections, of => of, Contender.TlsRoutes),
             "session-effort-table" => Contenders(raw, "effort", Connections, of => of, Contender.TlsRoutes),
@@ -220,7 +228,7 @@ internal static partial class BenchmarkReport
     private static string Median(IReadOnlyList<RawNumber> raw, string words)
     {
         var parts = words.Split(' ', 3);
-        if (parts.Length != 3 || Contender.All.Concat(Contender.Routes).All(c => c.Id != parts[1]))
+        if (parts.Length != 3 || !Contender.All.Concat(Contender.Routes).Select(c => c.Id).Append(WarmLeader.Id).Contains(parts[1]))
         {
             throw new FormatException($"{{{words}}} names nothing that is measured");
         }

@@ -196,6 +196,21 @@ public sealed class BenchmarkReportTests
         }
     }
 
+    [Theory]
+    [InlineData(5.5, "| 1.10 | met |")]
+    [InlineData(5.6, "| 1.12 | **not met** |")]
+    public void A_commit_is_judged_against_one_server_and_a_round_trip(double own, string verdict)
+    {
+        RawNumber[] raw =
+        [
+            new(1, Floor.Id, Delivered.Kind, Delivered.Trip, 1), new(1, "single", CommitLoads.Median, CommitLoads.One, 4),
+            new(1, "ours-lan", CommitLoads.Median, CommitLoads.One, own),
+        ];
+        var lines = BenchmarkReport.Fill("{aws-aims-table}", "f", Machine, raw).Split('\n');
+        Assert.EndsWith(verdict, lines[2], StringComparison.Ordinal);
+        Assert.EndsWith("| not measured |", lines[3], StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_template_names_only_what_is_measured() => Assert.DoesNotContain(
         "{",
@@ -206,5 +221,5 @@ public sealed class BenchmarkReportTests
             [.. Raw, .. ((string[])["flush", "lag", "backup"]).Select(kind => new RawNumber(1, "ours-lan", kind, "", 1))]),
         StringComparison.Ordinal);
 
-    private static string Template => BenchmarkReport.Template("report.md") + BenchmarkReport.Template("sessions.md");
+    private static string Template => string.Concat(BenchmarkPlan.Parts.Append("report").Select(p => BenchmarkReport.Template($"{p}.md")));
 }

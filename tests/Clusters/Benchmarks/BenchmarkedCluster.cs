@@ -46,7 +46,7 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
 
     public async Task KillMysqldAsync(int node)
     {
-        await Network.KillAsync(node, p => p.Name == "mysqld");
+        await Network.KillMysqldAsync(node);
         RestartMysqld(node);
     }
 

@@ -45,18 +45,21 @@ internal sealed record Comparison(string Name, Figure Ours, bool MoreIsBetter, p
     public IReadOnlyList<string>? Cells(IReadOnlyList<RawNumber> raw)
     {
         var (own, ownRuns) = (Ours.In(raw), Ours.ByRun(raw));
-        var other = Others.Where(o => o.ByRun(raw).Keys.Any(ownRuns.ContainsKey))
-            .MinBy(o => MoreIsBetter ? -o.In(raw).Median : o.In(raw).Median);
-        if (own.Empty || other is null)
+        if (Best(raw) is not { } other || Ratio(raw) is not { } ratio)
         {
             return null;
         }
 
-        var ratio = own.Median / other.In(raw).Median;
         var runs = other.ByRun(raw).Where(run => ownRuns.ContainsKey(run.Key)).Select(run => ownRuns[run.Key] / run.Value).Order().ToList();
         var span = runs.Count > 1 ? $" ({Sample.Text(runs[0])}–{Sample.Text(runs[^1])})" : "";
         return [Ours.Text(own), $"{other.Name}: {other.Text(other.In(raw))}", Sample.Text(ratio) + span];
     }
+
+    /// <summary>Of the medians; null like <see cref="Cells"/>.</summary>
+    public double? Ratio(IReadOnlyList<RawNumber> raw) => Best(raw) is { } other ? Ours.In(raw).Median / other.In(raw).Median : null;
+
+    private Figure? Best(IReadOnlyList<RawNumber> raw) => Others.Where(o => o.ByRun(raw).Keys.Any(Ours.ByRun(raw).ContainsKey))
+        .MinBy(o => MoreIsBetter ? -o.In(raw).Median : o.In(raw).Median);
 
     private static Comparison OfGaps(string name, Fault fault) =>
         new(name, Figure.Gap(Contender.Lan, fault), MoreIsBetter: false, [.. Groups.Select(group => Figure.Gap(group, fault))]);

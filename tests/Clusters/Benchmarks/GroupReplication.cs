@@ -27,7 +27,7 @@ internal sealed class GroupReplication(BenchmarkNetwork network, string home, pa
         $"loose_group_replication_group_name = {GroupName}",
         $"loose_group_replication_local_address = {BenchmarkNetwork.Address(node)}:{Port}",
         $"loose_group_replication_group_seeds = {string.Join(',', Nodes.Select(n => $"{BenchmarkNetwork.Address(n)}:{Port}"))}",
-        $"loose_group_replication_ip_allowlist = {BenchmarkNetwork.Subnet}",
+        $"loose_group_replication_ip_allowlist = {string.Join(',', Nodes.Select(BenchmarkNetwork.Address))}",
         "loose_group_replication_start_on_boot = OFF",
         "loose_group_replication_recovery_use_ssl = ON",
         .. tuning,
@@ -121,7 +121,7 @@ internal sealed class GroupReplication(BenchmarkNetwork network, string home, pa
             {
                 await using var root = await RootAsync(node);
                 await root.ExecuteAsync(
-                    $"CHANGE REPLICATION SOURCE TO SOURCE_USER = '{Recovery}', SOURCE_PASSWORD = '{Recovery}'"
+                    $"CHANGE REPLICATION SOURCE TO SOURCE_USER = '{Recovery}', SOURCE_PASSWORD = '{Password}'"
                         + " FOR CHANNEL 'group_replication_recovery'");
                 await root.ExecuteAsync($"SET GLOBAL group_replication_bootstrap_group = {(bootstrap ? "ON" : "OFF")}");
                 await root.ExecuteAsync("START GROUP_REPLICATION");

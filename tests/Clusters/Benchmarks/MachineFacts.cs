@@ -33,6 +33,10 @@ internal static partial class MachineFacts
         yield return ("kernel", $"Linux {File.ReadAllText("/proc/sys/kernel/osrelease").Trim().Split('-')[0]}");
         yield return ("MySQL", Version());
         yield return (".NET", Environment.Version.ToString());
+        if (BenchmarkPlan.Machines.Count > 0)
+        {
+            yield return ("hosts", "three other machines, without emulation; the rows above describe the client");
+        }
     }
 
     private static string Processor() =>

@@ -33,29 +33,34 @@ public sealed class SideBySideBenchmark
         var machine = MachineFacts.LoadOrDetect(folder);
         if (BenchmarkPlan.Runs > 0)
         {
-            Assert.True(Environment.IsPrivilegedProcess, "the benchmark makes network namespaces, which needs root");
             _ = ThreadPool.SetMinThreads(96, 96); // the driver blocks a thread for each writer
-            await using var network = await BenchmarkNetwork.UpAsync();
             var home = Directory.CreateTempSubdirectory("mha-bench-");
             var backups = Directory.CreateDirectory(AgentCluster.BackupFolderOf(home.FullName));
             try
             {
+                await using var network =
+                    BenchmarkPlan.Machines.Count > 0 ? await SshHosts.StartAsync(home.FullName) : await BenchmarkNetwork.UpAsync();
                 for (var run = 1; run <= BenchmarkPlan.Runs; run++)
                 {
-                    if (!BenchmarkPlan.OnlySessions)
+                    if (!BenchmarkPlan.Words.Intersect(BenchmarkPlan.Parts).Any())
                     {
                         await RunAsync(run, raw, network, home.FullName);
                     }
 
-                    if (BenchmarkPlan.OnlySessions || BenchmarkPlan.Words.Count == 0)
+                    if (BenchmarkPlan.Measures(SessionRace.Part))
                     {
-                        await RunSessionsAsync(run, Path.Combine(folder, SessionRace.Part), network, home.FullName);
+                        await RunSessionsAsync(run, NumbersOf(SessionRace.Part), network, home.FullName);
+                    }
+
+                    if (BenchmarkPlan.Measures(AwsTables.Part) || BenchmarkPlan.Measures(WarmLeader.Part))
+                    {
+                        await using var emulated = network is SshHosts ? null : await EmulatedHosts.StartAsync(home.FullName);
+                        await RunAwsAsync(run, emulated ?? network, home.FullName);
                     }
                 }
             }
             finally
             {
-                await network.DisposeAsync();
                 home.Delete(recursive: true);
                 backups.Delete(recursive: true);
             }
@@ -77,11 +82,39 @@ public sealed class SideBySideBenchmark
         }
     }
 
-    /// <summary>This part has its own raw numbers and machine facts, so that it can be measured again without the others.</summary>
-    private static async Task RunSessionsAsync(int run, string folder, BenchmarkNetwork network, string home)
+    private static RawNumbers NumbersOf(string part)
     {
-        var raw = new RawNumbers(folder);
-        _ = MachineFacts.LoadOrDetect(folder);
+        var raw = new RawNumbers(Path.Combine(BenchmarkPlan.Folder!, part));
+        _ = MachineFacts.LoadOrDetect(Path.Combine(BenchmarkPlan.Folder!, part));
+        return raw;
+    }
+
+    private static async Task RunAwsAsync(int run, BenchmarkNetwork hosts, string home)
+    {
+        if (BenchmarkPlan.Measures(AwsTables.Part))
+        {
+            var (raw, all) = (NumbersOf(AwsTables.Part), AwsTables.Contenders);
+            _ = await TryMeasureAsync(run, raw, home, Floor.Id, Delivered.Kind, Delivered.Flush, () => Delivered.MeasureAsync(hosts, home));
+            foreach (var contender in all.Select((_, i) => all[(i + run - 1) % all.Count]))
+            {
+                var cluster = contender.Cluster(hosts, home);
+                var loads = new CommitLoads(hosts, cluster, contender.Id);
+                await MeasureOnAsync(cluster, run, raw, home, contender.Id, CommitLoads.All.Select(
+                    load => (CommitLoads.Rate, load.Name, (Measurement)(() => loads.MeasureAsync(load.Name, load.Writers, load.Pace)))));
+            }
+        }
+
+        if (BenchmarkPlan.Measures(WarmLeader.Part))
+        {
+            var cluster = WarmLeader.Cluster(hosts, home);
+            await MeasureOnAsync(
+                cluster, run, NumbersOf(WarmLeader.Part), home, WarmLeader.Id,
+                [(WarmLeader.Kind, WarmLeader.Cold, () => new WarmLeader(cluster).MeasureAsync(run))]);
+        }
+    }
+
+    private static async Task RunSessionsAsync(int run, RawNumbers raw, BenchmarkNetwork network, string home)
+    {
         var agents = new AgentCluster(network, Path.Combine(home, SessionRace.Part), "balanced", SessionRace.Settings);
         var race = new SessionRace(network, agents, Path.Combine(home, "ways"), run);
         (string, string, Measurement) Queries(int count) => (SessionRace.Kind, ProxyRace.Of(count), () => race.LoadAsync(count));
@@ -132,7 +165,7 @@ public sealed class SideBySideBenchmark
     private static async Task<bool> TryMeasureAsync(
         int run, RawNumbers raw, string home, string system, string kind, string of, Measurement measure)
     {
-        if (raw.Has(run, system, kind, of) || !BenchmarkPlan.Words.Except([SessionRace.Part]).All($"{system} {kind} {of}".Contains))
+        if (raw.Has(run, system, kind, of) || !BenchmarkPlan.Words.Except(BenchmarkPlan.Parts).All($"{system} {kind} {of}".Contains))
         {
             return true;
         }

@@ -72,7 +72,11 @@ follows() { # within a while; a change of leader is not over when the old one ha
 }
 
 hand_over() {
-    local why= to i
+    local why= to i until=$((SECONDS + WAIT))
+    # A follower that was restarted is a slow leader until it has loaded its cache.
+    while [ "$SECONDS" -lt "$until" ] && [[ $("$mysqlha" status --json --address "$ADDRESS" 2>/dev/null || true) == *'"loadsCache":true'* ]]; do
+        sleep 1
+    done
     say "switching over to another leader"
     # To a named node: left to itself the cluster may find this one best again. Who cannot take over now may in a moment.
     for i in 1 2 3; do

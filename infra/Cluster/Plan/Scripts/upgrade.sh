@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154 # program and beside are from mysql.sh
 # Gives the cluster the MySQL that the prepare step has unpacked. 'mysqlha upgrade' changes all servers, so on later nodes only the
 # package is left to install.
 here() { "$AGENT" "$@" --address "$ADDRESS"; }
