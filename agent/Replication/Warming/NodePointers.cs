@@ -24,9 +24,10 @@ internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
     /// <summary>It also counts columns outside of the key, as they were before any instant ALTER TABLE. So it is found by trying.</summary>
     private int _nullBytes;
 
+    public static ulong IndexOf(byte[] page) => BinaryPrimitives.ReadUInt64BigEndian(page.AsSpan(66));
+
     /// <summary>0: a leaf; null: no page of this index.</summary>
-    public int? LevelOf(byte[] page) =>
-        Short(page, 24) == IndexPage && BinaryPrimitives.ReadUInt64BigEndian(page.AsSpan(66)) == index ? Short(page, 64) : null;
+    public int? LevelOf(byte[] page) => Short(page, 24) == IndexPage && IndexOf(page) == index ? Short(page, 64) : null;
 
     /// <summary>In the order of the keys; empty: the page cannot be read.</summary>
     public List<NodePointer> Read(byte[] page)

@@ -12,13 +12,15 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
 
     private const int Clustered = 1;
 
-    // InnoDB's own views have the names of files.
+    // INNODB_TABLES encodes special characters of names. The name of a table's own tablespace has them as they are.
+    // INNODB_INDEXES lacks partitions, but their rows always begin at page 4.
     private const string Indexes =
         """
-        SELECT i.SPACE AS space, i.INDEX_ID AS id, i.PAGE_NO AS root, i.NAME AS name, i.TYPE AS type, t.NAME AS file, f.PATH AS path
-          FROM information_schema.INNODB_INDEXES i JOIN information_schema.INNODB_TABLES t USING (TABLE_ID)
-          JOIN information_schema.INNODB_TABLESPACES_BRIEF f ON CAST(f.SPACE AS UNSIGNED) = i.SPACE
-          WHERE t.ROW_FORMAT IN ('Dynamic', 'Compact') AND i.TYPE < 4
+        SELECT t.SPACE AS space, f.PATH AS path, IF(t.SPACE_TYPE = 'Single', f.NAME, t.NAME) AS file,
+            COALESCE(i.NAME, 'PRIMARY') AS name, COALESCE(i.TYPE, 3) AS type, COALESCE(i.PAGE_NO, 4) AS root
+          FROM information_schema.INNODB_TABLES t LEFT JOIN information_schema.INNODB_INDEXES i USING (TABLE_ID)
+          JOIN information_schema.INNODB_TABLESPACES_BRIEF f ON CAST(f.SPACE AS UNSIGNED) = t.SPACE
+          WHERE t.ROW_FORMAT IN ('Dynamic', 'Compact') HAVING type < 4
         """;
 
     public async Task<List<HotIndex>> ReadAsync(CachedPages cached)
@@ -56,11 +58,9 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
         return [.. found.Where(index => !index.Ranges.IsEmpty)];
     }
 
-    private static string Decoded(Group name) => $"CONVERT(CONVERT(CAST({Sql.Quoted(name.Value)} AS BINARY) USING filename) USING utf8mb3)";
-
     private ImmutableArray<HotRange> Ranges(Row index, List<KeyField> fields, CachedPages cached, int most)
     {
-        var (space, pointers) = (index.Number("space"), new NodePointers((ulong)index.Number("id"), fields));
+        var (space, root) = (index.Number("space"), (uint)index.Number("root"));
         try
         {
             using var file = File.OpenHandle(Path.Combine(directory, index.Text("path")), share: FileShare.ReadWrite | FileShare.Delete);
@@ -71,7 +71,8 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
                 return page;
             }
 
-            return [.. new HotRanges(pointers, Read, page => cached.Has(space, page)).Below((uint)index.Number("root")).Take(most)];
+            var pointers = new NodePointers(NodePointers.IndexOf(Read(root)), fields);
+            return [.. new HotRanges(pointers, Read, page => cached.Has(space, page)).Below(root).Take(most)];
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -83,8 +84,8 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
     private async Task<(HotIndex Place, ILookup<string, Row> Parts)> DescribeAsync(string file)
     {
         var names = FileName().Match(file).Groups;
-        var row = (await server.RunAsync($"SELECT {Decoded(names[1])} AS s, {Decoded(names[2])} AS t, {Decoded(names[3])} AS p"))[0];
-        string Of(string view) => $"{view}.TABLE_SCHEMA = {Sql.Quoted(row.Text("s"))} AND {view}.TABLE_NAME = {Sql.Quoted(row.Text("t"))}";
+        var place = new HotIndex(names[1].Value, names[2].Value, names[3].Success ? names[3].Value : null, null, [], []);
+        string Of(string view) => $"{view}.TABLE_SCHEMA = {Sql.Quoted(place.Schema)} AND {view}.TABLE_NAME = {Sql.Quoted(place.Table)}";
         var parts = await server.RunAsync(
             $"""
             SELECT s.INDEX_NAME, s.COLUMN_NAME, s.SUB_PART, s.COLLATION, s.IS_VISIBLE, s.NON_UNIQUE, c.IS_NULLABLE, c.DATA_TYPE,
@@ -93,9 +94,7 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
               FROM information_schema.STATISTICS s LEFT JOIN information_schema.COLUMNS c ON {Of("c")} AND c.COLUMN_NAME = s.COLUMN_NAME
               WHERE {Of("s")} ORDER BY s.SEQ_IN_INDEX
             """);
-        return (
-            new HotIndex(row.Text("s"), row.Text("t"), names[3].Success ? row.Text("p") : null, null, [], []),
-            parts.ToLookup(part => part.Text("INDEX_NAME")));
+        return (place, parts.ToLookup(part => part.Text("INDEX_NAME")));
     }
 
     /// <summary>Schema, table, and the partition or subpartition.</summary>

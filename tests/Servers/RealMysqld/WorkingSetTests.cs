@@ -40,7 +40,8 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
     public async Task A_follower_reads_the_leaders_rows_from_its_cache_and_keeps_it_across_a_kill()
     {
         var ends = TestNode.Within(600);
-        await using var nodes = await TestNodes.StartAsync(template, 2);
+        await using var nodes = await TestNodes.StartAsync(
+            template, 2, options => options with { Settings = options.Settings.SetItem("innodb_buffer_pool_size", "128M") });
         var (leader, follower) = (nodes[0], nodes[1]);
         await Task.WhenAll(FillAsync(leader, "n"), FillAsync(follower, "CRC32(n)"));
         var onLeader = await ReadsAsync(leader, hot: true);
@@ -50,6 +51,7 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
 
         var source = ServerAccess.At(leader.Options.Host, leader.Options.Port, MysqldTemplate.Accounts.Cloning);
         var size = await new CacheWarmer(TestNode.Access(follower.Options), share: 1, ends).RoundAsync(source, () => true);
+        var warmed = await ReadsAsync(follower, hot: true);
         await using var saver = new CachePublisher(TestNode.Access(follower.Options), follower.Options.DataDirectory, ends);
         _ = await saver.SaveAsync(offers: true); // waits for the list
         await follower.KillAsync();
@@ -57,9 +59,10 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
         _ = await follower.UntilAsync("the cache is loaded", status => !status.LoadsCache);
 
         var (hot, cold) = (await ReadsAsync(follower, hot: true), await ReadsAsync(follower, hot: false));
-        var all = Shapes.Select((shape, i) => (shape.Name, Leader: onLeader[i], Hot: hot[i], Cold: cold[i])).ToList();
+        var all = Shapes
+            .Select((shape, i) => (shape.Name, Leader: onLeader[i], Warmed: warmed[i], Hot: hot[i], Cold: cold[i])).ToList();
         log.WriteLine($"{size} bytes\n{string.Join('\n', all)}");
-        Assert.All(all, reads => Assert.True(reads.Leader > 60 && reads.Hot <= 3 && reads.Cold > reads.Leader / 2, $"{reads}"));
+        Assert.All(all, reads => Assert.True(reads is { Leader: > 60, Warmed: <= 3, Hot: <= 3, Cold: > 50 }, $"{reads}"));
     }
 
     /// <summary>Leaves the server with these rows on its disk, and an empty cache.</summary>
@@ -76,7 +79,10 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
         await using (var agent = await node.AgentAsync())
         {
             await Eventually.HoldsAsync(
-                "all pages are written", async () => await CountAsync(agent, "Innodb_buffer_pool_pages_dirty") < 9, 120);
+                "no page needs a recovery",
+                async () =>
+                    await CountAsync(agent, "Innodb_redo_log_checkpoint_lsn") == await CountAsync(agent, "Innodb_redo_log_current_lsn"),
+                120);
         }
 
         await node.KillAsync();
