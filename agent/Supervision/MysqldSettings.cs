@@ -91,6 +91,9 @@ public static partial class MysqldSettings
         // Mts_submode_logical_clock::get_least_occupied_worker). With 4 workers and 8 writers, that halves the leader's commit rate if both
         // servers share a machine with two cores.
         ["replica_parallel_workers"] = "16",
+
+        // With few cores, handing each flush to four other threads costs more than it saves. Commits are synced either way.
+        ["innodb_log_writer_threads"] = Environment.ProcessorCount < 32 ? "OFF" : "ON",
         ["max_relay_log_size"] = "2M", // an applier that restarts reads the oldest one again
         ["binlog_expire_logs_seconds"] = "259200", // three days: time for a broken node to come back without a clone
         ["max_binlog_size"] = "256M",

@@ -37,6 +37,14 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
 
     public Task<DbConnection> ConnectAsync(int node, double within) => SandboxCluster.OpenAsync(Application(node), within);
 
+    /// <summary>Its socket blocks, which saves the client a change of threads for each answer.</summary>
+    public DbConnection ConnectBlocking(int node)
+    {
+        var connection = Application(node);
+        connection.Open();
+        return connection;
+    }
+
     /// <summary>Connects to the leader through a node's proxy.</summary>
     public virtual Task<DbConnection> ConnectThroughAsync(int node, double within) =>
         throw new NotSupportedException("this cluster has no proxy of its own");

@@ -40,8 +40,10 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
     public async Task A_follower_reads_the_leaders_rows_from_its_cache_and_keeps_it_across_a_kill()
     {
         var ends = TestNode.Within(600);
-        await using var nodes = await TestNodes.StartAsync(
-            template, 2, options => options with { Settings = options.Settings.SetItem("innodb_buffer_pool_size", "128M") });
+        await using var nodes = await TestNodes.StartAsync(template, 2, options => options with
+        {
+            Settings = options.Settings.SetItem("innodb_buffer_pool_size", "128M").SetItem("innodb_read_ahead_threshold", "0"),
+        });
         var (leader, follower) = (nodes[0], nodes[1]);
         await Task.WhenAll(FillAsync(leader, "n"), FillAsync(follower, "CRC32(n)"));
         var onLeader = await ReadsAsync(leader, hot: true);
@@ -97,7 +99,7 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
         foreach (var shape in Shapes)
         {
             var from = $"`a-b`.{Sql.Name(shape.Name)} WHERE ";
-            await agent.ExecuteAsync($"SET time_zone = '+00:00', GLOBAL innodb_read_ahead_threshold = 0; SELECT 1 FROM {from} FALSE");
+            await agent.ExecuteAsync($"SET time_zone = '+00:00'; SELECT 1 FROM {from} FALSE");
             var before = await CountAsync(agent, "Innodb_pages_read");
             var numbers = Enumerable.Range(0, Rows).Where(n => n / 500 % 4 == (hot ? 0 : 2) && n % 5 == 0);
             var found = await agent.QueryAllAsync(string.Concat(

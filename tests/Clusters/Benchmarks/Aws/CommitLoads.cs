@@ -15,24 +15,25 @@ internal sealed class CommitLoads(BenchmarkNetwork hosts, BenchmarkedCluster clu
     public const string Behind = "behind";
     public const string One = "1 writer";
     public const string Eight = "8 writers";
-    public const string Paced = "8 writers, 400 a second";
+    public const string Paced = "8 writers, 150 a second";
 
     private const int WarmUp = 2;
     private const int Seconds = 6;
 
     /// <summary>The number of writers, and their commits per second together; 0: as fast as possible.</summary>
     public static IReadOnlyList<(string Name, int Writers, int Pace)> All { get; } =
-        [(One, 1, 0), (Paced, 8, 400), (Eight, 8, 0), ("32 writers", 32, 0)];
+        [(One, 1, 0), (Paced, 8, 150), (Eight, 8, 0), ("32 writers", 32, 0)];
 
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync(string name, int writers, int pace)
     {
         var leader = await cluster.ReadyAsync(within: 60);
-        var connections = await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => cluster.ConnectAsync(leader, within: 20)));
+        var connections = await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => Task.Run(() => cluster.ConnectBlocking(leader))));
         try
         {
             await connections[0].ExecuteAsync(
                 "DROP DATABASE IF EXISTS t; CREATE DATABASE t;"
                 + " CREATE TABLE t.probe (n BIGINT AUTO_INCREMENT PRIMARY KEY, id BIGINT, KEY (id))");
+            await Delivered.UntilQuietAsync(hosts, leader);
             var clock = Stopwatch.StartNew();
             var writing = Task.WhenAll(connections.Select((connection, seed) => Task.Factory.StartNew(
                 () => Write(connection, new Random(seed), (double)pace / writers, clock), TaskCreationOptions.LongRunning)));

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using MySqlHa.Machines.Hosts;
 
 namespace MySqlHa.Tests.Clusters.Benchmarks;
 
@@ -43,6 +44,10 @@ internal static partial class Delivered
         var spent = Ticks(lines[1]).Zip(Ticks(lines[0]), (after, before) => after - before).ToList();
         return 100.0 * (spent[3] + spent[4]) / spent.Sum();
     }
+
+    /// <summary>Starts of servers and earlier loads leave work behind. This waits for its end, for half a minute at most.</summary>
+    public static async Task UntilQuietAsync(BenchmarkNetwork hosts, int node) =>
+        _ = await Shell.UntilAsync(async () => await IdleAsync(hosts, node, seconds: 1) >= 80, TimeSpan.FromSeconds(30));
 
     [GeneratedRegex(@"time=([\d.]+) ms")]
     private static partial Regex Time();
