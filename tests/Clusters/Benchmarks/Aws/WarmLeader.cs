@@ -39,8 +39,12 @@ internal sealed class WarmLeader(AgentCluster cluster)
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync(int run)
     {
         var (numbers, quarter) = (new List<(string, string, string, double)>(), ((run * 2) + 1) % 4);
-        async Task MeasureAsync(string name, Func<int, Task> change) =>
-            numbers.AddRange(Kinds.Zip(await ChangeAsync(quarter, change), (kind, value) => (Id, kind, name, value)));
+        async Task MeasureAsync(string name, Func<int, Task> change)
+        {
+            var values = await ChangeAsync(quarter, change);
+            BenchmarkPlan.Log($"{name}: {string.Join(", ", values.Select(Sample.Text))}");
+            numbers.AddRange(Kinds.Zip(values, (kind, value) => (Id, kind, name, value)));
+        }
 
         var first = await cluster.ReadyAsync(within: 300);
         var second = (first % 3) + 1;
@@ -123,21 +127,30 @@ internal sealed class WarmLeader(AgentCluster cluster)
         return await reading;
     }
 
-    /// <summary>Reads random rows through port 6446, one after another. Times count from the last answer of the old leader.</summary>
+    /// <summary>Reads random rows on the node that is writable, one after another. Times count from the old leader's last answer.</summary>
     private double[] Read(int quarter)
     {
         var (clock, random, answers) = (Stopwatch.StartNew(), new Random(quarter), new List<double>());
         double PerSecond(double from, double to) => (~answers.BinarySearch(to + 1e-9) - ~answers.BinarySearch(from + 1e-9)) / (to - from);
+        bool Leads(DbConnection server)
+        {
+            var row = (((random.Next(Pieces / 4) * 4) + quarter) * PieceRows) + random.Next(PieceRows);
+            var query = Invariant($"SELECT @@read_only AS closed, LENGTH(pad) FROM warm.t WHERE id = {row}");
+            return !server.QueryAll(query)[0][0].Flag("closed");
+        }
+
         var (old, lost, asked) = (default(string), 0.0, 0.0);
         double? recovered = null, pages = null;
-        while (clock.Elapsed.TotalSeconds < 900)
+        for (var node = 1; clock.Elapsed.TotalSeconds < 900; node = (node % 3) + 1, Thread.Sleep(10))
         {
             try
             {
-                using var server = cluster.ConnectThroughAsync(1, within: 30).GetAwaiter().GetResult();
+                using var server = cluster.ConnectBlocking(node);
                 var (id, missed) = (server.QueryAll("SELECT @@server_id")[0][0].First, Count(server, "Innodb_buffer_pool_reads"));
-                for (old ??= id; clock.Elapsed.TotalSeconds is < 900 and var now; answers.Add(clock.Elapsed.TotalSeconds))
+                while (clock.Elapsed.TotalSeconds is < 900 and var now && Leads(server))
                 {
+                    answers.Add(now);
+                    old ??= id;
                     (lost, asked) = (id == old ? now : lost, _isAsked ? asked : now);
                     var before = id == old ? 0 : PerSecond(asked - Watched, asked);
                     recovered ??= id != old && now > lost + Window && PerSecond(now - Window, now) >= 0.9 * before ? now - lost : null;
@@ -146,12 +159,9 @@ internal sealed class WarmLeader(AgentCluster cluster)
                     {
                         return [recovered.Value, before, 100 * PerSecond(lost, lost + Watched) / before, pages.Value];
                     }
-
-                    var row = (((random.Next(Pieces / 4) * 4) + quarter) * PieceRows) + random.Next(PieceRows);
-                    _ = server.QueryAll(Invariant($"SELECT LENGTH(pad) FROM warm.t WHERE id = {row}"))[0][0];
                 }
             }
-            catch (DbException)
+            catch (Exception e) when (e is DbException or IOException or System.Security.Authentication.AuthenticationException)
             {
                 // The leader has changed.
             }
