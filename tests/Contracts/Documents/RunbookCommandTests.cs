@@ -38,7 +38,7 @@ public sealed class RunbookCommandTests
     private static readonly HashSet<string> Names =
     [
         "mysqlha add", "mysqlha config", "mysqlha config set", "mysqlha failover", "mysqlha stop",
-        "mysqlha voters", "mysqlha import", "mysqlha link",
+        "mysqlha voters", "mysqlha import", "mysqlha link", "mysqlha upgrade",
     ];
 
     [Fact]

@@ -37,6 +37,7 @@ internal static class AgentYamlFacts
         client-names: /etc/mysqlha/client-names
         reader-patience: 1m
         check-percent: 3
+        warm-percent: 30
         log-level: debug
         tags: {nofailover: true, priority: 200, nosync: true, clonefrom: true, noload: true}
         hooks: {directory: /etc/mysqlha/hooks, timeout: 20s, suitability-every: 10s}

@@ -126,6 +126,14 @@ public sealed class StackTests
     }
 
     [Fact]
+    public async Task MySQL_is_upgraded_when_all_members_have_the_new_agent()
+    {
+        var run = await StackRun.OfAsync(new Dictionary<string, string> { ["mysqlVersion"] = "8.4.11" });
+        string[] order = ["node1-members", "node1-mysql-version", "node2-mysql-version", "node3-mysql-version", "node1-newer-mysql"];
+        Assert.Equal(order, run.Of(Remote).Select(r => r.Name).Where(order.Contains));
+    }
+
+    [Fact]
     public async Task All_nodes_are_staged_first_and_then_started_one_by_one_in_two_rounds()
     {
         var run = await StackRun.OfAsync();

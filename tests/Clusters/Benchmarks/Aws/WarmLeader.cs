@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using MySqlHa.Replication;
 using static System.FormattableString;
 
@@ -62,6 +63,21 @@ internal sealed class WarmLeader(AgentCluster cluster)
 
     private static long Count(DbConnection server, string name) =>
         server.QueryAll($"SHOW GLOBAL STATUS LIKE '{name}'")[0][0].Number("Value");
+
+    /// <summary>On a machine of its own, a leader shares no cores with a server that restarts. So the reads' threads come first.</summary>
+    private static void Prefer(DbConnection server)
+    {
+        const int Fifo = 1;
+        var thread = server.QueryAll("SELECT THREAD_OS_ID AS id FROM performance_schema.threads WHERE PROCESSLIST_ID = CONNECTION_ID()");
+        if (BenchmarkPlan.Machines.Count == 0
+            && (SetScheduler(0, Fifo, [1]) | SetScheduler((int)thread[0][0].Number("id"), Fifo, [1])) != 0)
+        {
+            throw new NotSupportedException("threads cannot get a real-time priority; run the benchmark outside of a container");
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "sched_setscheduler")]
+    private static extern int SetScheduler(int thread, int policy, int[] priority);
 
     /// <summary>Four writers insert at once, so each node allocates its pages in another order.</summary>
     private async Task FillAsync(int leader)
@@ -146,6 +162,7 @@ internal sealed class WarmLeader(AgentCluster cluster)
             try
             {
                 using var server = cluster.ConnectBlocking(node);
+                Prefer(server);
                 var (id, missed) = (server.QueryAll("SELECT @@server_id")[0][0].First, Count(server, "Innodb_buffer_pool_reads"));
                 while (clock.Elapsed.TotalSeconds is < 900 and var now && Leads(server))
                 {
