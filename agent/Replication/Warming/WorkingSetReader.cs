@@ -50,7 +50,9 @@ internal sealed partial class WorkingSetReader(TableReader server, string direct
                 left -= ranges.Length;
                 found.Add(place with
                 {
-                    Index = parts.Contains(name) ? name : null, Columns = [.. fields.Select(f => f.Column)], Ranges = ranges,
+                    Index = parts.Contains(name) ? name : null,
+                    Columns = [.. fields.Select(f => f.Column)],
+                    Ranges = ranges,
                 });
             }
         }

@@ -47,7 +47,10 @@ public sealed class RollingPolicyTests
             Leading = node == A,
             Status = Report(node, GtidSet.Empty).Status! with
             {
-                ReceiverRunning = true, ApplierRunning = true, LagSeconds = 0, LoadsCache = loads,
+                ReceiverRunning = true,
+                ApplierRunning = true,
+                LagSeconds = 0,
+                LoadsCache = loads,
             },
         });
         var input = new ControllerInput
@@ -60,7 +63,10 @@ public sealed class RollingPolicyTests
         };
         var rolling = new RollingRestart
         {
-            Revision = 1, At = 1, Driver = C, All = true,
+            Revision = 1,
+            At = 1,
+            Driver = C,
+            All = true,
             Steps = [.. new[] { B, C }.Select(node => new RollingStep(node, HandsOver: false, BeganAt: 1) { EndedAt = 2 })],
         };
         var act = RollingPolicy.Decide(input, rolling, Sight with { For = TimeSpan.FromSeconds(seconds) });
