@@ -132,7 +132,9 @@ internal class BenchmarkNetwork : IAsyncDisposable
         }
     }
 
-    public virtual async ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync() => await DownAsync();
+
+    protected virtual async Task DownAsync()
     {
         foreach (var node in Numbers.Where(n => File.Exists($"/run/netns/{Host(n)}")))
         {

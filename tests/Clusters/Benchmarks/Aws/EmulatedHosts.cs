@@ -37,7 +37,7 @@ internal sealed class EmulatedHosts : BenchmarkNetwork
         return hosts;
     }
 
-    public override async ValueTask DisposeAsync()
+    protected override async Task DownAsync()
     {
         _delay.StandardInput.Close();
         await _delay.WaitForExitAsync();

@@ -43,7 +43,7 @@ internal sealed class SshHosts(string home) : BenchmarkNetwork
 
     public override Task HealAsync(int node) => Task.CompletedTask;
 
-    public override async ValueTask DisposeAsync()
+    protected override async Task DownAsync()
     {
         foreach (var node in Numbers)
         {
