@@ -17,8 +17,12 @@ internal sealed class HotRanges(NodePointers pointers, Func<uint, byte[]> read, 
     public IEnumerable<HotRange> Below(uint root)
     {
         var page = read(root);
-        var leaves = pointers.LevelOf(page) is > 0 and var level ? Leaves(page, level, [])
-            : [new Leaf([], root, 1, isCached(root) ? 1 : 0)];
+        var leaves = pointers.LevelOf(page) switch
+        {
+            null => [], // encrypted or compressed
+            0 => [new Leaf([], root, 1, isCached(root) ? 1 : 0)],
+            int level => Leaves(page, level, []),
+        };
         HotRange? open = null;
         foreach (var (key, first, pages, cached) in Joined(leaves))
         {

@@ -29,6 +29,10 @@ public sealed class NodePointersTests
         }
     }
 
+    [Fact]
+    public void An_index_with_unreadable_pages_has_no_ranges() =>
+        Assert.Empty(new HotRanges(new NodePointers(0, Fields), _ => new byte[16384], _ => true).Below(4));
+
     [Theory]
     [InlineData("1 OR SLEEP(9)")]
     [InlineData("'1' OR '1'")]

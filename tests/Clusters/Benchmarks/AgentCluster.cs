@@ -31,6 +31,9 @@ internal sealed class AgentCluster(
 
     public string BackupKeyPath => Path.Combine(Home, "backup.key");
 
+    private Dictionary<string, string> Settings => new(
+        [.. settings?.ToArray() ?? [], .. Pool is null ? [] : new[] { KeyValuePair.Create("innodb_buffer_pool_size", Pool) }]);
+
     private string RingKeyFile => Path.Combine(Home, "ring.key");
 
     /// <param name="benchmark">The folder that has the homes of all clusters.</param>
@@ -171,7 +174,7 @@ internal sealed class AgentCluster(
         mysqld: {JsonSerializer.Serialize(MysqldOnThisMachine.Mysqld)}
         memory: {Memory}
         timing: {timing}
-        settings: {JsonSerializer.Serialize(settings ?? new Dictionary<string, string>())}
+        settings: {JsonSerializer.Serialize(Settings)}
         {(backsUp ? $"backup: {{to: {JsonSerializer.Serialize(BackupFolder)}, key: {JsonSerializer.Serialize(BackupKeyPath)}}}" : "")}
 
         """;

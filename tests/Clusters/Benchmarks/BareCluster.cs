@@ -35,7 +35,8 @@ internal abstract class BareCluster(BenchmarkNetwork network, string home) : Ben
                 File.Delete(Path.Combine(options.DataDirectory, "auto.cnf"));
             }
 
-            var settings = Settings(node).Prepend("offline_mode = OFF").Select(line => line + "\n");
+            var settings = Settings(node).Prepend("offline_mode = OFF").Append(Pool is null ? "" : $"innodb_buffer_pool_size = {Pool}")
+                .Select(line => line + "\n");
             await File.WriteAllTextAsync(ConfigFile(node), MysqldSettings.Render(options) + string.Concat(settings));
             await Network.SendAsync(node, Folder(node));
             StartMysqld(node);

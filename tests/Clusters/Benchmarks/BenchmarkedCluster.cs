@@ -13,6 +13,9 @@ internal abstract class BenchmarkedCluster(BenchmarkNetwork network, string home
 
     protected string Home { get; } = home;
 
+    /// <summary>The value of innodb_buffer_pool_size; null: the agent's default.</summary>
+    public string? Pool { get; set; }
+
     public virtual IReadOnlyList<int> Nodes => BenchmarkNetwork.Numbers;
 
     /// <summary>Starts all nodes, and performs any operator steps needed to form a cluster.</summary>

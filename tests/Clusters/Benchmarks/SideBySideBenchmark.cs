@@ -98,6 +98,7 @@ public sealed class SideBySideBenchmark
             foreach (var contender in all.Select((_, i) => all[(i + run - 1) % all.Count]))
             {
                 var cluster = contender.Cluster(hosts, home);
+                cluster.Pool = "1G";
                 var loads = new CommitLoads(hosts, cluster, contender.Id);
                 await MeasureOnAsync(cluster, run, raw, home, contender.Id, CommitLoads.All.Select(
                     load => (CommitLoads.Rate, load.Name, (Measurement)(() => loads.MeasureAsync(load.Name, load.Writers, load.Pace)))));

@@ -13,12 +13,11 @@ uses() { # program
 }
 
 upgrade() {
-    local result progress until=$((SECONDS + WAIT))
-    exec {progress}>&1
+    local result=/run/mysqlha-upgrade.log until=$((SECONDS + WAIT))
     # Progress is shown at once. A cluster that has just changed may refuse for a while, but obstacles stay.
-    while ! result=$(here upgrade "$@" 2>&1 | tee "/dev/fd/$progress"); do
-        if [ "$SECONDS" -ge "$until" ] || grep -qE '^(obstacle|PROBLEM): ' <<<"$result"; then
-            fail "mysqlVersion '$MYSQL': 'mysqlha upgrade $*' stopped: $({ grep -E '^(obstacle|PROBLEM|mysqlha): ' <<<"$result" || true; } | tr '\n' ' ')Then run pulumi up again, or set the former version"
+    while ! here upgrade "$@" 2>&1 | tee "$result"; do
+        if [ "$SECONDS" -ge "$until" ] || grep -qE '^(obstacle|PROBLEM): ' "$result"; then
+            fail "mysqlVersion '$MYSQL': 'mysqlha upgrade $*' stopped: $({ grep -E '^(obstacle|PROBLEM|mysqlha): ' "$result" || true; } | tr '\n' ' ')Then run pulumi up again, or set the former version"
         fi
         sleep 5
     done

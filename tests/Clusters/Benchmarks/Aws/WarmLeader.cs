@@ -31,10 +31,7 @@ internal sealed class WarmLeader(AgentCluster cluster)
     public static IReadOnlyList<string> Kinds { get; } = [Kind, "before", "share", "pages"];
 
     public static AgentCluster Cluster(BenchmarkNetwork hosts, string home) =>
-        new(hosts, Path.Combine(home, Id), "balanced", new Dictionary<string, string> { ["innodb_buffer_pool_size"] = "2G" })
-        {
-            Memory = "3G",
-        };
+        new(hosts, Path.Combine(home, Id), "balanced") { Memory = "3G", Pool = "2G" };
 
     /// <summary>No new leader has served the quarter of the table that it is measured with.</summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> MeasureAsync(int run)
