@@ -118,9 +118,10 @@ public sealed class WorkingSetTests(MysqldTemplate template, ITestOutputHelper l
     {
         public string Then { get; init; } = "COMMENT ''";
 
+        /// <summary>With the statistics of an empty table, MySQL would scan a whole index in place of its ranges.</summary>
         public string Create(string order) =>
             $"CREATE TABLE {Sql.Name(Name)} ({Columns}, pad VARCHAR(500) NOT NULL); INSERT {Sql.Name(Name)}"
             + $" SELECT {Values.Replace("#", "n", StringComparison.Ordinal)}, REPEAT('p', 500) FROM numbers ORDER BY {order};"
-            + $" ALTER TABLE {Sql.Name(Name)} {Then};";
+            + $" ALTER TABLE {Sql.Name(Name)} {Then}; ANALYZE TABLE {Sql.Name(Name)};";
     }
 }
