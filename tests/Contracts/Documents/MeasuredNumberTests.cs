@@ -44,6 +44,7 @@ public sealed partial class MeasuredNumberTests
     [InlineData("| killed | 21.9 s; 7.76 s | 5 s |", "7.76")]
     [InlineData("704 writes a second ([benchmarks](benchmarks.md#x))", "704")]
     [InlineData("after 7.8 s, at 704 USD and 10000 clients", null)]
+    [InlineData("costs 7.76 USD", null)]
     public void A_copied_figure_is_detected(string line, string? number) =>
         Assert.Equal(number, Copied(line, Figures(["| ours | 7.76 (7.08–7.81) | 704 |"])).SingleOrDefault());
 
@@ -68,7 +69,7 @@ public sealed partial class MeasuredNumberTests
 
     private static bool IsExact(string number) => number.Count(char.IsAsciiDigit) >= 3;
 
-    [GeneratedRegex(@"(?<![\w.,])[0-9]+(\.[0-9]+)?(?![\w]|[.,][0-9])")]
+    [GeneratedRegex(@"(?<![\w.,])[0-9]+(\.[0-9]+)?(?![\w]|[.,][0-9]| USD)")]
     private static partial Regex Number();
 
     [GeneratedRegex(@"\]\([^)]*\)")]
