@@ -162,4 +162,7 @@ public sealed record ControllerRules
 
     /// <summary>R22: one node stays in the old series until an operator finishes the upgrade.</summary>
     public bool KeepWayBack { get; init; } = true;
+
+    /// <summary>R22: the way back is refused if no node of the old series can apply the leader's commits.</summary>
+    public bool CheckWayBack { get; init; } = true;
 }

@@ -32,7 +32,7 @@ public static class UpgradePolicy
         var old = Members(seen).Where(m => seen.Voters.Contains(m) && !IsOrdered(seen, upgrade, m, upgrade.To))
             .Select(m => (Node: m, Report: seen.Reports.GetValueOrDefault(m)))
             .Where(m => MysqlVersions.CompareSeries(m.Report?.Status?.Version, upgrade.From.Version) == 0).ToList();
-        return !upgrade.ChangesSeries() || old.Exists(m => m.Report?.ApplierHasFailed() != true) ? null
+        return !upgrade.ChangesSeries() || !seen.Rules.CheckWayBack || old.Exists(m => m.Report?.ApplierHasFailed() != true) ? null
             : "the way back is gone: " + (old is [var (node, report), ..]
                 ? $"{Name(seen, node)} cannot apply what the leader committed ({report?.Status?.ApplierError})"
                 : $"no voter runs MySQL {upgrade.From.Version} any more") + "; run 'mysqlha upgrade --finish'";

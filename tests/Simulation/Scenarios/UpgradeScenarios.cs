@@ -89,7 +89,8 @@ internal static class UpgradeScenarios
         Begin(s, New);
         s.Until("n0 is kept", () => Upgrade(s)?.Phase == UpgradePhase.Kept && Script.Writable(s[1]), 60);
         _ = s[0].Mysqld.TooNew.Add(s.Write(s[1]).Content);
-        s.Until("the loss is named", () => s[1].Core!.View(s[1].LocalNow).Upgrade!.Problem is not null);
+        var isNamed = s.Within("the loss is named", () => s[1].Core!.View(s[1].LocalNow).Upgrade!.Problem is not null, 10);
+        s.Demand("Undisturbed", isNamed, "a way back is promised that does not exist");
         s.Ask(s[1], new UpgradeRequest(0, UpgradeAction.Back));
         s.For(2);
         s.Demand("Undisturbed", Upgrade(s)!.Phase == UpgradePhase.Kept, "a way back was begun that does not exist");
