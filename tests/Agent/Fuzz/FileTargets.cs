@@ -155,6 +155,7 @@ internal static class FileTargets
     /// <summary>One sample for each kind of request under <c>/v1</c>.</summary>
     public static readonly (string Method, string Path, string Body)[] V1Bodies =
     [
+        ("POST", "/v1/upgrade", """{"action":"check","mysqld":"/opt/mysql/bin/mysqld","noRehearsal":true}"""),
         ("POST", "/v1/switchover", """{"to":"db2","seenEpoch":7}"""),
         ("POST", "/v1/switchover", """{"to":null,"at":"2099-03-01T14:00:00+01:00","dryRun":true}"""),
         ("POST", "/v1/switchover", """{"inMilliseconds":900000}"""),

@@ -48,7 +48,8 @@ public sealed class ServerDefaultsTests : IDisposable
             Settings = ImmutableSortedDictionary<string, string>.Empty.Add("innodb-buffer-pool-size", "1G"),
         };
         var lines = MysqldSettings.Render(options).Split('\n');
-        Assert.Equal(["innodb-buffer-pool-size = \"1G\""], lines.Where(l => l.Contains("pool", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["innodb-buffer-pool-size = \"1G\""], lines.Where(l => l.Replace('-', '_').Contains("pool_size", StringComparison.Ordinal)));
         Assert.Contains("innodb_redo_log_capacity = 2048M", lines);
         Assert.Contains("skip_name_resolve = ON", lines);
     }

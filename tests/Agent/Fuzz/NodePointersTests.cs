@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using MySqlHa.Replication;
 using Xunit;
 
-namespace MySqlHa.Tests.Agent.Replication;
+namespace MySqlHa.Tests.Agent.Fuzz;
 
 /// <summary>Random upper pages of an index on a nullable string and a byte. WorkingSetTests has the pages of a real server.</summary>
 public sealed class NodePointersTests
