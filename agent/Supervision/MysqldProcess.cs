@@ -10,6 +10,8 @@ namespace MySqlHa.Supervision;
 /// </summary>
 public static class MysqldProcess
 {
+    private const int MostStarts = 3;
+
     /// <summary>
     /// Creates a new data directory with all accounts: built in another directory, marked, and renamed. Remains of a crashed attempt are
     /// removed; data that is not the agent's is never changed. <paramref name="initSql"/> contains passwords: it is in a 0600 file while
@@ -25,6 +27,21 @@ public static class MysqldProcess
     public static async Task<RunningMysqld> StartAsync(MysqldOptions options, CancellationToken cancellation)
     {
         options = options.Validated();
+        for (var start = 1; ; start++)
+        {
+            try
+            {
+                return await StartOnceAsync(options, cancellation);
+            }
+            catch (SupervisionException e) when (e.Error == SupervisionError.AdminPortTaken && start < MostStarts)
+            {
+                // The port was free when it was chosen, and the next start chooses another one.
+            }
+        }
+    }
+
+    private static async Task<RunningMysqld> StartOnceAsync(MysqldOptions options, CancellationToken cancellation)
+    {
         CheckBeforeStart(options);
         MysqldErrorLog log;
         RunningMysqld mysqld;

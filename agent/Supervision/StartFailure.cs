@@ -51,6 +51,9 @@ internal static class StartFailure
 
         return true switch
         {
+            _ when Says("running on port: ") && !Says($"running on port: {options.Port} ") =>
+                new(SupervisionError.AdminPortTaken,
+                    $"Another program took mysqld's administrative port during the start. Start it again. Its log says: {quoted}"),
             _ when Says("MY-010262", "MY-010257", "Do you already have another mysqld server running on port", "Bind on TCP/IP port") =>
                 new(SupervisionError.PortTaken,
                     $"{options.Host}:{options.Port} is taken: mysqld could not listen there. Its log says: {quoted}"),

@@ -15,6 +15,7 @@ public enum SupervisionError
     ExitedDuringStart,
     SystemCall,
     ArchiveFailed,
+    AdminPortTaken,
 }
 
 /// <summary>A problem of the machine or the data, with one sentence that says what to do.</summary>

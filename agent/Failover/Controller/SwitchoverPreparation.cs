@@ -29,10 +29,7 @@ internal static class SwitchoverPreparation
     public static StartSwitchover Start(ControllerInput seen, EpochRecord open, NodeId? target, string reason)
     {
         var plain = new StartSwitchover(open.Number, target, reason);
-        var able = ControllerPolicy.SwitchoverTargets(seen)
-            .OrderBy(n => OperatorPreferences.Order(seen, n))
-            .ThenBy(n => OperatorPreferences.LoadsCache(seen, n))
-            .ThenBy(n => seen.Reports[n].Status?.LagSeconds ?? double.MaxValue).ThenBy(n => n).ToList();
+        var able = OperatorPreferences.Successors(seen);
         if (!open.Established || able.Count == 0 || (target is { } named && !able.Contains(named)) || !AllUnderstand(seen))
         {
             return plain;

@@ -44,9 +44,12 @@ internal static class OperatorPreferences
 
     public static bool LoadsCache(ControllerInput seen, NodeId node) => seen.Reports.GetValueOrDefault(node)?.Status?.LoadsCache == true;
 
-    /// <summary>The node to which the leader would hand over now has not loaded its cache yet.</summary>
-    public static bool NextIsCold(ControllerInput seen) => ControllerPolicy.SwitchoverTargets(seen)
-        .OrderBy(node => Order(seen, node)).ThenBy(node => LoadsCache(seen, node)).Take(1).Any(node => LoadsCache(seen, node));
+    /// <summary>The nodes to which the leader can hand over, the best first: by preference, loaded cache and lag.</summary>
+    public static List<NodeId> Successors(ControllerInput seen) =>
+    [
+        .. ControllerPolicy.SwitchoverTargets(seen).OrderBy(node => Order(seen, node)).ThenBy(node => LoadsCache(seen, node))
+            .ThenBy(node => seen.Reports[node].Status?.LagSeconds ?? double.MaxValue).ThenBy(node => node),
+    ];
 
     /// <summary>
     /// The followers that should acknowledge: all except those tagged nosync. If too few of the others are alive and can apply, the tagged

@@ -170,7 +170,8 @@ public static class RollingPolicy
             }
 
             var hands = node == open.Leader && seen.Rules.HandOverBeforeRestart;
-            if (hands && sight.For < BackTimeout && OperatorPreferences.NextIsCold(seen))
+            if (hands && sight.For < BackTimeout
+                && OperatorPreferences.Successors(seen) is [var next, ..] && OperatorPreferences.LoadsCache(seen, next))
             {
                 return RollingAct.Wait;
             }

@@ -128,8 +128,7 @@ public static class UpgradePolicy
 
     private static UpgradeStep SwitchOver(ControllerInput seen, EpochRecord open, List<NodeId> left)
     {
-        var able = ControllerPolicy.SwitchoverTargets(seen).Except(left).OrderBy(n => OperatorPreferences.Order(seen, n))
-            .ThenBy(n => OperatorPreferences.LoadsCache(seen, n)).ToList();
+        var able = OperatorPreferences.Successors(seen).Except(left).ToList();
         var why = able.Count == 0 ? "no node with the wanted version can lead; see 'mysqlha explain'"
             : OperatorPreferences.LoadsCache(seen, able[0]) ? $"{Name(seen, able[0])} is still loading its cache"
             : seen.State.SwitchoverDropped.Length > 0 && !seen.SwitchoverLongAgo ? seen.State.SwitchoverDropped

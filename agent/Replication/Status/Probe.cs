@@ -84,9 +84,13 @@ internal sealed partial class Probe(ServerAccess access) : IAsyncDisposable
                 variables.Text("lower_case"), variables.Number("max_packet")))
         {
             UnderWay = Owned(variables.Text("gtid_owned")),
-            LoadsCache = counters["innodb_buffer_pool_load_status"].Text("value").StartsWith("Load", StringComparison.Ordinal),
+            LoadsCache = IsLoading(counters["innodb_buffer_pool_load_status"].Text("value")),
         };
     }
+
+    /// <summary>A server that is set to load nothing says "Loading of buffer pool not started" for as long as it runs.</summary>
+    private static bool IsLoading(string status) =>
+        status.StartsWith("Loading buffer pool", StringComparison.Ordinal) || status.StartsWith("Loaded ", StringComparison.Ordinal);
 
     /// <summary>
     /// Parses <c>uuid:7#31:8#32</c>: each transaction with the thread that commits it. MySQL writes no separator between that number and

@@ -1,5 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.RealMysqld;
@@ -114,6 +116,45 @@ public sealed class SupervisionTests(MysqldTemplate template) : IClassFixture<My
         Assert.Equal(SupervisionError.ExitedDuringStart, refused.Error);
         Assert.Contains("no_such_setting", refused.Message, StringComparison.Ordinal);
         Directory.Delete(Path.GetDirectoryName(other.DataDirectory)!, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_start_is_repeated_if_another_program_takes_the_administrative_port_meanwhile()
+    {
+        var options = template.NodeOptions(1);
+        template.CopyTo(options);
+        var starting = TestNode.StartAsync(options);
+        var chosen = AdminPort.Of(options)!.Value;
+        using var other = new TcpListener(IPAddress.Loopback, chosen);
+        other.Start();
+
+        await using var node = await starting;
+
+        Assert.NotEqual(chosen, AdminPort.Of(options));
+        Assert.True((await node.StatusAsync()).SuperReadOnly);
+    }
+
+    [Fact]
+    public async Task A_start_fails_if_another_program_takes_the_port_for_clients_meanwhile()
+    {
+        var options = template.NodeOptions(6);
+        template.CopyTo(options);
+        var starting = RefusedAsync(options);
+        using var other = new TcpListener(IPAddress.Parse(options.Host), options.Port);
+        other.Start();
+
+        var refused = await starting;
+
+        Assert.Equal(SupervisionError.PortTaken, refused.Error);
+        Assert.StartsWith($"{options.Host}:3306 is taken: mysqld could not listen", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_server_that_is_set_to_load_no_cache_does_not_report_that_it_loads_one()
+    {
+        await using var node = await TestNode.StartAsync(
+            template, 1, options => options with { Settings = options.Settings.SetItem("innodb_buffer_pool_load_at_startup", "OFF") });
+        Assert.False((await node.StatusAsync()).LoadsCache);
     }
 
     [Fact]
