@@ -106,19 +106,43 @@ public sealed partial class StackOnMachinesTests
             Assert.True(good, told);
             Assert.Single(Changes().Matches(told));
             Assert.NotEqual(leader.Record.Name, (await LeaderAsync()).Record.Name);
-            foreach (var machine in room.Machines)
-            {
-                Assert.Equal($"/opt/mysqlha/mysql/{version}/usr/lib/mysql/plugin/", await ReadAsync(machine, "@@plugin_dir"));
-                Assert.Equal(version, (await room.ExecAsync(machine, "ls /opt/mysqlha/mysql")).Trim());
-                Assert.StartsWith(
-                    version, await room.ExecAsync(machine, "dpkg-query -W -f '${Version}' mysql-server-core"), StringComparison.Ordinal);
-                Assert.Contains("mysql-server-core", await room.ExecAsync(machine, "apt-mark showhold"), StringComparison.Ordinal);
-            }
-
+            await AllRunAsync(version);
             leader = await LeaderAsync();
         }
 
+        await AnUnfinishedUpgradeIsUndoneAsync(leader, newer, old);
         await writer.NothingIsLostAsync(atLeast: 100);
+    }
+
+    /// <summary>Removes the old leader's new program after the check, so the upgrade stops when the other nodes have changed.</summary>
+    private async Task AnUnfinishedUpgradeIsUndoneAsync(Machine leader, string version, string former)
+    {
+        var removing = room.ExecAsync(
+            leader,
+            $"until {Admin} upgrade --json | grep -q '\"phase\":\"rolling\"'; do sleep 0.5; done;"
+            + $" sudo rm /opt/mysqlha/mysql/{version}/usr/sbin/mysqld");
+        var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = version });
+        Assert.False(good, told);
+        Assert.Contains($"the mysqld of {leader.Record.Name} does not start", told, StringComparison.Ordinal);
+        _ = await removing;
+        Assert.Contains($"/{version}/", await ReadAsync(await LeaderAsync(), "@@plugin_dir"), StringComparison.Ordinal);
+
+        (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = former });
+        Assert.True(good, told);
+        Assert.Contains("undoing an unfinished upgrade", told, StringComparison.Ordinal);
+        await AllRunAsync(former);
+    }
+
+    private async Task AllRunAsync(string version)
+    {
+        foreach (var machine in room.Machines)
+        {
+            Assert.Equal($"/opt/mysqlha/mysql/{version}/usr/lib/mysql/plugin/", await ReadAsync(machine, "@@plugin_dir"));
+            Assert.Equal(version, (await room.ExecAsync(machine, "ls /opt/mysqlha/mysql")).Trim());
+            Assert.StartsWith(
+                version, await room.ExecAsync(machine, "dpkg-query -W -f '${Version}' mysql-server-core"), StringComparison.Ordinal);
+            Assert.Contains("mysql-server-core", await room.ExecAsync(machine, "apt-mark showhold"), StringComparison.Ordinal);
+        }
     }
 
     [GeneratedRegex(@": node\d: upgrading all nodes to MySQL ")]

@@ -116,7 +116,9 @@ internal sealed class ClusterController(NodeContext node)
     private ClusterCommand? Housekeeping() =>
         node.Restart.EndIfOver() ?? node.Changes.PhasesToNote() ?? MovedMember() ?? OperatorPreferences.Retagged(_observed!)
         ?? node.Rolling.Next()
-        ?? (node.State.Upgrade is { } upgrade && upgrade.IsOpen() ? UpgradePolicy.Decide(node.Observer.Observe(), upgrade).Propose : null);
+        ?? (node.State.Upgrade is { } upgrade && upgrade.IsOpen()
+            ? UpgradePolicy.Decide(_observed! with { WallClock = node.WallClock }, upgrade).Propose
+            : null);
 
     private void ForgetRequests()
     {

@@ -18,7 +18,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         var (state, raft) = (node.State, node.Raft);
         var current = state.Current;
         var open = current is { Closed: false };
-        var (members, upgrade) = (_members.Build(now), Upgrade());
+        var observed = raft is null ? null : node.Observer.Observe();
+        var (members, upgrade) = (_members.Build(now), Upgrade(observed));
         return new ClusterView
         {
             ServiceGroup = node.Options.Group,
@@ -57,7 +58,7 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             Upgrade = upgrade,
             SeriesChangedAt = MixedSeries.ChangedAt(state) is { } changed ? Time(changed) : null,
             Reasons = [.. Reasons(), .. Versions(upgrade, members) is { } versions ? [versions] : (Reason[])[]],
-            ExplanationWhenRead = Explain(members),
+            ExplanationWhenRead = Explain(members, observed),
             History = [.. state.Epochs.Select(EpochViewOf)],
             Changes = node.Changes.Counts,
             Audit = _audit.Build(),
@@ -109,8 +110,8 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         upgrade is null || !node.State.Upgrade!.IsOpen() ? MixedSeries.Warning(members)
             : new Reason("upgrade", $"upgrade: {upgrade.Doing}{(upgrade.Problem is { } problem ? $"; {problem}" : "")}");
 
-    private UpgradeView? Upgrade() => node.State.Upgrade is { } last && node.Raft is not null
-        && UpgradePolicy.Decide(node.Observer.Observe(), last) is var step
+    private static UpgradeView? Upgrade(ControllerInput? observed) => observed?.State.Upgrade is { } last
+        && UpgradePolicy.Decide(observed, last) is var step
             ? new UpgradeView(
                 last.Revision, Time(last.At), last.Phase, last.To.Path!, last.From.Version, last.To.Version, last.Rehearser, step.Doing,
                 step.Problem, last.Obstacles, last.Notes)
@@ -119,14 +120,14 @@ internal sealed class ClusterViewBuilder(NodeContext node)
     private bool IsInLastDay(long unixMilliseconds) => node.WallClock - unixMilliseconds < TimeSpan.FromDays(1).TotalMilliseconds;
 
     /// <summary>Computed when it is first read, perhaps on another thread; its inputs are immutable.</summary>
-    private Lazy<Explanation?> Explain(ImmutableArray<MemberView> members)
+    private Lazy<Explanation?> Explain(ImmutableArray<MemberView> members, ControllerInput? observed)
     {
-        if (node.Raft is null || node.State.ClusterId.Length == 0)
+        if (observed is null || node.State.ClusterId.Length == 0)
         {
             return new Lazy<Explanation?>((Explanation?)null);
         }
 
-        var (observed, alone) = (node.Observer.Observe(), node.Raft.Leader is null ? NoQuorum() : null);
+        var alone = node.Raft!.Leader is null ? NoQuorum() : null;
         return new Lazy<Explanation?>(() =>
         {
             var explained = FailoverForecast.Of(observed, alone);

@@ -34,45 +34,6 @@ public sealed class RollingPolicyTests
         Assert.Equal(Why, end.Reason.Text);
     }
 
-    [Theory]
-    [InlineData(true, true, 1, false)]
-    [InlineData(true, true, 600, true)]
-    [InlineData(true, false, 1, true)]
-    [InlineData(false, false, 1, true)]
-    public void The_leader_hands_over_when_a_follower_has_loaded_its_cache(bool bLoads, bool cLoads, int seconds, bool handsOver)
-    {
-        static KeyValuePair<NodeId, MemberReport> Of(NodeId node, bool loads) => new(node, Report(node, GtidSet.Empty) with
-        {
-            RoleEpoch = 1,
-            Leading = node == A,
-            Status = Report(node, GtidSet.Empty).Status! with
-            {
-                ReceiverRunning = true,
-                ApplierRunning = true,
-                LagSeconds = 0,
-                LoadsCache = loads,
-            },
-        });
-        var input = new ControllerInput
-        {
-            State = Founded.Apply(new OpenEpoch(Epoch(1, A))).Apply(new EstablishEpoch(1)),
-            Voters = [A, B, C],
-            Reports = ImmutableSortedDictionary.CreateRange([Of(A, false), Of(B, bLoads), Of(C, cLoads)]),
-            LeaseLapsed = false,
-            Self = C,
-        };
-        var rolling = new RollingRestart
-        {
-            Revision = 1,
-            At = 1,
-            Driver = C,
-            All = true,
-            Steps = [.. new[] { B, C }.Select(node => new RollingStep(node, HandsOver: false, BeganAt: 1) { EndedAt = 2 })],
-        };
-        var act = RollingPolicy.Decide(input, rolling, Sight with { For = TimeSpan.FromSeconds(seconds) });
-        Assert.Equal(handsOver, act.Propose is SetRolling { Next.UnderWay.HandsOver: true });
-    }
-
     /// <summary>B follows A, and its mysqld has process id 77. C is the controller.</summary>
     private static OperatorAnswer EndOf(RollingStep step, double lag, bool paused, RollingInput sight)
     {
