@@ -114,22 +114,20 @@ public sealed partial class StackOnMachinesTests
         await writer.NothingIsLostAsync(atLeast: 100);
     }
 
-    /// <summary>Removes the old leader's new program after the check, so the upgrade stops when the other nodes have changed.</summary>
+    /// <summary>Breaks the leader's new program after the check, so the upgrade stops when the other nodes have changed.</summary>
     private async Task AnUnfinishedUpgradeIsUndoneAsync(Machine leader, string version, string former)
     {
-        var removing = room.ExecAsync(
+        var breaking = room.ExecAsync(
             leader,
             $"until {Admin} upgrade --json | grep -q '\"phase\":\"rolling\"'; do sleep 0.5; done;"
-            + $" sudo rm /opt/mysqlha/mysql/{version}/usr/sbin/mysqld");
+            + $" sudo install /usr/bin/false /opt/mysqlha/mysql/{version}/usr/sbin/mysqld");
         var (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = version });
-        Assert.False(good, told);
-        Assert.Contains($"the mysqld of {leader.Record.Name} does not start", told, StringComparison.Ordinal);
-        _ = await removing;
+        Assert.True(!good && told.Contains($"the mysqld of {leader.Record.Name} does not start", StringComparison.Ordinal), told);
+        _ = await breaking;
         Assert.Contains($"/{version}/", await ReadAsync(await LeaderAsync(), "@@plugin_dir"), StringComparison.Ordinal);
 
         (good, told) = await room.UpAsync(new Dictionary<string, string> { ["mysqlVersion"] = former });
-        Assert.True(good, told);
-        Assert.Contains("undoing an unfinished upgrade", told, StringComparison.Ordinal);
+        Assert.True(good && told.Contains("undoing an unfinished upgrade", StringComparison.Ordinal), told);
         await AllRunAsync(former);
     }
 

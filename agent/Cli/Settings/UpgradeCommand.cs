@@ -127,6 +127,8 @@ internal static class UpgradeCommand
             : [.. upgrade.Notes.Select(note => $"note: {note}").Concat(upgrade.Obstacles.Select(obstacle => $"obstacle: {obstacle}"))
                 .Append(upgrade.Doing).Concat(upgrade.Problem is { } problem ? [$"PROBLEM: {problem}"] : []).Select(PlainText.OneLine)];
         Array.ForEach(lines, parse.InvocationConfiguration.Output.WriteLine);
-        return upgrade.Phase == UpgradePhase.Refused ? ExitCodes.Refused : upgrade.Problem is null ? ExitCodes.Ok : ExitCodes.Error;
+        // A check that --back has ended is recorded as refused.
+        return upgrade.Phase == UpgradePhase.Refused && !parse.GetValue(Back) ? ExitCodes.Refused
+            : upgrade.Problem is null ? ExitCodes.Ok : ExitCodes.Error;
     }
 }

@@ -152,7 +152,7 @@ public static class Steps
 
     /// <summary>Runs <c>mysqlha upgrade</c> unless the node runs the wanted MySQL, and then installs that version's package.</summary>
     internal static string Upgrade(ClusterPlan plan, PlannedNode node) =>
-        Shell.Step(["mysql", "upgrade"], [.. Common(plan, node), .. Mysql(plan), ("AGENT", $"{Paths.Current}/mysqlha")]);
+        Shell.Step(["mysql", "upgrading", "upgrade"], [.. Common(plan, node), .. Mysql(plan), ("AGENT", $"{Paths.Current}/mysqlha")]);
 
     /// <summary>Prints a notice if a newer MySQL is available.</summary>
     /// <param name="image">
@@ -165,10 +165,10 @@ public static class Steps
     public static string ReadPassword(ClusterPlan plan) => Shell.Step("password", [.. Common(plan, plan.Nodes[0]), ("DATA", Paths.Data)]);
 
     private static string Rollout(ClusterPlan plan, PlannedNode node, Release release, string round) => Shell.Step(
-        "rollout",
+        ["mysql", "upgrading", "rollout"],
         [
             .. Common(plan, node),
-            ("DATA", Paths.Data),
+            .. Mysql(plan),
             ("RELEASE", release.Id),
             ("MYSQLD", release.MysqldId),
             ("VERSION", release.Version),

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Contracts.StackAndAgent;
 
-/// <summary>The stack's scripts read what <c>mysqlha status --json</c> really prints.</summary>
+/// <summary>The stack's scripts read what <c>mysqlha</c> really prints with <c>--json</c>.</summary>
 [Collection(CommandLineRun.Collection)]
 public sealed class StatusScriptTests
 {
@@ -21,7 +21,8 @@ public sealed class StatusScriptTests
     public async Task The_script_reads_exactly_the_member_names(MemberStanding standing, string names) => Assert.Equal(
         names,
         await RunAsync(
-            "members.sh", "here() { cat; }; members", m => m with { Standing = m.Name == "db3" ? standing : MemberStanding.Voter }));
+            "members.sh", "here() { cat; }; members", "status",
+            With(m => m with { Standing = m.Name == "db3" ? standing : MemberStanding.Voter })));
 
     /// <summary>The status can be read once. After it, no member loads a cache.</summary>
     [Theory]
@@ -40,18 +41,46 @@ public sealed class StatusScriptTests
             mysqlha=agent SEEDS=10.0.0.2 WAIT={{waitSeconds}} hand_over
             cat >/dev/null
             """,
-            m => m with { LoadsCache = loads && m.Name == "db3" }));
+            "status",
+            With(m => m with { LoadsCache = loads && m.Name == "db3" })));
 
-    /// <summary>Runs commands of a script with the status of a changed cluster as their input, and returns their output.</summary>
-    private static async Task<string> RunAsync(string script, string commands, Func<MemberView, MemberView> change)
+    [Theory]
+    [InlineData("8.4.11+1", "/opt/mysqlha/mysql/8.4.11+1", UpgradePhase.Rolling, false)]
+    [InlineData("8.4.11", "/opt/mysqlha/mysql/8.4.11", UpgradePhase.Returning, true)]
+    [InlineData("8.4.1", "/opt/mysqlha/mysql/8.4.11", UpgradePhase.Rolling, true)]
+    [InlineData("8.4.10", "/opt/mysqlha/mysql/8.4.11", UpgradePhase.Checking, true)]
+    [InlineData("8.4.10", "/opt/mysqlha/mysql/8.4.11", UpgradePhase.Finished, false)]
+    [InlineData("", "/opt/mysqlha/mysql/8.4.11", UpgradePhase.Rolling, true)]
+    [InlineData("", "/opt/by-hand", UpgradePhase.Rolling, false)]
+    public async Task A_rollout_undoes_only_the_stacks_unfinished_upgrade_to_another_version(
+        string wanted, string folder, UpgradePhase phase, bool undoes) => Assert.Equal(
+        undoes ? "--back\n" : "",
+        await RunAsync(
+            "upgrading.sh",
+            $$"""
+            here() { cat; }
+            upgrade() { echo "$@"; }
+            say() { :; }
+            beside=/opt/mysqlha/mysql program=/usr/sbin/mysqld MYSQL='{{wanted}}' undo_unwanted_upgrade
+            """,
+            "upgrade",
+            SampleCluster.SeenByFollower with
+            {
+                Upgrade = new UpgradeView(1, default, phase, $"{folder}/usr/sbin/mysqld", "8.4.10", "8.4.11", null, "", null, [], []),
+            }));
+
+    private static ClusterView With(Func<MemberView, MemberView> change) =>
+        SampleCluster.SeenByFollower with { Members = [.. SampleCluster.SeenByFollower.Members.Select(change)] };
+
+    /// <summary>Runs commands of a script with the JSON of the agent's command as their input, and returns their output.</summary>
+    private static async Task<string> RunAsync(string script, string commands, string agentCommand, ClusterView view)
     {
-        var view = SampleCluster.SeenByFollower;
-        await using var api = await RunningApi.StartAsync(view with { Members = [.. view.Members.Select(change)] });
+        await using var api = await RunningApi.StartAsync(view);
         var status = "";
         // Retry: the command times out after seconds, and a busy machine may take longer to answer.
         for (var clock = Stopwatch.StartNew(); status.Length == 0 && clock.Elapsed < TimeSpan.FromMinutes(2);)
         {
-            status = (await CommandLineRun.AgainstAsync(api, "status", "--json")).Output;
+            status = (await CommandLineRun.AgainstAsync(api, agentCommand, "--json")).Output;
         }
 
         var path = Path.Combine(Repository.Root, "infra/Cluster/Plan/Scripts", script);

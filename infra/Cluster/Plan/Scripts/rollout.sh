@@ -1,4 +1,5 @@
 mysqlha=/opt/mysqlha/versions/$VERSION/mysqlha
+AGENT=$mysqlha # for upgrading.sh
 role() { "$mysqlha" role --address "$ADDRESS" 2>/dev/null || echo none; }
 # What runs has nobody to hand over to. An agent's restart leaves its mysqld alone, and nobody else has its data.
 alone() { grep -qxs 'topology: standalone' /etc/mysqlha/agent.yaml; }
@@ -112,6 +113,7 @@ main() {
     ! led "$mysqlha" || had_leader=yes
     case "$ROUND" in
         first)
+            [ "$had_leader" = no ] || undo_unwanted_upgrade
             if ! runs; then
                 if [ "$(role)" = leader ] && ! alone; then
                     say "the leader gets release $RELEASE last"

@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # program and beside are from mysql.sh
 # Gives the cluster the MySQL that the prepare step has unpacked. 'mysqlha upgrade' changes all servers, so on later nodes only the
 # package is left to install.
-here() { "$AGENT" "$@" --address "$ADDRESS"; }
 
 uses() { # program
     local found
@@ -12,28 +11,10 @@ uses() { # program
     return 1
 }
 
-upgrade() {
-    local result=/run/mysqlha-upgrade.log until=$((SECONDS + WAIT))
-    # Progress is shown at once. A cluster that has just changed may refuse for a while, but obstacles stay.
-    while ! here upgrade "$@" 2>&1 | tee "$result"; do
-        if [ "$SECONDS" -ge "$until" ] || grep -qE '^(obstacle|PROBLEM): ' "$result"; then
-            fail "mysqlVersion '$MYSQL': 'mysqlha upgrade $*' stopped: $({ grep -E '^(obstacle|PROBLEM|mysqlha): ' "$result" || true; } | tr '\n' ' ')Then run pulumi up again, or set the former version"
-        fi
-        sleep 5
-    done
-}
-
 main() {
-    local wanted=$beside/$MYSQL$program last open=no found folder how=()
+    local wanted=$beside/$MYSQL$program found folder how=()
     [ -n "$SEEDS" ] || how=(--interrupt-writes)
-    last=$(here upgrade --json 2>/dev/null | sed 's/\\u002B/+/g') || true
-    ! grep -qE '"phase":"(checking|rolling|returning)"' <<<"$last" || open=yes
-    if [ "$open" = yes ] && { ! grep -qF "\"mysqld\":\"$wanted\"" <<<"$last" || grep -qF '"phase":"returning"' <<<"$last"; }; then
-        say "undoing an unfinished upgrade"
-        upgrade --back
-        open=no
-    fi
-    if [ "$open" = yes ] || ! uses "$wanted"; then
+    if [ -n "$(unfinished)" ] || ! uses "$wanted"; then
         say "upgrading all nodes to MySQL $MYSQL"
         upgrade --mysqld "$wanted" "${how[@]}"
     fi

@@ -3,10 +3,13 @@ ADDRESS='10.20.1.11'
 SEEDS='10.20.0.11 10.20.2.11'
 WAIT='300'
 DATA='/var/lib/mysqlha'
+MYSQL=''
 RELEASE='58a005d0f8e5'
 MYSQLD='fe1a9e52983d'
 VERSION='0123456789ab'
 ROUND='first'
 <Scripts/common.sh>
+<Scripts/mysql.sh>
+<Scripts/upgrading.sh>
 <Scripts/rollout.sh>
 main </dev/null
