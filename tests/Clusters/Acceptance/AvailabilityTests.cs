@@ -83,7 +83,7 @@ public sealed class AvailabilityTests(SandboxCluster cluster)
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task All_nodes_are_killed_and_started_in_another_order()
     {
         var (leader, _, probe) = await BeginAsync();

@@ -18,15 +18,19 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>A leader crashes with an unacknowledged commit and rejoins, on real nodes under write load.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait(Tier.Name, Tier.Full)]
 public sealed class RewindStoryTests(SandboxCluster cluster, ITestOutputHelper output)
 {
     private readonly string _unacknowledged = $"never acknowledged {Guid.NewGuid():N}";
 
-    [Theory]
-    [InlineData("--mysqld")]
-    [InlineData("--machine")]
-    public async Task The_unacknowledged_commit_is_archived_and_cut_and_the_node_follows_with_its_own_data(string fault)
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task After_a_crash_of_mysqld_the_unacknowledged_commit_is_archived_and_cut_without_a_clone() => RewindsAsync("--mysqld");
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public Task After_a_crash_of_the_machine_the_unacknowledged_commit_is_archived_and_cut_without_a_clone() => RewindsAsync("--machine");
+
+    private async Task RewindsAsync(string fault)
     {
         var before = await cluster.ReadyAsync();
         var leader = before.LeaderNumber;
