@@ -32,14 +32,8 @@ internal sealed class CachePublisher(ServerAccess agent, string directory, Cance
             var file = Path.Combine(directory, pool.Text("file"));
             var before = File.GetLastWriteTimeUtc(file);
             _ = await server.RunAsync("SET GLOBAL innodb_buffer_pool_dump_now = ON");
-            // While the server still loads the last list, that one is offered.
-            for (var tries = 0; offers && tries < 50 && File.GetLastWriteTimeUtc(file) == before; tries++)
-            {
-                await Task.Delay(100, life);
-            }
-
             var cached = new CachedPages(
-                offers && File.Exists(file) ? File.ReadLines(file) : [], ShareOf(pool.Number("pages")), (int)pool.Number("instances"));
+                offers ? await NextListAsync(file, before, life) : [], ShareOf(pool.Number("pages")), (int)pool.Number("instances"));
             if (cached.Count < FewPages)
             {
                 await DisposeAsync();
@@ -64,5 +58,18 @@ internal sealed class CachePublisher(ServerAccess agent, string directory, Cance
     {
         await (_offering?.DisposeAsync() ?? ValueTask.CompletedTask);
         _offering = null;
+    }
+
+    /// <summary>
+    /// InnoDB deletes the last list before it renames the new one. While it still loads the last list it saves none, and that one is read.
+    /// </summary>
+    internal static async Task<IEnumerable<string>> NextListAsync(string file, DateTime last, CancellationToken cancellation)
+    {
+        for (var tries = 0; tries < 50 && File.GetLastWriteTimeUtc(file) <= last; tries++)
+        {
+            await Task.Delay(100, cancellation);
+        }
+
+        return File.Exists(file) ? File.ReadLines(file) : [];
     }
 }
