@@ -13,7 +13,7 @@ internal sealed class CacheUpkeep(AgentOptions options, MysqldSetup setup, Mysql
     private (CancellationToken Life, CachePublisher Publisher)? _saving;
     private (CancellationToken Life, CacheWarmer Warmer)? _warming;
 
-    /// <summary>A hundred times as long as saving took, up to half an hour; at least a second for each 10,000 pages.</summary>
+    /// <summary>Twenty times as long as saving took, up to half an hour; at least a second for each 10,000 pages.</summary>
     public TimeSpan UntilSaving { get; private set => field = value > Usual ? value : Usual; } = Usual;
 
     /// <summary>At least a second for each 10 kB that came from the leader.</summary>
@@ -36,7 +36,7 @@ internal sealed class CacheUpkeep(AgentOptions options, MysqldSetup setup, Mysql
 
         var begun = Stopwatch.GetTimestamp();
         var pages = await _saving!.Value.Publisher.SaveAsync(options.WarmPercent > 0 && loop.LeaseRuns() && loop.View?.Members.Length > 1);
-        UntilSaving = TimeSpan.FromSeconds(Math.Max(Math.Min(Stopwatch.GetElapsedTime(begun).TotalSeconds * 100, 1800), pages / 10_000));
+        UntilSaving = TimeSpan.FromSeconds(Math.Max(Math.Min(Stopwatch.GetElapsedTime(begun).TotalSeconds * 20, 1800), pages / 10_000));
     });
 
     public Task<string> WarmAsync() => TryAsync(async life =>

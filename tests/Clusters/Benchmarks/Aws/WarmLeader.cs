@@ -112,12 +112,12 @@ internal sealed class WarmLeader(AgentCluster cluster)
         }
     }
 
-    /// <summary>Returns the seconds until the followers stopped reading from their disks.</summary>
+    /// <summary>Returns the seconds until the followers stopped reading from their disks for longer than between two rounds.</summary>
     private async Task<double> UntilFollowersRestAsync(int leader)
     {
         var followers = await Task.WhenAll(cluster.Nodes.Except([leader]).Select(node => cluster.ConnectAsync(node, within: 20)));
         var (clock, busy) = (Stopwatch.StartNew(), 0.0);
-        for (var before = 0L; clock.Elapsed.TotalSeconds < busy + 65 && busy < 1200; await Task.Delay(5000))
+        for (var before = 0L; clock.Elapsed.TotalSeconds < busy + 95 && busy < 1200; await Task.Delay(5000))
         {
             var now = followers.Sum(follower => Count(follower, "Innodb_pages_read"));
             (before, busy) = (now, now - before > 1500 ? clock.Elapsed.TotalSeconds : busy);
