@@ -63,7 +63,7 @@ public sealed class StackFixture : IAsyncLifetime
         // The full tier has built an agent already. In any other run the stack builds its agent from the sources.
         if (Environment.GetEnvironmentVariable("HA_TEST_TIER") == Tier.Full)
         {
-            _ = given.TryAdd("agentArchive", _package ??= await AgentPackage.MakeAsync(Repository.Version, _home));
+            _ = given.TryAdd("agentArchive", _package ??= await AgentPackage.OfStackAsync(_home));
         }
 
         var (exit, told) = await DeskAsync(desk => desk.UpAsync(

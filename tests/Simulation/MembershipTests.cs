@@ -1,4 +1,3 @@
-using System.Globalization;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Tests.Simulator;
@@ -31,14 +30,17 @@ public sealed class MembershipTests(ITestOutputHelper output)
         { "a newcomer votes before it is ready", "VoterIsReady" },
     };
 
-    private static int Number(string name, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;
-
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public void Changing_clusters_keep_the_invariants_on_every_seed()
+    public void Changing_clusters_keep_the_invariants_on_every_seed() =>
+        Play(Scale.Number("JOIN_FIRST") ?? 1, Scale.Number("JOIN_SEEDS") ?? 25);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public void Changing_clusters_keep_the_invariants_on_later_seeds() => Play(first: 26, seeds: 75);
+
+    private void Play(int first, int seeds)
     {
-        var (seeds, first) = (Number("JOIN_SEEDS", 25), Number("JOIN_FIRST", 1));
         var failures = new System.Collections.Concurrent.ConcurrentBag<string>();
         long admissions = 0, replacements = 0, epochs = 0;
         _ = Parallel.For(first, first + seeds, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
@@ -61,7 +63,7 @@ public sealed class MembershipTests(ITestOutputHelper output)
     [Fact]
     public void A_changing_cluster_can_be_replayed()
     {
-        var seed = Number("JOIN_SEED", 1);
+        var seed = Scale.Number("JOIN_SEED") ?? 1;
         var (first, _) = MembershipSimulation.Run(seed, verbose: true);
         var (second, _) = MembershipSimulation.Run(seed, verbose: true);
         output.WriteLine(first.Weights.ToString());

@@ -12,6 +12,8 @@ public sealed class SeedCourseTests
 {
     private static readonly string Approved = Path.Combine(Repository.Root, "tests/Simulation/courses.txt");
 
+    private static bool IsApproving => Environment.GetEnvironmentVariable("SIM_APPROVE") == "yes";
+
     [Fact]
     public void Seeds_1_to_100_keep_the_invariants_and_their_courses() => Play(1, 100);
 
@@ -21,7 +23,7 @@ public sealed class SeedCourseTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public void Seeds_201_to_2000_keep_the_invariants_and_their_courses() => Play(201, 2000);
+    public void Later_seeds_keep_the_invariants_and_their_courses() => Play(201, Scale.IsSoak || IsApproving ? 2000 : 1000);
 
     private static void Play(int first, int last)
     {
@@ -33,7 +35,7 @@ public sealed class SeedCourseTests
         };
         campaign.Run();
         campaign.AssertPassed();
-        if (Environment.GetEnvironmentVariable("SIM_APPROVE") == "yes")
+        if (IsApproving)
         {
             File.WriteAllLines(Approved, courses);
         }

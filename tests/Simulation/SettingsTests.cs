@@ -1,4 +1,3 @@
-using System.Globalization;
 using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Tests.Simulator;
@@ -30,14 +29,17 @@ public sealed class SettingsTests(ITestOutputHelper output)
         { "a rolling restart is not taken up by the next controller", "Converges" },
     };
 
-    private static int Number(string name, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;
-
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public void All_nodes_apply_the_configuration_on_every_seed()
+    public void All_nodes_apply_the_configuration_on_every_seed() =>
+        Play(Scale.Number("CONFIG_FIRST") ?? 1, Scale.Number("CONFIG_SEEDS") ?? 30);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public void All_nodes_apply_the_configuration_on_later_seeds() => Play(first: 31, seeds: 120);
+
+    private void Play(int first, int seeds)
     {
-        var (seeds, first) = (Number("CONFIG_SEEDS", 30), Number("CONFIG_FIRST", 1));
         var failures = new System.Collections.Concurrent.ConcurrentBag<string>();
         long versions = 0, restarts = 0, rolled = 0;
         _ = Parallel.For(first, first + seeds, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
@@ -61,7 +63,7 @@ public sealed class SettingsTests(ITestOutputHelper output)
     [Fact]
     public void A_changing_configuration_can_be_replayed()
     {
-        var seed = Number("CONFIG_SEED", 1);
+        var seed = Scale.Number("CONFIG_SEED") ?? 1;
         var first = Run(seed, verbose: true);
         var second = Run(seed, verbose: true);
         output.WriteLine(first.Weights.ToString());

@@ -1,4 +1,3 @@
-using System.Globalization;
 using MySqlHa.Tests.Simulator;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -11,17 +10,21 @@ namespace MySqlHa.Tests.Simulation;
 /// </summary>
 public sealed class SimulationTests(ITestOutputHelper output)
 {
+    private const int SeedsPerDay = 20_000;
+
     private static readonly Lock Gate = new();
 
-    /// <summary>Runs as many seeds as fit in SIM_SECONDS (all, if it is unset), and reports the count.</summary>
+    /// <summary>Each day has its own seeds. Runs as many as fit in SIM_SECONDS (all, if it is unset), and reports the count.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.Script)]
+    [Trait(Tier.Name, Tier.Nightly)]
     public void The_invariants_hold_on_every_seed()
     {
-        var (seeds, seconds) = (Number("SIM_SEEDS", 10_000), Number("SIM_SECONDS", int.MaxValue));
-        var campaign = new Campaign(Number("SIM_FIRST", 1), seeds, TimeSpan.FromSeconds(seconds), text => Append("SIM_PROGRESS", text))
+        var seeds = Scale.Number("SIM_SEEDS") ?? Scale.Of(nightly: 500, soak: SeedsPerDay);
+        var first = Scale.Number("SIM_FIRST") ?? Scale.Seed * SeedsPerDay;
+        var limit = TimeSpan.FromSeconds(Scale.Number("SIM_SECONDS") ?? int.MaxValue);
+        var campaign = new Campaign(first, seeds, limit, text => Append("SIM_PROGRESS", text))
         {
-            Step = Number("SIM_STEP", 1),
+            Step = Scale.Number("SIM_STEP") ?? 1,
         };
         campaign.Run();
         var summary = campaign.Summary();
@@ -33,7 +36,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact]
     public void A_seed_can_be_replayed()
     {
-        var seed = Number("SIM_SEED", 1);
+        var seed = Scale.Number("SIM_SEED") ?? 1;
         var first = RandomRun.Run(seed, verbose: true);
         var second = RandomRun.Run(seed, verbose: true);
         output.WriteLine(first.Weights.ToString());
@@ -49,9 +52,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(15534)] // a node waited to read an errant transaction that had come with a clone, and so was in none of its logs
     public void A_seed_that_once_never_converged_converges(int seed) =>
         Assert.Null(RandomRun.Run(seed, verbose: false).Checkers.Violation);
-
-    private static int Number(string name, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;
 
     /// <summary>Appends a line to the file named by an environment variable, if that is set.</summary>
     private static void Append(string variable, string text)

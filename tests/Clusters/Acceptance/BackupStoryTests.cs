@@ -14,7 +14,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Backs up a cluster during a failover, and restores a new cluster to a point in time. Both are separate sandboxes, created while the
 /// shared cluster is idle.
 /// </summary>
-[Collection(ClusterCollection.Name)]
+[Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
 public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
 {
@@ -65,13 +65,13 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
     }
 
     /// <summary>
-    /// Writes 200 commits per second for ten minutes (or MYSQLHA_BACKUP_MINUTES), with two failovers and one switchover. Then restores to
-    /// twenty points in time, chosen at random on each run.
+    /// Writes 200 commits per second, with two failovers and one switchover. Then restores to points in time that are chosen at random.
     /// </summary>
     [Fact]
+    [Trait(Lane.Name, Lane.Alone)]
     public async Task A_restore_to_any_point_in_time_contains_exactly_the_acknowledged_rows()
     {
-        var minutes = double.Parse(Environment.GetEnvironmentVariable("MYSQLHA_BACKUP_MINUTES") ?? "10", CultureInfo.InvariantCulture);
+        var minutes = Scale.Minutes(nightly: 2, soak: 10).TotalMinutes;
         await BeginAsync();
         var faults = new Queue<(double At, string[][] Commands)>(
         [
@@ -102,7 +102,7 @@ public sealed class BackupStoryTests(ITestOutputHelper log) : IAsyncLifetime
         log.WriteLine($"{rows} rows in {clock.Elapsed.TotalSeconds:0} s: {rate:0.0} a second");
         await injecting;
         _ = await UntilAsync("all is archived", backups => backups.Until > moments[^1].At);
-        foreach (var (at, known) in moments.Shuffle().Take(20))
+        foreach (var (at, known) in moments.Shuffle().Take(Scale.Of(nightly: 3, soak: 20)))
         {
             Assert.Equal((known, known), await RestoreAsync(at));
             log.WriteLine($"{Text(at)}: exactly {known} rows");

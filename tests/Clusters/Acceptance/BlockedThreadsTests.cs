@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Backups;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
@@ -30,7 +31,7 @@ public sealed class BlockedThreadsTests : OwnAgents
         {
             var node = new AgentNode(Home, last, Lasts.Where(l => l != last));
             node.Configure(MysqldOnThisMachine.Mysqld, Lasts.Where(l => l != last), backup);
-            node.Program = [.. SmallMachine, .. node.Program];
+            node.Program = [.. SmallMachine, .. TestedAgent.ByteCode(AppContext.BaseDirectory)];
             Nodes.Add(node);
         }
 

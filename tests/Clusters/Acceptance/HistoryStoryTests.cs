@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Diagnostics;
-using System.Globalization;
 using System.Text.RegularExpressions;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Histories;
@@ -14,58 +13,99 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Runs transactions under faults and checks the results that clients received. See tests/Clusters/Histories/README.md.
 /// </summary>
 [Collection(FaultCollection.Name)]
-[Trait(Tier.Name, Tier.Script)]
-public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputHelper output)
+[Trait(Tier.Name, Tier.Nightly)]
+public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputHelper output) : IDisposable
 {
-    private const string Minutes = "MYSQLHA_HISTORIES_MINUTES";
     private const int IsolateEvery = 6;
-    private static readonly string? Log = Environment.GetEnvironmentVariable("MYSQLHA_HISTORIES_LOG");
+    private const int FewestRounds = 3;
+    private static readonly TimeSpan Duration = Scale.Minutes(nightly: 1.5, soak: 20);
+
+    private readonly string _usualTable = cluster.LockedTable;
 
     /// <summary>The machine is heavily overloaded: a slow server must not be mistaken for a dead one.</summary>
-    private static readonly bool Busy = GetEnv("MYSQLHA_HISTORIES_BUSY", "").Length > 0;
-    private static readonly bool Sessions = GetEnv("MYSQLHA_HISTORIES_SESSIONS", "").Length > 0;
-    private static readonly string Folder = Path.Combine(SandboxCluster.Home, "histories");
+    private bool _isBusy;
+    private bool _usesSessions;
 
-    public static bool IsRequested => Has.Partitions && GetEnv(Minutes, "") != "";
+    private static string Folder => Path.Combine(Repository.Root, "TestResults", "histories", TestContext.Current.TestMethod!.MethodName);
 
-    public static bool HasFile => GetEnv("HISTORY", "") != "";
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    public async Task Port_6446_adds_no_anomaly() => Repository.None(await FindAnomaliesAsync());
 
-    [Fact(Skip = "run tests/histories as root", SkipUnless = nameof(IsRequested))]
-    public async Task Histories()
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    public async Task Port_6450_adds_no_anomaly()
     {
-        var time = TimeSpan.FromMinutes(double.Parse(GetEnv(Minutes, "20"), CultureInfo.InvariantCulture));
-        var seed = int.Parse(GetEnv("MYSQLHA_HISTORIES_SEED", "1"), CultureInfo.InvariantCulture);
-        _ = Directory.CreateDirectory(Folder);
-        var killed = new KilledServers();
-        var alone = await RunBaselineAsync(time / 10, seed);
+        _usesSessions = true;
+        Repository.None(await FindAnomaliesAsync());
+    }
 
-        _ = await cluster.ReadyAsync();
-        await using var clients = new ListClients(ThroughProxyAsync, seed, Sessions);
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    [Trait(Lane.Name, Lane.Busy)]
+    public async Task Overload_adds_no_anomaly_and_kills_no_healthy_server()
+    {
+        _isBusy = true;
+        using var load = BusyMachine.Overloaded();
+        var killed = new KilledServers();
+        Repository.None(await FindAnomaliesAsync());
+        Repository.None(killed.Needless());
+    }
+
+    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
+    [Trait(Lane.Name, Lane.Host)]
+    public async Task An_agent_that_loses_commits_is_noticed()
+    {
+        Assert.SkipUnless(NodeClock.SkipReason is null, "needs a C compiler");
+        using var sources = new TemporaryDirectory();
+        await RestartAllAsync(await PlantedAgent.BuildAsync(sources.Path));
+        try
+        {
+            Assert.Contains(await FindAnomaliesAsync(), LostCommit().IsMatch);
+        }
+        finally
+        {
+            await RestartAllAsync(agent: null);
+        }
+    }
+
+    public void Dispose() => cluster.LockedTable = _usualTable;
+
+    private async Task RestartAllAsync(string? agent)
+    {
+        cluster.OtherAgent = agent;
+        await Task.WhenAll(SandboxCluster.Numbers.Select(cluster.KillNodeAsync));
+        _ = await cluster.ReadyAsync(within: 90);
+    }
+
+    /// <summary>The anomalies of kinds that one server alone does not show.</summary>
+    private async Task<List<string>> FindAnomaliesAsync()
+    {
+        output.WriteLine($"TEST_SEED={Scale.Seed}");
+        _ = Directory.CreateDirectory(Folder);
+        var alone = await RunBaselineAsync(Scale.Of(nightly: TimeSpan.FromSeconds(20), soak: TimeSpan.FromMinutes(2)), Scale.Seed);
+
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        _ = await cluster.DoAsync(leader, "DROP DATABASE IF EXISTS lists", within: 60);
+        await using var clients = new ListClients(ThroughProxyAsync, Scale.Seed, _usesSessions);
         await clients.StartAsync(followers: true);
         cluster.LockedTable = "lists.list";
-        await InjectFaultsAsync(clients, time, new Random(seed));
+        await InjectFaultsAsync(clients, Duration, new Random(Scale.Seed));
         _ = await cluster.ReadyAsync(within: 90);
         await clients.EndAsync();
         foreach (var (error, count) in clients.Verdicts.CountBy(error => error))
         {
-            await LogAsync($"{count} times: {error}");
+            output.WriteLine($"{count} times: {error}");
         }
 
         var wrong = new List<string>();
         foreach (var level in clients.Levels)
         {
-            var found = await CheckAsync(clients, level, $"cluster-{level.Replace(' ', '-')}");
+            var found = Check(clients, level, $"cluster-{level.Replace(' ', '-')}");
             wrong.AddRange(found.Where(a => !alone[level].Contains(a.Kind)).Take(5).Select(a => $"{level}: {a}"));
         }
 
-        Assert.True(clients.Committed > time.TotalSeconds * (Busy ? 0.5 : 5), $"the clients were idle: {clients.Committed} transactions");
-        wrong.AddRange(Busy ? killed.Needless() : []);
-        Assert.True(wrong.Count == 0, string.Join("\n", wrong));
+        var fewest = Duration.TotalSeconds * (_isBusy ? 0.5 : 5);
+        Assert.True(clients.Committed > fewest, $"the clients were idle: {clients.Committed} transactions");
+        return wrong;
     }
-
-    [Fact(Skip = "set HISTORY=FILE", SkipUnless = nameof(HasFile))]
-    public void A_kept_history_is_judged_again() =>
-        Assert.Empty(HistoryCheck.Check(HistoryFile.Read(Environment.GetEnvironmentVariable("HISTORY")!)));
 
     /// <summary>The kinds of anomaly that one server alone shows, by isolation level.</summary>
     private async Task<Dictionary<string, HashSet<string>>> RunBaselineAsync(TimeSpan time, int seed)
@@ -78,14 +118,14 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         try
         {
             await Eventually.HoldsAsync("the server alone answers", AnswersAsync, seconds: 60);
-            await using var clients = new ListClients(_ => LocalAsync(), seed, Sessions);
+            await using var clients = new ListClients(_ => LocalAsync(), seed, _usesSessions);
             await clients.StartAsync(followers: false);
             await Task.Delay(time); // the requested duration
             await clients.EndAsync();
             var kinds = new Dictionary<string, HashSet<string>>();
             foreach (var level in clients.Levels)
             {
-                kinds[level] = [.. (await CheckAsync(clients, level, $"alone-{level.Replace(' ', '-')}")).Select(a => a.Kind)];
+                kinds[level] = [.. Check(clients, level, $"alone-{level.Replace(' ', '-')}").Select(a => a.Kind)];
             }
 
             return kinds;
@@ -118,13 +158,13 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         }
     }
 
-    private async Task<IReadOnlyList<Anomaly>> CheckAsync(ListClients clients, string level, string file)
+    private IReadOnlyList<Anomaly> Check(ListClients clients, string level, string file)
     {
         var history = clients.History(level);
         HistoryFile.Write(Path.Combine(Folder, $"{file}.jsonl"), history);
         var found = HistoryCheck.Check(history);
         var kinds = found.GroupBy(a => a.Kind).Select(g => $"{g.Count()} {g.Key}").ToList();
-        await LogAsync($"{file}: {history.Count(t => t.Outcome == Outcome.Committed)} transactions committed,"
+        output.WriteLine($"{file}: {history.Count(t => t.Outcome == Outcome.Committed)} transactions committed,"
             + $" {history.Count(t => t.Outcome == Outcome.Unknown)} without an answer;"
             + $" {(kinds.Count > 0 ? string.Join(", ", kinds) : "no anomaly")}");
         return found;
@@ -133,9 +173,10 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
     private async Task InjectFaultsAsync(ListClients clients, TimeSpan time, Random random)
     {
         // A frozen server, or one with a stalled disk, is really unhealthy, so busy runs omit these faults.
-        var faults = InjectedFault.All.Where(b => b.SkipReason is null && !(Busy && (Frozen().IsMatch(b.Name) || b.NeedsRepair))).ToList();
+        var faults = InjectedFault.All
+            .Where(b => b.SkipReason is null && !(_isBusy && (Frozen().IsMatch(b.Name) || b.NeedsRepair))).ToList();
         var began = Stopwatch.GetTimestamp();
-        for (var round = 0; Stopwatch.GetElapsedTime(began) < time; round++)
+        for (var round = 0; round < FewestRounds || Stopwatch.GetElapsedTime(began) < time; round++)
         {
             var leader = (await cluster.ReadyAsync(within: 90)).LeaderNumber;
             var before = clients.Committed;
@@ -143,11 +184,12 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
             var isolates = round % IsolateEvery == 1;
             var fault = isolates ? InjectedFault.All.Single(b => b.Name == "the leader is cut off")
                 : random.Next(5) > 0 ? faults[random.Next(faults.Count)] : null;
-            await LogAsync($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  {before} committed;"
+            output.WriteLine($"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  {before} committed;"
                 + $" next: {fault?.Name ?? "all processors are busy"}");
             if (fault is null)
             {
-                await LoadProcessorsAsync();
+                using var load = BusyMachine.Spinning(processesPerCore: 4);
+                await Task.Delay(5_000);
             }
             else
             {
@@ -164,35 +206,14 @@ public sealed partial class HistoryStoryTests(FaultCluster cluster, ITestOutputH
         }
     }
 
-    private static async Task LoadProcessorsAsync()
-    {
-        var busy = Enumerable.Range(0, Environment.ProcessorCount * 4)
-            .Select(_ => Process.Start("/bin/sh", ["-c", "while :; do :; done"])).ToList();
-        await Task.Delay(5_000);
-        foreach (var process in busy)
-        {
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
-        }
-    }
-
     private Task<DbConnection> ThroughProxyAsync(bool follower) =>
         cluster.ConnectThroughAsync(
-            SandboxCluster.Numbers[Random.Shared.Next(SandboxCluster.Numbers.Count)], follower ? 6447 : Sessions ? 6450 : 6446, within: 5);
-
-    private async Task LogAsync(string line)
-    {
-        output.WriteLine(line);
-        if (Log is not null)
-        {
-            await File.AppendAllLinesAsync(Log, [line]);
-        }
-    }
+            SandboxCluster.Numbers[Random.Shared.Next(SandboxCluster.Numbers.Count)],
+            follower ? 6447 : _usesSessions ? 6450 : 6446, within: 5);
 
     [GeneratedRegex("frozen|disk")]
     private static partial Regex Frozen();
 
-    private static string GetEnv(string name, string otherwise) =>
-        Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : otherwise;
+    [GeneratedRegex("(lost-append|torn|incompatible-orders|G[012]).*: ")]
+    private static partial Regex LostCommit();
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -8,6 +9,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// Runs the README's commands as a non-root user, with this build, to find problems that root does not have.
 /// </summary>
 [Trait(Tier.Name, Tier.Nightly)]
+[Trait(Lane.Name, Lane.Host)]
 public sealed class OrdinaryUserTests
 {
     [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
@@ -16,6 +18,7 @@ public sealed class OrdinaryUserTests
         var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = Repository.Root };
         string[] words = ["-c", "./sandbox --help >/dev/null && exec tests/as-user --quick 2>&1"];
         Array.ForEach(words, start.ArgumentList.Add);
+        _ = start.Environment.Remove(TestedAgent.Variable);
         start.RedirectStandardOutput = true;
         using var run = Process.Start(start)!;
         var output = await run.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(10));

@@ -12,7 +12,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// </summary>
 [Collection(FaultCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
-public sealed class PauseTests(FaultCluster cluster)
+public sealed class PauseTests(FaultCluster cluster) : IAsyncDisposable
 {
     /// <summary>Longer than a lease, and than any failover in a cluster that is not paused.</summary>
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(8);
@@ -31,45 +31,69 @@ public sealed class PauseTests(FaultCluster cluster)
         "all agents are cut off from each other for six seconds", "the leader's links flap",
     ];
 
-    public static TheoryData<string> Names => [.. Faults.Where(n => InjectedFault.All.Single(b => b.Name == n).SkipReason is null)];
+    private bool _isPaused;
+
+    public static TheoryData<string> Names => [.. Faults];
 
     [Theory]
     [MemberData(nameof(Names))]
     public async Task A_paused_cluster_keeps_its_leader_and_is_healthy_after_resuming(string name)
     {
-        var fault = InjectedFault.All.Single(b => b.Name == name);
+        var fault = InjectedFault.OrSkip(name);
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var epoch = await cluster.EpochAsync(leader);
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
+        _isPaused = true;
         await RunCliAsync("pause");
         await fault.Inject(cluster, leader, [.. SandboxCluster.Numbers.Where(n => n != leader)]);
+        probe.ScaleDown();
         await Task.Delay(Watched); // only waiting can show that no failover happens
-        await SameEpochAsync(epoch);
-        await cluster.HealAsync();
-        foreach (var node in SandboxCluster.Numbers)
-        {
-            await cluster.StartAsync(node);
-        }
-
+        var answers = await CountNodesInEpochAsync(epoch);
+        Assert.True(answers > 0 || fault.NeedsRepair, "no node answered, although some were not harmed");
+        await RepairAsync();
         await Task.Delay(Watched / 2);
-        await SameEpochAsync(epoch);
+        await Eventually.HoldsAsync("all nodes answer", async () => await CountNodesInEpochAsync(epoch) == SandboxCluster.Numbers.Count);
         await RunCliAsync("resume");
+        _isPaused = false;
         probe.Slow(TimeSpan.FromMilliseconds(40));
         _ = await cluster.ReadyAsync(within: 90);
         await probe.EveryRowIsEverywhereAsync(cluster, within: 60);
         Assert.True(probe.Count > 0);
     }
 
-    /// <summary>Checks every node that responds and has the Raft log. A failed node may do neither.</summary>
-    private async Task SameEpochAsync(long epoch)
+    /// <summary>A failed test must not leave the cluster paused for the next ones.</summary>
+    public async ValueTask DisposeAsync()
     {
+        if (_isPaused)
+        {
+            await RepairAsync();
+            await RunCliAsync("resume");
+        }
+    }
+
+    private async Task RepairAsync()
+    {
+        await cluster.HealAsync();
+        foreach (var node in SandboxCluster.Numbers)
+        {
+            await cluster.StartAsync(node);
+        }
+    }
+
+    /// <summary>Counts the nodes that respond and have the Raft log. Fails if one of them has left the epoch.</summary>
+    private async Task<int> CountNodesInEpochAsync(long epoch)
+    {
+        var count = 0;
         foreach (var node in SandboxCluster.Numbers)
         {
             if (await ViewAsync(node) is { } view && view.GetProperty("epoch").GetInt64() > 0)
             {
                 Assert.Equal((node, epoch, true), (node, view.GetProperty("epoch").GetInt64(), view.GetProperty("epochOpen").GetBoolean()));
+                count++;
             }
         }
+
+        return count;
     }
 
     private async Task<JsonElement?> ViewAsync(int node)

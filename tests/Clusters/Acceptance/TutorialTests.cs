@@ -25,12 +25,21 @@ public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
     private Process? _client;
 
     [Fact]
+    [Trait(Lane.Name, Lane.Busy)]
+    public async Task The_tutorial_works_on_an_overloaded_machine()
+    {
+        using var load = BusyMachine.Overloaded();
+        await The_tutorial_loses_no_row_and_no_healthy_server();
+    }
+
+    [Fact]
     public async Task The_tutorial_loses_no_row_and_no_healthy_server()
     {
         var home = Directory.CreateDirectory(Path.Combine(_terminal.Folder, ".sandbox")).FullName;
         _terminal["MYSQLHA_SANDBOX_HOME"] = home;
         _ = File.CreateSymbolicLink(Path.Combine(_terminal.Folder, "sandbox"), Path.Combine(Repository.Root, "sandbox"));
-        _ = File.CreateSymbolicLink(Path.Combine(home, "bin"), Path.Combine(Repository.Root, ".sandbox/bin"));
+        _ = await _terminal.RunAsync("./sandbox --help"); // builds the agent
+        _ = File.CreateSymbolicLink(Path.Combine(home, "bin"), Path.GetDirectoryName(TestedAgent.OfSandbox)!);
         var killed = new KilledServers(node => Path.Combine(home, "127.0.0.11", $"node{node}"));
         var commands = Page.Where(l => l.StartsWith("$ ", StringComparison.Ordinal)).Select(l => l[2..]).ToList();
         try

@@ -54,7 +54,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
                 MysqldOnThisMachine.Mysqld, Addresses.Where(n => n != last), "timing: wan",
                 "backup:", $"  to: {_to}", $"  key: {Key}", $"  endpoint: {proxy.Address}", $"  credentials: {Credentials}",
                 $"  scratch: {Path.Combine(_nodes[^1].Directory, "scratch")}");
-            _nodes[^1].Program = [_nodes[^1].Program[0], Path.Combine(release ?? AppContext.BaseDirectory, "mysqlha.dll")];
+            _nodes[^1].Program = release is null ? TestedAgent.Command : TestedAgent.ByteCode(release);
             _nodes[^1].Start();
         }
 
@@ -129,7 +129,7 @@ internal sealed class BucketCluster(S3Proxy proxy, ITestOutputHelper output) : I
     {
         foreach (var node in _nodes.Where(n => !n.IsRunning))
         {
-            node.Program = [node.Program[0], Path.Combine(AppContext.BaseDirectory, "mysqlha.dll")];
+            node.Program = TestedAgent.Command;
             node.Start();
         }
     }

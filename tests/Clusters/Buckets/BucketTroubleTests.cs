@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Backups;
 using MySqlHa.Tests.Support;
@@ -12,11 +11,9 @@ namespace MySqlHa.Tests.Clusters.Buckets;
 [Collection(AgentCollection.Name)]
 public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output) : IClassFixture<S3Server>
 {
-    /// <summary>The bucket is gone for one minute, or for MYSQLHA_BUCKET_GONE_MINUTES.</summary>
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
     public async Task A_bucket_that_is_gone_is_reported_throughout_and_gets_everything_when_it_is_back()
     {
-        var minutes = double.Parse(Environment.GetEnvironmentVariable("MYSQLHA_BUCKET_GONE_MINUTES") ?? "1", CultureInfo.InvariantCulture);
         await using var cluster = new BucketCluster(await S3Proxy.StartAsync(server.Address), output);
         await cluster.StartAsync();
 
@@ -29,7 +26,7 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
             // A single poll may miss the report, because a replaced leader's problems disappear with it.
             moments.Add(await cluster.WriteUntilAsync("still reported", () => cluster.ReportsAsync("there is no bucket"), within: 90));
         }
-        while (gone.Elapsed.TotalMinutes < minutes);
+        while (gone.Elapsed < Scale.Minutes(nightly: 1, soak: 60));
 
         output.WriteLine($"gone for {gone.Elapsed.TotalMinutes:0.0} minutes, with {cluster.Proxy.Seen.Count} failed requests");
         Assert.InRange(cluster.Proxy.Seen.Count, 1, 60 + (int)(gone.Elapsed.TotalSeconds / 2));
@@ -46,7 +43,7 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
     }
 
     [Fact(Skip = "needs tools/fetch-object-store", SkipUnless = nameof(Has.Moto), SkipType = typeof(Has))]
-    public async Task Each_bucket_fault_is_reported_and_recovered_from_in_an_archive_of_more_than_a_thousand_objects()
+    public async Task Each_bucket_fault_is_reported_and_recovered_from_in_an_archive_of_several_pages()
     {
         await using var cluster = new BucketCluster(await S3Proxy.StartAsync(server.Address), output);
         await cluster.StartAsync();
@@ -89,7 +86,10 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
             await cluster.UntilCaughtUpAsync();
         }
 
-        // A listing has a thousand objects per page, so the next leader and the restore must read further pages.
+        // The next leader and the restore must read further pages of the listing. Those of S3 have a thousand objects.
+        var page = Scale.Of(nightly: 50, soak: 1000);
+        var enough = Math.Max(page + 10, cluster.LogObjects + 80);
+        proxy.Page = page;
         proxy.Inject((_, before) => (before % 100) switch
         {
             20 => Fault.Answer(503, "SlowDown"),
@@ -97,7 +97,7 @@ public sealed class BucketTroubleTests(S3Server server, ITestOutputHelper output
             80 => new Fault(FaultKind.AnswerLost),
             _ => Fault.None,
         });
-        await cluster.WriteUntilAsync("a thousand objects", () => Task.FromResult(cluster.LogObjects > 1010), within: 2400);
+        await cluster.WriteUntilAsync($"{enough} objects", () => Task.FromResult(cluster.LogObjects > enough), within: 2400);
         await cluster.LoseLeaderAsync();
         var last = await cluster.UntilCaughtUpAsync();
         output.WriteLine($"the log has {cluster.LogObjects} objects");

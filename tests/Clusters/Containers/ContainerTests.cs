@@ -10,6 +10,7 @@ namespace MySqlHa.Tests.Clusters.Containers;
 
 /// <summary>The image as README.md and docs/compose.yaml start it, with podman in Docker's place. Clients come from outside.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
+[Trait(Lane.Name, Lane.Host)]
 public sealed partial class ContainerTests(ContainerFixture fixture) : IClassFixture<ContainerFixture>
 {
     // A lease of one second is too short on a machine that is busy with other tests.

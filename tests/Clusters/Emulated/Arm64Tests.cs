@@ -18,6 +18,7 @@ namespace MySqlHa.Tests.Clusters.Emulated;
 /// </summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
+[Trait(Lane.Name, Lane.Host)]
 public sealed class Arm64Tests(EmulatorFixture fixture, ITestOutputHelper output) : OwnAgents, IClassFixture<EmulatorFixture>
 {
     private const double Timeout = 300;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using MySqlHa.Model;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
@@ -52,9 +51,6 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
         await AssertEqualAsync(customers);
     }
 
-    private static int Setting(string name, int usual) =>
-        Environment.GetEnvironmentVariable(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
-
     private static Task WritesGoOnAsync(Customers customers)
     {
         var before = customers.Acknowledged.Count();
@@ -64,9 +60,9 @@ public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output)
     private async Task MoveAsync(string mysqld, bool gtids)
     {
         await Old.StartAsync(mysqld, isRds: true, gtids);
-        await Old.DoAsync([.. OldShop.Statements(Setting("LINK_MEGABYTES", 100))]);
+        await Old.DoAsync([.. OldShop.Statements(Scale.Number("LINK_MEGABYTES") ?? Scale.Of(nightly: 20, soak: 2048))]);
         await NewClusterAsync();
-        await using var customers = new Customers(Setting("LINK_WRITES", 200));
+        await using var customers = new Customers(Scale.Number("LINK_WRITES") ?? 200);
         _ = await LinkAsync(0, ["start", .. Source]);
         _ = await UntilAsync("rows are being copied", link => link.Copied > 0.01);
         await Old.DoAsync(

@@ -1,5 +1,6 @@
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -9,8 +10,9 @@ namespace MySqlHa.Tests.Clusters.Sandbox;
 /// Tests a fresh git clone, without any other file of this checkout: the README's sandbox, and the component that <c>pulumi package add</c>
 /// runs.
 /// </summary>
-[Collection(ClusterCollection.Name)]
+[Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
+[Trait(Lane.Name, Lane.Host)]
 public sealed class GitAddressTests : IAsyncLifetime
 {
     private const string BaseIp = "127.0.0.91";
@@ -23,7 +25,11 @@ public sealed class GitAddressTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        _ = await SandboxAsync("down");
+        if (Directory.Exists(Path.Combine(Clone, ".sandbox", BaseIp)))
+        {
+            _ = await SandboxAsync("down");
+        }
+
         _home.Delete(recursive: true);
     }
 
@@ -36,7 +42,7 @@ public sealed class GitAddressTests : IAsyncLifetime
         // Until its lease is over, the others still name the lost node.
         string[] ask = ["mysql", "--base-ip", BaseIp, "leader", "--", "-e", "DO 0"];
         await Eventually.HoldsAsync(
-            "another node leads", async () => (await Shell.RunAsync(Path.Combine(Clone, "sandbox"), ask, folder: Clone)).Good, seconds: 60);
+            "another node leads", async () => (await RunAsync(Path.Combine(Clone, "sandbox"), ask)).Good, seconds: 60);
         Assert.Equal("7", (await SqlAsync("INSERT shop.a VALUES (8); SELECT MIN(id) FROM shop.a")).Trim());
     }
 
@@ -59,9 +65,12 @@ public sealed class GitAddressTests : IAsyncLifetime
     private Task<string> SandboxAsync(string command, params string[] words) =>
         MustAsync(Path.Combine(Clone, "sandbox"), [command, "--base-ip", BaseIp, .. words]);
 
+    private Task<ShellResult> RunAsync(string program, string[] words) =>
+        Shell.RunAsync("env", ["-u", TestedAgent.Variable, "-u", "MYSQLHA_SANDBOX_HOME", program, .. words], folder: Clone);
+
     private async Task<string> MustAsync(string program, params string[] words)
     {
-        var result = await Shell.RunAsync(program, words, folder: Clone);
+        var result = await RunAsync(program, words);
         Assert.True(result.Good, $"{program} {string.Join(' ', words)}: {result.Out}{result.Error}");
         return result.Out;
     }

@@ -15,8 +15,6 @@ public sealed partial class TierTests
            select file.Split('/')[1],
     ];
 
-    private static readonly string[] Nightly = [.. Repository.Lines("tests/nightly.txt").Where(line => !line.StartsWith('#'))];
-
     internal static IEnumerable<Type> Types => Projects.SelectMany(project => Assembly.Load($"MySqlHa.Tests.{project}").GetTypes());
 
     private static IEnumerable<(string Name, string[] Tiers)> Tests =>
@@ -24,7 +22,8 @@ public sealed partial class TierTests
         from method in type.GetMethods()
         where method.IsDefined(typeof(FactAttribute))
         let traits = method.GetCustomAttributes<TraitAttribute>().Concat(type.GetCustomAttributes<TraitAttribute>())
-        select ($"{type.FullName}.{method.Name}", traits.Select(trait => trait.Name == Tier.Name ? trait.Value : trait.Name).ToArray());
+        let tiers = traits.Where(trait => trait.Name != Lane.Name).Select(trait => trait.Name == Tier.Name ? trait.Value : trait.Name)
+        select ($"{type.FullName}.{method.Name}", tiers.ToArray());
 
     [Fact]
     public void Each_test_has_exactly_one_tier() => Repository.None(
@@ -38,18 +37,9 @@ public sealed partial class TierTests
         Repository.Lines("test").SelectMany(line => Stage().Match(line).Groups[1].Captures).Select(project => project.Value).Order());
 
     [Fact]
-    public void One_nightly_command_runs_each_nightly_test()
-    {
-        var words = Nightly.SelectMany(command => Words().Match(command).Groups[1].Captures).Select(word => word.Value).ToList();
-        var nightly = Tests.Where(test => test.Tiers is [Tier.Nightly]).Select(test => test.Name).ToList();
-        Assert.NotEmpty(nightly);
-        Repository.None(nightly.Where(test => words.Count(test.Contains) != 1));
-        Repository.None(words.Where(word => !nightly.Any(test => test.Contains(word))));
-    }
-
-    [Fact]
-    public void Each_program_of_the_nightly_commands_exists() => Repository.None(
-        Nightly.SelectMany(command => Script().Matches(command)).Select(match => match.Value).Except(Repository.Tracked));
+    public void The_nightly_tier_runs_each_project() => Assert.Contains(
+        Repository.Lines("test"),
+        line => line.Trim().Split(' ') is ["lanes", .. var projects] && projects.Order().SequenceEqual(Projects.Order()));
 
     [Fact]
     public void A_script_names_each_test_that_needs_arguments()
@@ -59,15 +49,9 @@ public sealed partial class TierTests
         Repository.None(Tests.Where(test => test.Tiers is [Tier.Script] && !words.Any(test.Name.Contains)).Select(test => test.Name));
     }
 
-    [GeneratedRegex(@"\./test(?: --tier nightly)?(?: (Tests\.\S+))+$")]
-    private static partial Regex Words();
-
     [GeneratedRegex(@"^[^#]* tests(?: ([A-Z]\w+))+$")]
     private static partial Regex Stage();
 
-    [GeneratedRegex(@"\b(tests|tools)/[a-z-]+")]
-    private static partial Regex Script();
-
-    [GeneratedRegex(@"(?:FullyQualifiedName~|in-namespace |\./test )([A-Z][\w.]+)")]
+    [GeneratedRegex(@"(?:FullyQualifiedName~|\./test )([A-Z][\w.]+)")]
     private static partial Regex Filter();
 }

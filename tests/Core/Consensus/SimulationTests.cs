@@ -1,4 +1,3 @@
-using System.Globalization;
 using MySqlHa.Consensus;
 using MySqlHa.Tests.Core.Consensus.Simulation;
 using MySqlHa.Tests.Support;
@@ -9,15 +8,21 @@ namespace MySqlHa.Tests.Core.Consensus;
 /// <summary>Thousands of seeded clusters; RAFT_SEED replays one, RAFT_SEEDS plays that many per row.</summary>
 public sealed class SimulationTests
 {
+    public static TheoryData<int> FirstSeeds => [1, 100_001, 200_001, 300_001];
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(100_001)]
-    [InlineData(200_001)]
-    [InlineData(300_001)]
+    [MemberData(nameof(FirstSeeds))]
     [Trait(Tier.Name, Tier.Full)]
-    public void Raft_keeps_its_promises_under_any_faults_and_recovers(int first)
+    public void Raft_keeps_its_promises_under_any_faults_and_recovers(int first) =>
+        Play(Scale.Number("RAFT_SEED") is { } one ? [one] : Enumerable.Range(first, Scale.Number("RAFT_SEEDS") ?? 200));
+
+    [Theory]
+    [MemberData(nameof(FirstSeeds))]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public void Later_seeds_keep_the_promises_too(int first) => Play(Enumerable.Range(first + 200, 400));
+
+    private static void Play(IEnumerable<int> seeds)
     {
-        var seeds = Number("RAFT_SEED") is { } one ? [one] : Enumerable.Range(first, Number("RAFT_SEEDS") ?? 200);
         var total = new RunOutcome(null, 0, 0, 0, 0);
         foreach (var seed in seeds)
         {
@@ -47,7 +52,4 @@ public sealed class SimulationTests
             Enumerable.Range(1, 20),
             seed => Assert.Equal(SeededRun.Play(seed, RaftRules.All), SeededRun.Play(seed, RaftRules.All)));
     }
-
-    private static int? Number(string variable) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : null;
 }

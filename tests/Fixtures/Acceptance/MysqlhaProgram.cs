@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Fixtures.Acceptance;
 
@@ -11,8 +10,7 @@ internal static class MysqlhaProgram
 
     public static async Task<(int Exit, string Output, string Errors)> RunAsync(TimeSpan within, params string[] words)
     {
-        var dotnet = Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../../dotnet");
-        var start = new ProcessStartInfo(dotnet)
+        var start = new ProcessStartInfo(TestedAgent.Command[0], [.. TestedAgent.Command.Skip(1), .. words])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -20,12 +18,6 @@ internal static class MysqlhaProgram
         };
         start.Environment["MYSQLHA_SANDBOX_HOME"] = SandboxCluster.Home; // to find the ring key
         start.Environment["MYSQLHA_ADDRESS"] = string.Join(',', SandboxCluster.Numbers.Select(SandboxCluster.AddressOf));
-        _ = start.Environment.TryAdd("MYSQLHA_SANDBOX_HOME", Path.Combine(Repository.Root, ".sandbox"));
-        foreach (var word in (string[])[Path.Combine(AppContext.BaseDirectory, "mysqlha.dll"), .. words])
-        {
-            start.ArgumentList.Add(word);
-        }
-
         using var process = Process.Start(start)!;
         process.StandardInput.Close();
         var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());

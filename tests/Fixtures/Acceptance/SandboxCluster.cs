@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Replication;
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -61,7 +62,7 @@ public class SandboxCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>Builds the native agent up front: on a busy machine that takes minutes, longer than any test waits.</summary>
+    /// <summary>Builds the agent up front: on a busy machine that takes minutes, longer than any test waits.</summary>
     protected static async Task BuildAsync()
     {
         var (exit, _, errors) = await TryAsync(["--help"], within: 900);
@@ -117,13 +118,18 @@ public class SandboxCluster : IAsyncLifetime
 
     internal async Task<SandboxStatus> StatusAsync()
     {
-        // Without a leader the command exits with 3, but still prints the document.
-        var (_, output, errors) = await TryAsync("status", "--json");
-        var status = output.Length == 0
-            ? throw new InvalidOperationException($"./sandbox status --json printed nothing: {errors}")
-            : JsonSerializer.Deserialize<SandboxStatus>(output, Json)!;
+        var status = await StatusAtAsync(BaseIp);
         Client = status.Client ?? Client;
         return status;
+    }
+
+    /// <summary>Runs the code of <c>./sandbox status --json</c> in this process, because tests poll it.</summary>
+    internal static async Task<SandboxStatus> StatusAtAsync(string baseIp)
+    {
+        using var census = new SandboxCensus();
+        using var output = new StringWriter();
+        _ = await new SandboxActions(SandboxPlace.At(baseIp, Home).Required(), census, output).StatusAsync(json: true, default);
+        return JsonSerializer.Deserialize<SandboxStatus>(output.ToString(), Json)!;
     }
 
     /// <summary>Waits for a matching status. Fails with the last status and the tails of the agents' logs.</summary>
@@ -143,7 +149,7 @@ public class SandboxCluster : IAsyncLifetime
                 Assert.Fail($"not within {within} s: {what}\n{status}\n{await LogTailsAsync()}");
             }
 
-            await Task.Delay(150); // each poll starts a process
+            await Task.Delay(250);
         }
     }
 
@@ -207,7 +213,19 @@ public class SandboxCluster : IAsyncLifetime
     internal virtual Task HealAsync() => TryAsync("heal"); // fails without root, but then no partition exists
 
     /// <summary>Starts a dead node, thaws a frozen one.</summary>
-    internal virtual Task StartAsync(int node) => RunAsync("start", node.ToString(CultureInfo.InvariantCulture));
+    internal virtual async Task StartAsync(int node)
+    {
+        if (!IsRunning(node))
+        {
+            _ = await RunAsync("start", $"{node}");
+        }
+    }
+
+    protected static bool IsRunning(int node)
+    {
+        var processes = NodeProcesses.Of(SandboxPlace.At(BaseIp, Home).Nodes[node - 1]);
+        return processes.Agents.Count > 0 && !processes.All.Any(process => process.Stopped);
+    }
 
     /// <summary>Restarts only the agent.</summary>
     internal virtual Task RestartAsync(int node) => RunAsync("restart", node.ToString(CultureInfo.InvariantCulture));

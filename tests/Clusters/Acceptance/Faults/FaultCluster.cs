@@ -22,7 +22,8 @@ public sealed class FaultCluster : SandboxCluster
 
     internal PacketRules Packets { get; } = new();
 
-    protected override string Timing => SoakTests.Timing ?? base.Timing;
+    /// <summary>The program with which dead agents are started; null: that of the sandbox.</summary>
+    internal string? OtherAgent { get; set; }
 
     protected override bool CanBeRecreated => false; // its disks and clocks are repaired instead
 
@@ -105,17 +106,15 @@ public sealed class FaultCluster : SandboxCluster
     /// <summary>Starts an agent as the sandbox does, but with the node's own clock.</summary>
     internal override async Task StartAsync(int node)
     {
-        var processes = Processes(node);
-        if (processes.Agents.Count > 0 && !processes.All.Any(p => p.Stopped))
+        if (IsRunning(node))
         {
             return;
         }
 
-        if (processes.Agents.Count == 0 && _clocks.TryGetValue(node, out var clock))
+        if (Processes(node).Agents.Count == 0 && _clocks.TryGetValue(node, out var clock))
         {
             var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = FolderOf(node) };
-            var bin = Directory.ResolveLinkTarget(Path.Combine(Home, "bin"), returnFinalTarget: true)!;
-            var program = Path.Combine(bin.FullName, "mysqlha");
+            var program = OtherAgent ?? TestedAgent.OfSandbox;
             foreach (var word in (string[])["-c", "log=$1; shift; exec setsid env \"$@\" </dev/null >>\"$log\" 2>&1", "sh",
                 Path.Combine(FolderOf(node), "agent.log"), .. InItsBoot(node), .. clock.Environment, program, "agent", "--config",
                 Path.Combine(FolderOf(node), "agent.yaml")])
@@ -126,7 +125,7 @@ public sealed class FaultCluster : SandboxCluster
             Process.Start(start)!.Dispose();
         }
 
-        await base.StartAsync(node); // thaws it, and waits until it answers
+        _ = await RunAsync("start", $"{node}"); // thaws it, and waits until it answers
     }
 
     internal override async Task RestartAsync(int node)
@@ -279,7 +278,7 @@ public sealed class FaultCluster : SandboxCluster
     }
 
     /// <summary>Kills all processes of a node and waits until they have exited.</summary>
-    private async Task KillNodeAsync(int node)
+    internal async Task KillNodeAsync(int node)
     {
         for (var left = Processes(node).All.ToList(); left.Count > 0; left = [.. Processes(node).All])
         {

@@ -1,10 +1,12 @@
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>Fault and soak tests share one cluster, and run alone after all parallel tests.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
+[Trait(Lane.SharedCluster, "faults")]
 public sealed class FaultCollection : ICollectionFixture<FaultCluster>
 {
     public const string Name = "mistreated cluster";

@@ -1,4 +1,5 @@
 using MySqlHa.Tests.Fixtures.Acceptance;
+using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
@@ -30,6 +31,18 @@ public sealed record InjectedFault(string Name, Func<FaultCluster, int, int[], T
 
     /// <summary>The index of the follower that must not lead before the repair, or -1 if any may.</summary>
     public int Unfit { get; init; } = -1;
+
+    /// <summary>Returns the fault with this name. Skips the test if this machine cannot inject it.</summary>
+    public static InjectedFault OrSkip(string name)
+    {
+        var fault = All.Single(fault => fault.Name == name);
+        if (fault.SkipReason is { } reason)
+        {
+            Assert.Skip(reason);
+        }
+
+        return fault;
+    }
 
     public override string ToString() => Name;
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -11,43 +10,27 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// after the repair, and <see cref="RowCheck"/> must find no violation.
 /// </summary>
 [Collection(FaultCollection.Name)]
+[Trait(Tier.Name, Tier.Nightly)]
 public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper output)
 {
-    /// <summary>The duration of tests/storm. If it is empty, the test is skipped.</summary>
-    private const string Minutes = "MYSQLHA_STORM_MINUTES";
-
-    public static TheoryData<string> Names => [.. InjectedFault.All.Where(b => b.SkipReason is null).Select(b => b.Name)];
-
-    public static bool CanInjectAll => InjectedFault.All.All(fault => fault.SkipReason is null);
-
-    public static bool IsRequested => Environment.GetEnvironmentVariable(Minutes) is { Length: > 0 };
+    public static TheoryData<string> Names => [.. InjectedFault.All.Select(fault => fault.Name)];
 
     [Theory]
     [MemberData(nameof(Names))]
-    [Trait(Tier.Name, Tier.Nightly)]
-    public Task A_fault_is_survived(string name) => SurviveAsync([InjectedFault.All.Single(b => b.Name == name)], new Random(1));
-
-    /// <summary>Reported as skipped, with the reasons, if this machine cannot run part of the matrix.</summary>
-    [Fact(Skip = "some faults need root, nft, cgroup v1 or a C compiler", SkipUnless = nameof(CanInjectAll))]
-    [Trait(Tier.Name, Tier.Nightly)]
-    public void Every_fault_can_be_injected_here() => Assert.True(InjectedFault.All.Count >= 80);
+    public Task A_fault_is_survived(string name) => SurviveAsync([InjectedFault.OrSkip(name)], new Random(1));
 
     /// <summary>Repeatedly injects one to three faults, together or in quick succession.</summary>
-    [Fact(Skip = "run tests/storm", SkipUnless = nameof(IsRequested))]
-    [Trait(Tier.Name, Tier.Script)]
-    public async Task Storm()
+    [Fact]
+    public async Task A_storm_of_random_faults_is_survived()
     {
-        var minutes = double.Parse(Environment.GetEnvironmentVariable(Minutes)!, CultureInfo.InvariantCulture);
-        var seed = int.Parse(Environment.GetEnvironmentVariable("MYSQLHA_STORM_SEED") ?? "1", CultureInfo.InvariantCulture);
-        var random = new Random(seed);
+        output.WriteLine($"TEST_SEED={Scale.Seed}");
+        var random = new Random(Scale.Seed);
         var supported = InjectedFault.All.Where(b => b.SkipReason is null).ToList();
-        var began = Stopwatch.GetTimestamp();
-        for (var round = 1; Stopwatch.GetElapsedTime(began).TotalMinutes < minutes; round++)
+        var clock = Stopwatch.StartNew();
+        for (var round = 1; clock.Elapsed < Scale.Minutes(nightly: 2, soak: 60); round++)
         {
             var faults = Enumerable.Range(0, 1 + random.Next(3)).Select(_ => supported[random.Next(supported.Count)]).ToList();
-            var line = $"{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.0} s  round {round}: {string.Join("; ", faults)}";
-            output.WriteLine(line);
-            await File.AppendAllLinesAsync(Environment.GetEnvironmentVariable("MYSQLHA_STORM_LOG")!, [line]);
+            output.WriteLine($"{clock.Elapsed.TotalSeconds,7:0.0} s  round {round}: {string.Join("; ", faults)}");
             await SurviveAsync(faults, random);
         }
     }
@@ -84,6 +67,7 @@ public sealed class InjectedFaultTests(FaultCluster cluster, ITestOutputHelper o
         }
 
         var injected = Stopwatch.GetTimestamp();
+        probe.ScaleDown();
         if (faults is [{ NeedsRepair: false }])
         {
             // Writes must succeed without an operator, even after the lease of a frozen or silent leader has expired.

@@ -10,11 +10,9 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// A cluster with the LAN lease keeps its leader under write load while packets are lost between all nodes, in both directions.
 /// </summary>
 [Collection(LossyCollection.Name)]
+[Trait(Lane.Name, Lane.Alone)]
 public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelper output) : IAsyncLifetime
 {
-    /// <summary>Overrides the duration of the long tests.</summary>
-    private const string Minutes = "MYSQLHA_LOSS_MINUTES";
-
     private readonly PacketRules _packets = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -23,28 +21,22 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
 
     [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public Task Ten_percent_packet_loss_changes_no_leader() => LoseAsync(10, minutes: 0.5, written: 0.5);
+    public Task Ten_percent_packet_loss_changes_no_leader() => LoseAsync(10, Scale.Minutes(nightly: 1, soak: 30), written: 0.9);
 
     [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
-    public Task Ten_percent_loss_changes_no_leader_for_half_an_hour() => LoseAsync(10, minutes: MinutesOr(30), written: 0.9);
-
-    [Fact(Skip = "needs root and nft", SkipUnless = nameof(Has.Partitions), SkipType = typeof(Has))]
-    [Trait(Tier.Name, Tier.Nightly)]
-    public Task Most_writes_succeed_at_25_percent_loss() => LoseAsync(25, minutes: MinutesOr(10), written: 0.5, mayChange: true);
-
-    private static double MinutesOr(double otherwise) =>
-        double.TryParse(Environment.GetEnvironmentVariable(Minutes), CultureInfo.InvariantCulture, out var minutes) ? minutes : otherwise;
+    public Task Most_writes_succeed_at_25_percent_loss() =>
+        LoseAsync(25, Scale.Minutes(nightly: 1, soak: 10), written: 0.5, mayChange: true);
 
     /// <param name="written">The minimum share of seconds in which a row must be acknowledged.</param>
-    private async Task LoseAsync(int percent, double minutes, double written, bool mayChange = false)
+    private async Task LoseAsync(int percent, TimeSpan duration, double written, bool mayChange = false)
     {
         var leader = (await cluster.ReadyAsync(within: 90)).LeaderNumber;
         var (epoch, killed) = (await cluster.EpochAsync(leader), new KilledServers());
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
         var (began, busy, seconds) = (Stopwatch.GetTimestamp(), 0, 0);
         await _packets.LoseAsync(percent, clientsToo: false);
-        for (var last = began; Stopwatch.GetElapsedTime(began).TotalMinutes < minutes; seconds++)
+        for (var last = began; Stopwatch.GetElapsedTime(began) < duration; seconds++)
         {
             await Task.Delay(TimeSpan.FromSeconds(1)); // one sample per second
             var now = Stopwatch.GetTimestamp();
@@ -59,7 +51,7 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
         var epochs = await cluster.EpochAsync(leader) - epoch;
         var summary = string.Create(
             CultureInfo.InvariantCulture,
-            $"{percent} % lost for {minutes} minutes: {epochs} changes of leader, led by"
+            $"{percent} % lost for {duration.TotalMinutes} minutes: {epochs} changes of leader, led by"
                 + $" {string.Join(", ", led)}; writes in {busy} of {seconds} s, longest gap {gap.TotalSeconds:0.0} s");
         output.WriteLine(summary);
         await probe.EveryRowIsEverywhereAsync(cluster, within: 60);

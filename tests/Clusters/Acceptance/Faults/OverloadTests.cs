@@ -6,11 +6,11 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
-/// One fault of each kind, for tests/overload, which overloads the machine. The leader may change, but no row may be lost and no healthy
-/// mysqld killed.
+/// One fault of each kind on an overloaded machine. The leader may change, but no row may be lost and no healthy mysqld killed.
 /// </summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(FaultCollection.Name)]
+[Trait(Lane.Name, Lane.Busy)]
 public sealed class OverloadTests(FaultCluster cluster)
 {
     private const double Within = 240;
@@ -26,18 +26,20 @@ public sealed class OverloadTests(FaultCluster cluster)
         "the leader's clock jumps an hour ahead", "the leader is killed when a follower is 30 s behind",
     ];
 
-    public static TheoryData<string> Kinds => [.. Others.Concat(UnhealthyLeader).Where(name => Named(name).SkipReason is null)];
+    public static TheoryData<string> Kinds => [.. Others, .. UnhealthyLeader];
 
     [Theory]
     [MemberData(nameof(Kinds))]
     public async Task A_fault_costs_no_row_and_no_healthy_server(string name)
     {
+        var fault = InjectedFault.OrSkip(name);
+        using var load = BusyMachine.Overloaded();
         var killed = new KilledServers();
         var leader = (await cluster.ReadyAsync(Within)).LeaderNumber;
         var followers = SandboxCluster.Numbers.Where(n => n != leader).ToArray();
         await using var probe = await WritersProbe.StartAsync(
             cluster.ConnectAsync, SandboxCluster.Numbers, leader, pause: TimeSpan.FromMilliseconds(40), timeout: 5);
-        await Named(name).Inject(cluster, leader, followers);
+        await fault.Inject(cluster, leader, followers);
         // A frozen or silent leader keeps its lease for some seconds.
         await probe.ProgressAsync(Stopwatch.GetTimestamp() + (4 * Stopwatch.Frequency), Within);
 
@@ -46,6 +48,4 @@ public sealed class OverloadTests(FaultCluster cluster)
         var needless = killed.Needless(UnhealthyLeader.Contains(name) ? followers : null);
         await cluster.AssertAsync(needless.Count == 0, string.Join('\n', needless));
     }
-
-    private static InjectedFault Named(string name) => InjectedFault.All.Single(fault => fault.Name == name);
 }

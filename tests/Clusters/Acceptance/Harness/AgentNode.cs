@@ -52,11 +52,7 @@ internal sealed class AgentNode : IAsyncDisposable
     public string KeyFile { get; set; }
 
     /// <summary>The command that runs the agent, without the agent's arguments. Defaults to this build.</summary>
-    public IReadOnlyList<string> Program { get; set; } =
-    [
-        Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../../dotnet"),
-        Path.Combine(AppContext.BaseDirectory, "mysqlha.dll"),
-    ];
+    public IReadOnlyList<string> Program { get; set; } = TestedAgent.Command;
 
     public string ConfigFile => Path.Combine(Directory, "agent.yaml");
 

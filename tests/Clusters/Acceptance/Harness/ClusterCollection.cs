@@ -1,4 +1,5 @@
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -6,6 +7,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>The tests that share the one cluster, and so run one after another.</summary>
 [CollectionDefinition(Name)]
 [RecordsFailures]
+[Trait(Lane.SharedCluster, "sandbox")]
 public sealed class ClusterCollection : ICollectionFixture<SandboxCluster>
 {
     public const string Name = "sandbox cluster";

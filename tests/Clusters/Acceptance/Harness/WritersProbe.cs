@@ -3,6 +3,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
 using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
@@ -38,6 +39,7 @@ internal sealed class WritersProbe : IAsyncDisposable
     private readonly Task[] _writers;
     private readonly double _timeout;
     private long _pauseTicks;
+    private TimeSpan _retryDelay = Pause;
     private volatile bool _isScattered;
     private long _lastSession;
     private readonly ConcurrentQueue<string> _errors = [];
@@ -96,6 +98,13 @@ internal sealed class WritersProbe : IAsyncDisposable
 
     /// <summary>Sets each writer's delay after a row.</summary>
     public void Slow(TimeSpan pause) => Interlocked.Exchange(ref _pauseTicks, pause.Ticks);
+
+    /// <summary>For the time after a fault has met the full load: about 100 rows a second. The soak keeps the full load.</summary>
+    public void ScaleDown()
+    {
+        Slow(Scale.Of(nightly: TimeSpan.FromMilliseconds(40), soak: Pause));
+        _retryDelay = Scale.Of(nightly: TimeSpan.FromMilliseconds(100), soak: Pause);
+    }
 
     /// <summary>
     /// Gives each further pause a random length with the same mean, like requests of independent users. With equal pauses, writers that one
@@ -241,7 +250,7 @@ internal sealed class WritersProbe : IAsyncDisposable
             }
 
             node = Next(node);
-            await Task.Delay(Pause);
+            await Task.Delay(_retryDelay);
         }
 
         if (connection is not null)

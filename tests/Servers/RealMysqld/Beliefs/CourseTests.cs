@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Simulator;
 using MySqlHa.Tests.Support;
@@ -25,8 +24,8 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
     public Task A_random_course_ends_the_same_on_real_servers_and_in_the_model()
     {
         var one = Environment.GetEnvironmentVariable("BELIEF_SEED") is not null;
-        var seconds = one ? int.MaxValue : Number("BELIEF_SECONDS", 40);
-        return PlayAsync(Number("BELIEF_SEED", Random.Shared.Next(1, 1_000_000)), TimeSpan.FromSeconds(seconds), one);
+        var seconds = one ? int.MaxValue : Scale.Number("BELIEF_SECONDS") ?? Scale.Of(nightly: 40, soak: 1800);
+        return PlayAsync(Scale.Number("BELIEF_SEED") ?? Random.Shared.Next(1, 1_000_000), TimeSpan.FromSeconds(seconds), one);
     }
 
     private async Task PlayAsync(int seed, TimeSpan left, bool one)
@@ -148,7 +147,4 @@ public sealed class CourseTests(MysqldTemplate template, ITestOutputHelper outpu
 
         return null;
     }
-
-    private static int Number(string name, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var n) ? n : otherwise;
 }

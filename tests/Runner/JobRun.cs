@@ -1,0 +1,104 @@
+using System.Diagnostics;
+using MySqlHa.Tests.Support;
+
+namespace MySqlHa.Tests.Runner;
+
+/// <summary>Runs one job in a lane, with its own folder for temporary files and sandboxes.</summary>
+/// <param name="results">The folder for logs.</param>
+internal sealed class JobRun(Job job, Ledger ledger, string results, bool maySkip)
+{
+    /// <summary>Each row of a theory is a case, and its name has the whole arguments.</summary>
+    public static readonly string[] DiscoveryOptions = ["-preEnumerateTheories", "-printMaxStringLength", "0"];
+
+    private const int PrintedLines = 100;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+
+    /// <summary>A job that reports nothing for so long hangs. A job of the idle lane may only be waiting for the others.</summary>
+    private TimeSpan Silence => job.Lane == Lane.Idle
+        ? TimeSpan.FromHours(Scale.Of(3, 24))
+        : TimeSpan.FromSeconds(Scale.Number("TEST_SECONDS") ?? Scale.Of(1800, 7200));
+
+    public async Task RunAsync(CancellationToken interrupted)
+    {
+        await using var log = new StreamWriter(Path.Combine(results, $"{job.Name}.log"), append: true) { AutoFlush = true };
+        var report = new JobReport(job, maySkip, log, Record);
+        using var process = Process.Start(Command())!;
+        process.StandardInput.Close();
+        try
+        {
+            while (await process.StandardOutput.ReadLineAsync().WaitAsync(Silence, interrupted) is { } line)
+            {
+                report.Read(line);
+            }
+
+            await process.WaitForExitAsync(interrupted);
+            report.End(process.ExitCode == 0 ? null : $"the process ended with exit code {process.ExitCode}; see {job.Name}.log");
+        }
+        catch (TimeoutException)
+        {
+            report.End($"no output for {Silence.TotalSeconds} s; raise TEST_SECONDS if it is only slow");
+        }
+        catch (OperationCanceledException)
+        {
+            // Its remaining cases are reported as not run.
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
+    }
+
+    private ProcessStartInfo Command()
+    {
+        string[] words =
+        [
+            job.Lane ?? "ordinary", "dotnet", TestCase.AssemblyOf(job.Cases[0].Project), "-noColor", "-automated", "async",
+            .. DiscoveryOptions, .. job.Cases.SelectMany(test => (string[])["-id", test.Id]),
+        ];
+        var start = new ProcessStartInfo(Path.Combine(Repository.Root, "tests", "lane"), words)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        start.Environment["TMPDIR"] = _folder;
+        start.Environment["MYSQLHA_SANDBOX_HOME"] = Path.Combine(_folder, "sandbox");
+        if (job.Cases[0].OnNewestMysql)
+        {
+            // A name that is no program fails the cases, which would otherwise pass on 8.4.
+            start.Environment["MYSQLD"] = Programs.NewestMysql ?? "missing-mysql-9";
+        }
+
+        return start;
+    }
+
+    private void Record(Result result, string details)
+    {
+        ledger.Add(result);
+        var detailLines = details.Split('\n', StringSplitOptions.RemoveEmptyEntries).Take(PrintedLines).Select(line => $"\n      {line}");
+        Console.WriteLine($"  {result.Outcome,-7} {result.Seconds,4:0} s  {result.Test}{string.Concat(detailLines)}");
+        if (result.Outcome == Outcome.Failed)
+        {
+            KeepAgentLogs();
+        }
+    }
+
+    /// <summary>The next case may replace the cluster, and its logs with it.</summary>
+    private void KeepAgentLogs()
+    {
+        var kept = Path.Combine(results, $"{job.Name}-{DateTime.UtcNow:HHmmss}");
+        var search = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 3 };
+        try
+        {
+            foreach (var file in Directory.EnumerateFiles(_folder, "agent.log", search))
+            {
+                _ = Directory.CreateDirectory(kept);
+                File.Copy(file, Path.Combine(kept, Path.GetRelativePath(_folder, file).Replace('/', '-')), overwrite: true);
+            }
+        }
+        catch (IOException)
+        {
+            // The test is deleting its nodes.
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using MySqlHa.Tests.Support;
+
+namespace MySqlHa.Tests.Runner;
+
+/// <summary>Divides the cases of a tier into jobs. The same cases always give the same jobs in the same order.</summary>
+internal static class Plan
+{
+    /// <summary>Founding a cluster costs about as much as one case. Larger jobs would leave lanes empty at the end.</summary>
+    private const int CasesPerCluster = 24;
+    private const int CasesPerBusyCluster = 6;
+
+    public static IReadOnlyList<Job> Jobs(IReadOnlyList<TestCase> all, string tier, bool isSoak)
+    {
+        var cases = all.Where(test => test.Trait(Tier.Name) == tier).ToList();
+        if (tier == Tier.Nightly)
+        {
+            var stories = cases.Where(IsStoryStep).Select(test => test.Class).ToHashSet();
+            var earlierTiers = all.Where(test => test.Trait(Tier.Name) is null or Tier.Full).ToList();
+            cases.AddRange(earlierTiers.Where(test => stories.Contains(test.Class)));
+            cases.AddRange(earlierTiers.Where(test => RunsOnNewestMysql(test, isSoak)).Select(test => test with { OnNewestMysql = true }));
+        }
+
+        var groups = cases.OrderBy(test => test.Name, StringComparer.Ordinal).GroupBy(GroupOf);
+        return [.. groups.SelectMany(Divide).OrderByDescending(job => job.Cases.Count)];
+    }
+
+    /// <summary>One of several parts, counted from 1. Each part gets its share of each kind of lane.</summary>
+    public static IEnumerable<Job> Part(IEnumerable<Job> jobs, int part, int parts) =>
+        jobs.OrderBy(job => job.Lane, StringComparer.Ordinal).Where((_, index) => index % parts == part - 1);
+
+    public static bool IsStoryStep(TestCase test) => test.Project == "Machines";
+
+    private static bool RunsOnNewestMysql(TestCase test, bool isSoak) =>
+        isSoak ? test.Project is "Servers" or "Clusters" : test.Class.EndsWith(".MainJobTests", StringComparison.Ordinal);
+
+    private static string? LaneOf(TestCase test) => test.Trait(Lane.Name) ?? test.Project switch
+    {
+        "Core" or "Simulation" => Lane.Idle,
+        "Infra" or "Contracts" or "Machines" => Lane.Host,
+        _ => null,
+    };
+
+    private static string GroupOf(TestCase test)
+    {
+        var className = test.Class[$"MySqlHa.Tests.{test.Project}.".Length..];
+        var unit = test.Project is "Clusters" or "Machines" ? test.Trait(Lane.SharedCluster) ?? className : null;
+        string?[] words = [test.Project, unit, test.Trait(Lane.Name), test.OnNewestMysql ? "mysql9" : null];
+        return string.Join('-', words.OfType<string>());
+    }
+
+    private static IEnumerable<Job> Divide(IGrouping<string, TestCase> group)
+    {
+        var lane = LaneOf(group.First());
+        var size = lane == Lane.Busy ? CasesPerBusyCluster : CasesPerCluster;
+        if (group.First().Project != "Clusters" || group.Count() <= size)
+        {
+            return [new Job(group.Key, lane, [.. group])];
+        }
+
+        return group.Chunk(size).Select((cases, index) => new Job($"{group.Key}-{index + 1}", lane, cases));
+    }
+}
