@@ -37,6 +37,8 @@ public sealed class CliStoryTests
         Assert.Empty(_cloud.Harm);
         Assert.DoesNotContain("PRIVATE KEY-----", await pulumi.RunAsync("stack export"), StringComparison.Ordinal);
 
+        await PreviewPullRequestAsync(pulumi);
+
         _ = await pulumi.RunAsync("destroy --yes");
         Assert.All(_cloud.State.Parts.Values, part => Assert.Matches("^aws:(s3|secretsmanager)/", part.Type));
     }
@@ -127,6 +129,25 @@ public sealed class CliStoryTests
         Assert.Empty(await pulumi.StepsAsync());
         isMoved = true;
         Assert.Empty(await pulumi.StepsAsync());
+    }
+
+    /// <summary>What pulumi/actions does in the workflow "preview", for a pull request that lets other clients in.</summary>
+    private async Task PreviewPullRequestAsync(PulumiCli pulumi)
+    {
+        const string OfStack = "--stack organization/dev";
+        var parts = _cloud.State.Parts;
+        var state = await pulumi.RunAsync("stack export");
+        _ = await pulumi.RunAsync("config set --plaintext --path clientsFrom[0] 192.0.2.0/24");
+
+        _ = await pulumi.RunAsync($"stack select {OfStack}");
+        var comment = await pulumi.RunAsync($"preview --refresh --exec-kind auto.local {OfStack}");
+        var outputs = await pulumi.RunAsync($"stack output --json --show-secrets {OfStack}");
+
+        Assert.Matches("firewall-nodes +update", comment);
+        Assert.DoesNotContain("PRIVATE KEY-----", comment, StringComparison.Ordinal);
+        Assert.Contains("\"leaderIp\"", outputs, StringComparison.Ordinal);
+        Assert.Equal(state, await pulumi.RunAsync("stack export"));
+        Assert.Equal(parts, _cloud.State.Parts);
     }
 
     private Task<PulumiCli> StackAsync() => PulumiCli.OfStackAsync(Providers(), new Census(_cloud), ProgramRun.Archive);

@@ -17,8 +17,9 @@ internal sealed class LanguageService(Func<Task<int>> program) : LanguageRuntime
         [
             ("MONITOR", request.Monitor), ("ENGINE", request.Arguments[0]), ("PROJECT", request.Project), ("STACK", request.Stack),
             ("ORGANIZATION", request.Organization), ("DRY_RUN", $"{request.Preview}"), ("DEBUG_PROVIDERS", "aws,command"),
+            ("QUERY_MODE", "false"), ("PARALLEL", "16"),
             ("CONFIG", JsonSerializer.Serialize(request.Configuration)),
-                ("CONFIG_SECRET_KEYS", JsonSerializer.Serialize(request.SecretKeys)),
+            ("CONFIG_SECRET_KEYS", JsonSerializer.Serialize(request.SecretKeys)),
         ];
         Array.ForEach(variables, v => Environment.SetEnvironmentVariable($"PULUMI_{v.Name}", v.Value));
         Environment.SetEnvironmentVariable("SSH_AUTH_SOCK", null);

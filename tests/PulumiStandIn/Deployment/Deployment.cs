@@ -122,8 +122,16 @@ public sealed class Deployment
     /// <summary>Returns the exit code; 32 tells the language host that the error was reported.</summary>
     private static async Task<int> WithEngineAsync(Func<Stack> program)
     {
-        static string Given(string name) => Environment.GetEnvironmentVariable($"PULUMI_{name}")
-            ?? throw new InvalidOperationException("Program run without the Pulumi engine available; re-run using the `pulumi` CLI");
+        const string NoEngine = "Program run without the Pulumi engine available; re-run using the `pulumi` CLI";
+        static string Given(string name) =>
+            Environment.GetEnvironmentVariable($"PULUMI_{name}") ?? throw new InvalidOperationException(NoEngine);
+
+        // The double has no use for these two, but the SDK does not start without them.
+        if (!bool.TryParse(Given("QUERY_MODE"), out _) || !int.TryParse(Given("PARALLEL"), out _))
+        {
+            throw new InvalidOperationException(NoEngine);
+        }
+
         using var engine = new EngineClient(Given("MONITOR"), Given("ENGINE"));
         if (Environment.GetEnvironmentVariable("PULUMI_DEBUG_PROVIDERS") is null)
         {
