@@ -8,6 +8,10 @@ on:
 permissions:
   contents: read
 
+defaults:
+  run:
+    shell: bash
+
 jobs:
   desktop:
     strategy:
@@ -15,7 +19,7 @@ jobs:
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
+    timeout-minutes: 30
     outputs:
       ubuntu-latest: ${{ steps.version.outputs.ubuntu-latest }}
       macos-latest: ${{ steps.version.outputs.macos-latest }}
@@ -28,18 +32,20 @@ jobs:
         with:
           global-json-file: global.json
       - run: dotnet build infra/infra.csproj
-      - run: dotnet test tests/Infra --filter FullyQualifiedName~Tests.Infra.Stacks
+      # A filter replaces the one of tests/Tests.props, so it has to repeat the tiers.
+      - run: dotnet test tests/Infra --filter 'FullyQualifiedName~Tests.Infra.Stacks&Tier!=full&Tier!=nightly&Tier!=script'
       # The command line as a tool: a ring key is made and read, and a node that is not there is told in one sentence.
-      - shell: bash
-        run: |
+      - run: |
           dotnet pack agent/agent.csproj -c Release -o tool -p:PackAsTool=true
-          dotnet tool install mysqlha --tool-path tool/bin --add-source tool
+          dotnet tool install mysqlha --tool-path tool/bin --source tool
           tool/bin/mysqlha version
-          tool/bin/mysqlha ring new --out tool/key && tool/bin/mysqlha ring show tool/key
-          ! tool/bin/mysqlha status --address 127.0.0.1:1 --ring-key tool/key 2>told
-          cat told && grep -q '^mysqlha: ' told && [ "$(wc -l <told)" = 1 ]
+          tool/bin/mysqlha ring new --out tool/key
+          tool/bin/mysqlha ring show tool/key
+          if tool/bin/mysqlha status --address 127.0.0.1:1 --ring-key tool/key 2>told; then exit 1; fi
+          cat told
+          grep -q '^mysqlha: ' told
+          [ "$(wc -l <told)" -eq 1 ]
       - id: version
-        shell: bash
         run: echo "${{ matrix.os }}=$(dotnet infra/bin/Debug/net10.0/infra.dll agent-version linux-arm64)" >>"$GITHUB_OUTPUT"
 
   same-agent:

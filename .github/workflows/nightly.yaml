@@ -1,46 +1,36 @@
-# The commands of ./test --nightly, side by side. They run as root, which partitions and machines need.
+# Runs ./test --nightly in parts, side by side: each night, and for each release. Started by hand, it can run ./test --soak instead.
 name: nightly
 on:
   schedule:
     - cron: "17 1 * * *"
+  workflow_call:
   workflow_dispatch:
+    inputs:
+      soak:
+        description: Use the long durations. That takes about 15 hours of runners.
+        type: boolean
 
 permissions:
   contents: read
 
 jobs:
-  list:
-    runs-on: ubuntu-latest
-    outputs:
-      commands: ${{ steps.list.outputs.commands }}
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - id: list
-        run: echo "commands=$(grep -v '^#' tests/nightly.txt | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
-
-  long:
-    needs: list
-    runs-on: ubuntu-latest
-    timeout-minutes: 180
+  part:
+    runs-on: ubuntu-24.04
+    # GitHub ends a job after six hours.
+    timeout-minutes: ${{ inputs.soak && 350 || 180 }}
     strategy:
       fail-fast: false
       matrix:
-        command: ${{ fromJSON(needs.list.outputs.commands) }}
-    name: ${{ matrix.command }}
+        part: ${{ fromJSON(inputs.soak && '[1, 2, 3, 4, 5, 6, 7, 8]' || '[1, 2, 3, 4]') }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           # All of the history: agents of earlier releases are built from it.
           fetch-depth: 0
-      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - uses: ./.github/actions/test-as-root
         with:
-          global-json-file: global.json
-      # Only Debian's archive has MySQL 9.x. The fetched folder has its own libraries, so it runs on this machine too.
-      - if: contains(matrix.command, 'newest')
-        run: docker run --rm -v "$PWD:/sources" debian:13 /sources/tools/fetch-mysql --where newest
-      - env:
-          COMMAND: ${{ matrix.command }}
-        run: sudo --preserve-env=PATH,DOTNET_ROOT,CI bash -c "$COMMAND"
+          command: ./test ${{ inputs.soak && '--soak' || '--nightly' }} --part ${{ matrix.part }}/${{ strategy.job-total }}
+          artifact: results-nightly-${{ matrix.part }}
+      - if: always() && hashFiles('TestResults/nightly/summary.txt') != ''
+        run: sed 's/^/    /' TestResults/nightly/summary.txt >>"$GITHUB_STEP_SUMMARY"

@@ -3,7 +3,6 @@
 name: preview
 on:
   pull_request:
-    paths: [agent/**, infra/**, Pulumi*.yaml, Directory.*.props, global.json]
 
 permissions: {}
 
@@ -13,9 +12,11 @@ concurrency:
 
 jobs:
   preview:
+    # Dependabot's pull requests get no secrets either.
     if: github.event.pull_request.head.repo.full_name == github.repository && vars.PREVIEW_ROLE != ''
+      && github.actor != 'dependabot[bot]'
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     permissions:
       contents: read
       # For a short-lived role on AWS; no key of it is kept here.
@@ -26,6 +27,18 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - name: settings
+        env:
+          REGION: ${{ vars.AWS_REGION }}
+          STACK: ${{ vars.PULUMI_STACK }}
+          HAS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN != '' }}
+        run: |
+          fail() { echo "::error::$*"; exit 1; }
+          [ -n "$REGION" ] || fail 'the variable AWS_REGION is not set: add it as docs/aws.md says'
+          [ -n "$STACK" ] || fail 'the variable PULUMI_STACK is not set: add it as docs/aws.md says'
+          [ "$HAS_TOKEN" = true ] || fail 'the secret PULUMI_ACCESS_TOKEN is not set: add it as docs/aws.md says'
+          file=Pulumi.${STACK##*/}.yaml
+          [ -f "$file" ] || fail "without $file the preview would compare the stack with the default settings: commit that file"
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
@@ -37,6 +50,9 @@ jobs:
         with:
           command: preview
           stack-name: ${{ vars.PULUMI_STACK }}
+          refresh: true
+          # A comment that is too long loses its beginning, not the warnings and the count of changes.
+          always-include-summary: true
           comment-on-pr: true
           comment-on-pr-number: ${{ github.event.pull_request.number }}
           github-token: ${{ github.token }}

@@ -1,5 +1,5 @@
-# What users install, for a tag like v0.2.0: built, listed in SHA256SUMS, signed, and attached to the release. tests/README.md has the steps
-# before the tag. Tried by tests/Contracts/Conventions/ReleaseWorkflowTests.cs.
+# What users install, for a tag like v0.2.0: tested, built, listed in SHA256SUMS, signed, and attached to the release.
+# tests/README.md has the steps before the tag. Tried by tests/Contracts/Conventions/ReleaseWorkflowTests.cs.
 name: release
 on:
   push:
@@ -8,6 +8,16 @@ on:
 permissions: {}
 
 jobs:
+  tests:
+    uses: ./.github/workflows/tests.yaml
+    permissions:
+      contents: read
+
+  nightly:
+    uses: ./.github/workflows/nightly.yaml
+    permissions:
+      contents: read
+
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 120
@@ -33,7 +43,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: build
+    needs: [tests, nightly, build]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
@@ -57,7 +67,8 @@ jobs:
           KEY: ${{ secrets.RELEASE_KEY }}
         run: |
           [ -n "$KEY" ] || { echo 'the secret RELEASE_KEY is not set: tests/README.md says how to make it' >&2; exit 1; }
-          export GNUPGHOME=$(mktemp -d)
+          GNUPGHOME=$(mktemp -d)
+          export GNUPGHOME
           gpg --batch --quiet --import <<<"$KEY"
           gpg --batch --armor --detach-sign --output release/SHA256SUMS.asc release/SHA256SUMS
           gpg --batch --armor --export --output release/release-key.asc

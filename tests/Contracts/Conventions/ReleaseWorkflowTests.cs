@@ -22,9 +22,19 @@ public sealed partial class ReleaseWorkflowTests : IDisposable
         Assert.Equal("v*", $"{_workflow["on"]["push"]["tags"][0]}");
         Assert.Contains("tools/package --release \"$GITHUB_REF_NAME\"", Steps("build").Select(Command));
         Assert.Equal("read", $"{_workflow["jobs"]["build"]["permissions"]["contents"]}");
-        Assert.Equal("build", $"{_workflow["jobs"]["publish"]["needs"]}");
         Assert.All(Steps("build").Concat(Steps("publish")).Where(s => s.Children.ContainsKey("uses")), step =>
             Assert.Matches(Pinned(), $"{step["uses"]}"));
+    }
+
+    [Fact]
+    public void Nothing_is_published_before_the_tests_and_the_nightly_run_have_passed()
+    {
+        var jobs = _workflow["jobs"];
+        var publish = (YamlMappingNode)jobs["publish"];
+        Assert.Equal(["tests", "nightly", "build"], ((YamlSequenceNode)publish["needs"]).Children.Select(job => $"{job}"));
+        Assert.DoesNotContain("if", publish.Children.Keys.Select(key => $"{key}"));
+        Assert.Equal("./.github/workflows/tests.yaml", $"{jobs["tests"]["uses"]}");
+        Assert.Equal("./.github/workflows/nightly.yaml", $"{jobs["nightly"]["uses"]}");
     }
 
     [Fact(Skip = "needs gpg", SkipUnless = nameof(Has.Gpg), SkipType = typeof(Has))]

@@ -43,7 +43,7 @@ public sealed partial class ExampleConfigurationTests
     [Fact]
     public void Actions_are_pinned_and_no_secret_reaches_the_pull_request_of_a_fork()
     {
-        var files = Repository.Tracked.Where(f => f.StartsWith(".github/workflows/", StringComparison.Ordinal)).ToList();
+        var files = Repository.Tracked.Where(f => f.StartsWith(".github/", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(files);
         foreach (var file in files)
         {
@@ -68,6 +68,7 @@ public sealed partial class ExampleConfigurationTests
         return root["config"].ToDictionary(c => c.Key, c => c.Value as string ?? JsonSerializer.Serialize(c.Value));
     }
 
-    [GeneratedRegex(@"uses: (.*)")]
+    // Actions and workflows of this repository have no version.
+    [GeneratedRegex(@"uses: (?!\./)(.*)")]
     private static partial Regex Uses();
 }

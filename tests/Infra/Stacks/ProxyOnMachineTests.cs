@@ -17,7 +17,7 @@ public sealed class ProxyOnMachineTests
         state() { if grep -qsa . "/proc/$1/cmdline"; then echo runs; else wait "$1"; echo "$?"; fi; }
         """;
 
-    [Theory]
+    [Theory(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
     [InlineData("", "137 0 0 runs")]
     [InlineData("--only-mysqld", "137 runs runs runs")]
     public async Task The_fence_kills_mysqld_and_waits_for_the_nodes_proxies_except_in_a_rollout(string option, string states) =>
@@ -31,12 +31,12 @@ public sealed class ProxyOnMachineTests
             for pid in $old $new $other; do state $pid; done
             """));
 
-    [Fact]
+    [Fact(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
     public async Task The_fence_kills_a_proxy_that_does_not_end() =>
         Assert.Equal("137", await RunAsync("""ON_TERM= start ./mysqlha proxy --data "$PWD/data"; sh fence; state $!"""));
 
-    [Fact]
+    [Fact(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
     public async Task A_rollout_keeps_an_old_version_from_which_a_proxy_runs() => Assert.Equal("1 3 4 5", await RunAsync("""
         mkdir -p opt/versions/{1..5} etc/releases
         ln -s versions/1 opt/current
