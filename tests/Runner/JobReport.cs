@@ -24,6 +24,7 @@ internal sealed class JobReport(Job job, bool maySkip, TextWriter log, Action<Re
         }
 
         var id = (string?)message["TestCaseUniqueID"] ?? "";
+        var isError = message["Messages"] is not null;
         switch ((string?)message["$type"])
         {
             case "test-case-starting":
@@ -34,9 +35,6 @@ internal sealed class JobReport(Job job, bool maySkip, TextWriter log, Action<Re
             case "test-output":
                 log.Write((string?)message["Output"]);
                 break;
-            case "test-failed":
-                Worsen(id, Outcome.Failed, ErrorOf(message));
-                break;
             case "test-skipped" or "test-not-run":
                 var reason = (string?)message["Reason"] ?? "it runs only on request";
                 var isAllowed = maySkip || OfTheKernel.Any(reason.Contains);
@@ -45,12 +43,11 @@ internal sealed class JobReport(Job job, bool maySkip, TextWriter log, Action<Re
             case "test-case-finished":
                 Finish(id, (double)message["ExecutionTime"]!);
                 break;
-            default:
-                if (message["Messages"] is not null)
-                {
-                    FailOutsideOfTest(ErrorOf(message));
-                }
-
+            case var _ when isError && _running.ContainsKey(id):
+                Worsen(id, Outcome.Failed, ErrorOf(message));
+                break;
+            case var _ when isError:
+                FailOutsideOfTest(ErrorOf(message));
                 break;
         }
     }

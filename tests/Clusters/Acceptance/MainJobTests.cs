@@ -87,15 +87,8 @@ public sealed class MainJobTests : IAsyncDisposable
         where id % 3 != 0
         select $"{id}\t{(round < _rounds ? "-" : "")}{id * 2}.50\tGrüße 🐬 {id}\n");
 
-    private static Task UntilAsync(string what, Func<Task<bool>> condition) => Eventually.HoldsAsync(
-        what,
-        async () =>
-        {
-            var holds = await condition();
-            await Task.Delay(holds ? 0 : 1500); // each poll starts a process
-            return holds;
-        },
-        seconds: 300);
+    private static Task UntilAsync(string what, Func<Task<bool>> condition) =>
+        Eventually.HoldsAsync(what, condition, seconds: 300, every: TimeSpan.FromSeconds(1.5));
 
     private static async Task<SandboxStatus> StatusAsync() =>
         JsonSerializer.Deserialize<SandboxStatus>((await TryAsync(Cluster, "status", "--json")).Output, JsonSerializerOptions.Web)!;

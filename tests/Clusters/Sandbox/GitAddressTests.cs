@@ -1,6 +1,10 @@
 using MySqlHa.Machines.Hosts;
 using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Clusters.Promises;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Applications;
+using MySqlHa.Tests.Fixtures.Links;
+using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -34,16 +38,17 @@ public sealed class GitAddressTests : IAsyncLifetime
     }
 
     [Fact(Skip = "needs a git clone", SkipUnless = nameof(Has.Git), SkipType = typeof(Has))]
-    public async Task A_clone_makes_a_cluster_that_replaces_its_leader_and_keeps_its_rows()
+    public async Task A_clone_makes_a_cluster_that_imports_a_site_and_keeps_all_rows_through_a_lost_leader()
     {
-        Assert.Contains("to write:", await SandboxAsync("up"), StringComparison.Ordinal);
-        _ = await SqlAsync("CREATE DATABASE shop; CREATE TABLE shop.a (id INT PRIMARY KEY); INSERT shop.a VALUES (7)");
-        _ = await SandboxAsync("kill", "leader", "--machine");
-        // Until its lease is over, the others still name the lost node.
-        string[] ask = ["mysql", "--base-ip", BaseIp, "leader", "--", "-e", "DO 0"];
-        await Eventually.HoldsAsync(
-            "another node leads", async () => (await RunAsync(Path.Combine(Clone, "sandbox"), ask)).Good, seconds: 60);
-        Assert.Equal("7", (await SqlAsync("INSERT shop.a VALUES (8); SELECT MIN(id) FROM shop.a")).Trim());
+        Assert.SkipUnless(Has.ApplicationExtras, "needs tools/fetch-applications --extras");
+        using var terminal = new Terminal();
+        await using var old = new OldServer();
+        await old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: true);
+        var dump = await WordPressDump.MakeAsync(old, terminal);
+
+        var job = new MainJob(SandboxAsync);
+        Assert.Contains("to write:", await job.RunAsync("up"), StringComparison.Ordinal);
+        await job.ImportAndLoseLeaderAsync(dump);
     }
 
     [Fact(Skip = "needs a git clone", SkipUnless = nameof(Has.Git), SkipType = typeof(Has))]
@@ -60,10 +65,11 @@ public sealed class GitAddressTests : IAsyncLifetime
         }
     }
 
-    private Task<string> SqlAsync(string sql) => SandboxAsync("mysql", "leader", "--", "-N", "-e", sql);
-
-    private Task<string> SandboxAsync(string command, params string[] words) =>
-        MustAsync(Path.Combine(Clone, "sandbox"), [command, "--base-ip", BaseIp, .. words]);
+    private async Task<(int Exit, string Output, string Errors)> SandboxAsync(params string[] words)
+    {
+        var result = await RunAsync(Path.Combine(Clone, "sandbox"), [words[0], "--base-ip", BaseIp, .. words[1..]]);
+        return (result.ExitCode, result.Out, result.Error);
+    }
 
     private Task<ShellResult> RunAsync(string program, string[] words) =>
         Shell.RunAsync("env", ["-u", TestedAgent.Variable, "-u", "MYSQLHA_SANDBOX_HOME", program, .. words], folder: Clone);
