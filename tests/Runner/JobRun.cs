@@ -7,9 +7,6 @@ namespace MySqlHa.Tests.Runner;
 /// <param name="results">The folder for logs.</param>
 internal sealed class JobRun(Job job, Ledger ledger, string results, bool maySkip)
 {
-    /// <summary>Each row of a theory is a case, and its name has the whole arguments.</summary>
-    public static readonly string[] DiscoveryOptions = ["-preEnumerateTheories", "-printMaxStringLength", "0"];
-
     private const int PrintedLines = 100;
 
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
@@ -54,7 +51,7 @@ internal sealed class JobRun(Job job, Ledger ledger, string results, bool maySki
         string[] words =
         [
             job.Lane ?? "ordinary", "dotnet", TestCase.AssemblyOf(job.Cases[0].Project), "-noColor", "-automated", "async",
-            .. DiscoveryOptions, .. job.Cases.SelectMany(test => (string[])["-id", test.Id]),
+            "-preEnumerateTheories", .. job.Cases.SelectMany(test => (string[])["-id", test.Id]),
         ];
         var start = new ProcessStartInfo(Path.Combine(Repository.Root, "tests", "lane"), words)
         {

@@ -21,14 +21,21 @@ internal sealed record TestCase(string Id, string DisplayName, string Class, IRe
 
     public static async Task<TestCase[]> ListAsync(string project)
     {
-        string[] words = [AssemblyOf(project), "-noColor", "-list", "full/json", .. JobRun.DiscoveryOptions];
-        using var process = Process.Start(new ProcessStartInfo("dotnet", words) { RedirectStandardOutput = true })!;
+        string[] words = [AssemblyOf(project), "-noColor", "-list", "full/json", "-preEnumerateTheories"];
+        var start = new ProcessStartInfo("dotnet", words) { RedirectStandardOutput = true };
+        start.Environment["XUNIT_PRINT_MAX_STRING_LENGTH"] = "0"; // a name has the whole arguments
+        using var process = Process.Start(start)!;
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
         var list = output.Split('\n').FirstOrDefault(line => line.StartsWith("[{", StringComparison.Ordinal))
             ?? throw new InvalidOperationException($"tests/{project} lists no test: '{output.Trim()}'; build it first");
-        return JsonSerializer.Deserialize<TestCase[]>(list, JsonSerializerOptions.Web)!;
+        var cases = JsonSerializer.Deserialize<TestCase[]>(list, JsonSerializerOptions.Web)!;
+        return [.. cases.OrderBy(test => test.Id, StringComparer.Ordinal).GroupBy(test => test.DisplayName).SelectMany(Numbered)];
     }
+
+    /// <summary>Results are recorded by name, and rows with long lists can have the same one.</summary>
+    private static IEnumerable<TestCase> Numbered(IEnumerable<TestCase> namesakes) =>
+        namesakes.Select((test, index) => index == 0 ? test : test with { DisplayName = $"{test.DisplayName} #{index + 1}" });
 
     public string? Trait(string name) => Traits?.GetValueOrDefault(name)?[0];
 }

@@ -8,6 +8,7 @@ internal static class SchemaContents
 {
     public static async Task<List<string>> ReadAsync(DbConnection connection, string schema)
     {
+        await connection.ExecuteAsync("SET time_zone = '+00:00'");
         var name = Sql.Quoted(schema);
         var columns = await connection.QueryAsync(
             $"SELECT TABLE_NAME t, COLUMN_NAME c, COLUMN_TYPE type FROM information_schema.COLUMNS WHERE TABLE_SCHEMA ="
