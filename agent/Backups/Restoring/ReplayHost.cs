@@ -35,6 +35,7 @@ internal sealed class ReplayHost(MysqldOptions options, ReplaySettings replay, M
             StartStatements = [.. BootstrapSql.RestoringAccount(account)],
         };
         _running = (await PrivateMysqld.StartAsync(own, replay, cancellation), new ReplayServer(Access), settings);
+        _ = RestoreFailedException.Of(await ForeignKeys.LoadAsync(Access, cancellation));
         return await WithAsync(null, cancellation);
     }
 

@@ -51,4 +51,7 @@ internal static partial class EffectLog
 
     [LoggerMessage(4113, LogLevel.Warning, "Global read locks on this leader could not be checked: {Why}")]
     public static partial void ReadLocksNotKnown(ILogger logger, string why);
+
+    [LoggerMessage(4140, LogLevel.Warning, "mysqld cannot open {Count} tables with foreign keys, such as {First}; see its error log")]
+    public static partial void TablesNotOpened(ILogger logger, int count, string first);
 }

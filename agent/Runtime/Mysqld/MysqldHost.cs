@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Configuration;
 using MySqlHa.Core;
@@ -67,19 +68,27 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
     /// <summary>
     /// Reads the status. An adopted server may still be as its start left it, because the agent that started it ended during the recovery.
-    /// Its empty folders are then removed before the core gets the first status, without which it opens nothing and starts no applier.
+    /// It is then prepared before the core gets the first status, without which it opens nothing and starts no applier.
     /// </summary>
     public async Task<EffectResult> ProbeAsync(LocalServer server, CancellationToken life)
     {
         var seen = await probe.ProbeAsync(server, Running?.Pid ?? 0, life);
-        if (seen.Status is { } status && Interlocked.Exchange(ref _justAdopted, null) == server
-            && status is { Writable: false, OfflineMode: true, ApplierRunning: false })
+        if (seen.Status is not { } status || _justAdopted != server)
         {
-            var removal = RemoveUnownedFoldersAsync(server, ServerCalls.Within(StartTimeout, life));
-            await probe.WaitAsync(removal, seen.MysqldPid, life);
-            await removal;
+            return seen;
         }
 
+        if (status is { Writable: false, OfflineMode: true, ApplierRunning: false })
+        {
+            var preparation = PrepareAsync(server, life);
+            await probe.WaitAsync(preparation, seen.MysqldPid, life);
+            if (await preparation is { } failure)
+            {
+                return failure; // the next probe tries again
+            }
+        }
+
+        _justAdopted = null;
         return seen;
     }
 
@@ -93,7 +102,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         }
     }
 
-    /// <summary>Done when mysqld answers and its effects lock is taken.</summary>
+    /// <summary>Done when mysqld answers, its effects lock is taken, and it is prepared for writes.</summary>
     public async Task<EffectResult> StartAsync()
     {
         if (_starting is null)
@@ -108,21 +117,23 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             timeout.CancelAfter(StartTimeout);
             var server = Track(running);
             var lockTaken = await server.TakeLockAsync(timeout.Token);
-            if (lockTaken is not Outcome<Nothing>.Done)
+            var failure = lockTaken is Outcome<Nothing>.Done
+                ? await PrepareAsync(server, _ended.Token)
+                : EffectResults.Failed("no-access", ServerCalls.Sentence(lockTaken));
+            if (failure is not null)
             {
                 running.Kill();
                 _ = await running.Exited;
-                return EffectResults.Failed("no-access", ServerCalls.Sentence(lockTaken));
+                return failure;
             }
 
-            await RemoveUnownedFoldersAsync(server, timeout.Token);
             if (!File.Exists(options.ClientFile))
             {
                 ClientFile.Write(options.ClientFile, setup.Accounts.Application); // NotesUpkeep follows rotations
             }
 
             ClientFile.Write(options.ElectionFile, setup.Accounts.Election);
-            return await probe.ProbeAsync(server, running.Pid, timeout.Token) with { MysqldPid = running.Pid };
+            return await probe.ProbeAsync(server, running.Pid, ServerCalls.Within(StartTimeout, _ended.Token)) with { MysqldPid = running.Pid };
         }
         catch (SupervisionException e) when (e.Error == SupervisionError.ExitedDuringStart && !_startUnwanted)
         {
@@ -266,6 +277,28 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
         await MysqldProcess.WaitUntilReadyAsync(setup.Options, found, timeout);
         return found;
+    }
+
+    /// <summary>
+    /// What a server needs between its start and its first write. There is no time limit, because the time grows with the number of tables.
+    /// Returns the failure; null: it is prepared.
+    /// </summary>
+    private async Task<EffectResult?> PrepareAsync(LocalServer server, CancellationToken cancellation)
+    {
+        await RemoveUnownedFoldersAsync(server, ServerCalls.Within(StartTimeout, cancellation));
+        var loaded = await ForeignKeys.LoadAsync(setup.Agent, cancellation);
+        cancellation.ThrowIfCancellationRequested(); // an agent that ends leaves its mysqld to the next one
+        if (loaded is not Outcome<ImmutableArray<string>>.Done { Value: var broken })
+        {
+            return EffectResults.Failed("effect-failed", $"the foreign keys were not loaded: {ServerCalls.Sentence(loaded)}");
+        }
+
+        if (!broken.IsEmpty)
+        {
+            EffectLog.TablesNotOpened(logger, broken.Length, broken[0]);
+        }
+
+        return null;
     }
 
     /// <summary>This runs before anybody can create or drop a schema.</summary>

@@ -37,7 +37,7 @@ internal sealed class ArchivedServer : IAsyncDisposable
         _ = Directory.CreateDirectory(server.Store);
         try
         {
-            await server.CopyAsync(template.Options.DataDirectory);
+            await server.CopyAsync(template.Options.DataDirectory, "first", GtidSet.Empty);
             await server._node.LeadAsync(0);
             server.Lead(1);
             _ = await server.ArchiveAsync();
@@ -138,9 +138,9 @@ internal sealed class ArchivedServer : IAsyncDisposable
     }
 
     /// <summary>Creates a base copy from the files of a stopped server.</summary>
-    private async Task CopyAsync(string data)
+    public async Task CopyAsync(string data, string id, GtidSet transactions)
     {
-        var scratch = Path.Combine(Home, "scratch");
+        var scratch = Path.Combine(Home, $"scratch-{id}");
         Run("cp", "-a", data, scratch);
         File.Delete(Path.Combine(scratch, "mysqlha.json"));
         const int partLength = 4 << 20;
@@ -149,15 +149,15 @@ internal sealed class ArchivedServer : IAsyncDisposable
             .OrderBy(f => f.Path, StringComparer.Ordinal).ToImmutableArray();
         var begun = DateTimeOffset.UtcNow;
         // The format of earlier releases. CopyingTests and the clusters restore the newest one.
-        var hashes = await new PartSender(Vault(), "first", scratch, files, partLength) { Format = BaseCopy.WithBrotli }
+        var hashes = await new PartSender(Vault(), id, scratch, files, partLength) { Format = BaseCopy.WithBrotli }
             .SendAsync(new Progress<CopyProgress>(), TestNode.Within(300));
         var copy = new BaseCopy
         {
-            Transactions = GtidSet.Empty, Begun = begun, Ended = DateTimeOffset.UtcNow, Node = "n1", Server = "8.4.0", Files = files,
+            Transactions = transactions, Begun = begun, Ended = DateTimeOffset.UtcNow, Node = "n1", Server = "8.4.0", Files = files,
             Parts = hashes,
             PartLength = partLength, Settings = ImmutableSortedDictionary<string, string>.Empty.Add("innodb_page_size", "16384"),
         };
-        await CopyManifests.WriteAsync(Vault(), "first", copy, TestNode.Within(60));
+        await CopyManifests.WriteAsync(Vault(), id, copy, TestNode.Within(60));
     }
 
     private static void Run(string program, params string[] arguments)
