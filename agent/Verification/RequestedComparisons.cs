@@ -59,6 +59,17 @@ internal sealed class RequestedComparisons(IVerifiedNode node, LeaderLink link, 
         };
     }
 
+    /// <summary>Compares everything for the agent itself. Each difference becomes a defect of this node.</summary>
+    public async Task CompareAllAsync(NodeId self, CancellationToken cancellation)
+    {
+        var request = new CompareRequest(0, self, null, null, null);
+        while (await AnswerAsync(request, cancellation) is { Comparison: { Done: false } running })
+        {
+            cancellation.ThrowIfCancellationRequested();
+            request = request with { Comparison = running.Id };
+        }
+    }
+
     private static OperatorAnswer Refused(string code, string text) => new(OperatorOutcome.Refused, new Reason(code, text));
 
     private static ImmutableArray<T> Listed<T>(ImmutableArray<T> list, T? more)

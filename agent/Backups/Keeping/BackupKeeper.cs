@@ -22,7 +22,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private readonly SemaphoreSlim _surveyDue = new(0);
     private Task _cleared = Task.CompletedTask;
 
-    public BackupKeeper(IBackupNode node, ILogger logger)
+    public BackupKeeper(IBackupNode node, Func<Task> compareWithLeader, ILogger logger)
     {
         var conditions = new BackupConditions(node);
         (_node, _turn, _loop) = (node, new BackupTurn(node, node.Heartbeat), new BackupLoop(conditions, logger));
@@ -32,7 +32,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
             _log = new LogArchiving(_backups, node.MysqldDirectory, node, conditions, logger);
             _filling = new LogFilling(_backups, node.MysqldDirectory, node, logger);
             _copies = new BaseCopying(settings, _backups, _turn, node, conditions, () => Wake(_copyDue, _surveyDue), logger);
-            _proofs = new BackupProving(_backups, _turn, node, conditions, RequestCopy, logger);
+            _proofs = new BackupProving(_backups, _turn, node, conditions, RequestCopy, compareWithLeader, logger);
             _surveys = new BackupSurveying(settings, _backups, node, conditions, found =>
             {
                 _copies.ReplaceAfter = found;

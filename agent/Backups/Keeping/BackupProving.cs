@@ -9,7 +9,7 @@ namespace MySqlHa.Backups;
 /// <summary>Proves the backups on this node: every day if this node makes the base copies, and on an operator's request.</summary>
 internal sealed class BackupProving(
     OpenBackups backups, BackupTurn turn, IBackupNode node,
-    BackupConditions conditions, Action needsCopy, ILogger logger)
+    BackupConditions conditions, Action needsCopy, Func<Task> compareWithLeader, ILogger logger)
 {
     private static readonly TimeSpan Every = TimeSpan.FromDays(1);
     private static readonly TimeSpan Overdue = TimeSpan.FromDays(2);
@@ -47,6 +47,12 @@ internal sealed class BackupProving(
                 $"{node.Name} is not following a leader, and only a follower can pause for the comparison; name one with --node"));
         }
 
+        if (!view.Standalone && view.Member(view.Self)?.Defect is { } defect)
+        {
+            return new OperatorAnswer(OperatorOutcome.Refused, new Reason(
+                "no-follower", $"{node.Name} needs a repair ({defect.What}); name another follower with --node"));
+        }
+
         if (!Take())
         {
             return new OperatorAnswer(
@@ -56,7 +62,8 @@ internal sealed class BackupProving(
         _ = Task.Run(() => ProveAsync(node.AgentEnded));
         return new OperatorAnswer(OperatorOutcome.Done, new Reason(
             "proof-begun",
-            $"{node.Name} restores the newest backup and compares it with its own tables; 'mysqlha backup list' has the result"));
+            $"{node.Name} restores the newest backup and compares it with its own tables; 'mysqlha backup list' has the result"
+                + " when that is done, and 'mysqlha compare' checks the other nodes"));
     }
 
     /// <summary>Whether the newest proof is a day old, or failed an hour ago, and this is the node that makes the next one.</summary>
@@ -115,6 +122,12 @@ internal sealed class BackupProving(
             _notMade = "";
             ReportShortage("");
             Report(proof);
+            if (!proof.Differences.IsEmpty)
+            {
+                // The fault may be this node's. It keeps its turn, so that no base copy is made of its rows before that is known.
+                turn.Report($"comparing {node.Name} with the leader, because it differs from the backups");
+                await compareWithLeader();
+            }
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -123,7 +136,7 @@ internal sealed class BackupProving(
         }
         catch (OperationCanceledException)
         {
-            RecordFailure("this node leads now, or its server or agent ended; another node runs the comparison");
+            RecordFailure("this node leads now or needs a repair, or its server or agent ended; another node runs the comparison");
         }
         finally
         {

@@ -39,7 +39,9 @@ internal sealed class EffectRunner : IAsyncDisposable
         _ownership = new DataOwnership(options, self);
         _data = new DataEffects(options, self, _setup, _host, _ownership, local, loop, logger);
         var node = new RunningNode(options, _setup, _host, loop, logger);
-        (Backups, Verifier, _link) = (new BackupKeeper(node, logger), new Verifier(node), new LinkRunner(node));
+        Verifier = new Verifier(node);
+        Backups = new BackupKeeper(node, () => Verifier.Requested.CompareAllAsync(self, _host.Life), logger);
+        _link = new LinkRunner(node);
         _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);
         ProxyAnswers = new ProxyAnswers(options, self, _setup, _host, Upkeep.Notes);
