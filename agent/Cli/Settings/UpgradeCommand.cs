@@ -42,13 +42,14 @@ internal static class UpgradeCommand
         command.Validators.Add(result =>
         {
             var path = result.GetValue(Mysqld);
-            if (new[] { path is not null, result.GetValue(Finish), result.GetValue(Back) }.Count(given => given) > 1)
+            var begins = path is not null && !result.GetValue(Finish);
+            if (result.GetValue(Back) && (path is not null || result.GetValue(Finish)))
             {
-                result.AddError("pass only one of --mysqld, --finish and --back");
+                result.AddError("pass --back without --mysqld and --finish");
             }
-            else if (path is null && (result.GetValue(Check) || result.GetValue(NoRehearsal) || result.GetValue(Interrupt)))
+            else if (!begins && (result.GetValue(Check) || result.GetValue(NoRehearsal) || result.GetValue(Interrupt)))
             {
-                result.AddError("--check, --no-rehearsal and --interrupt-writes require --mysqld PATH");
+                result.AddError("--check, --no-rehearsal and --interrupt-writes require --mysqld PATH; pass them without --finish");
             }
             else if (path is not null && (path.Length == 0 || path.Contains('\0') || !UpgradeRequest.IsPath(OnNodes(path))))
             {
@@ -62,22 +63,43 @@ internal static class UpgradeCommand
 
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
     {
-        var request = parse.GetValue(Mysqld) is { } path
-            ? new UpgradeRequest(
-                0, parse.GetValue(Check) ? UpgradeAction.Check : UpgradeAction.Start, OnNodes(path), parse.GetValue(NoRehearsal),
-                parse.GetValue(Interrupt))
-            : parse.GetValue(Finish) ? new UpgradeRequest(0, UpgradeAction.Finish)
-            : parse.GetValue(Back) ? new UpgradeRequest(0, UpgradeAction.Back)
-            : null;
+        var request = RequestOf(parse);
         var last = (await client.ViewAsync(cancellation)).Upgrade;
         if (request is null)
         {
             return End(parse, last ?? throw new ClientException(ExitCodes.Refused, "there was no upgrade; begin one with --mysqld PATH"));
         }
 
+        if (request.Action == UpgradeAction.Finish && parse.GetValue(Mysqld) is { } named)
+        {
+            if (last?.Mysqld != OnNodes(named))
+            {
+                throw new ClientException(ExitCodes.Refused, $"no upgrade to {named} is under way; begin it without --finish");
+            }
+
+            if (last.Phase == UpgradePhase.Finished)
+            {
+                return End(parse, last); // within a series no node is kept
+            }
+        }
+
         var answer = await client.AskAsync(request, cancellation);
         return answer.Outcome != OperatorOutcome.Done ? await OperatorCall.PrintAsync(parse, answer)
             : End(parse, await FollowAsync(parse, client, answer.Reason.Code == "upgrade" ? last?.Revision ?? 0 : 0, cancellation));
+    }
+
+    /// <summary>Null: the command only shows the last upgrade.</summary>
+    private static UpgradeRequest? RequestOf(ParseResult parse)
+    {
+        if (parse.GetValue(Finish) || parse.GetValue(Back))
+        {
+            return new UpgradeRequest(0, parse.GetValue(Finish) ? UpgradeAction.Finish : UpgradeAction.Back);
+        }
+
+        var action = parse.GetValue(Check) ? UpgradeAction.Check : UpgradeAction.Start;
+        return parse.GetValue(Mysqld) is { } path
+            ? new UpgradeRequest(0, action, OnNodes(path), parse.GetValue(NoRehearsal), parse.GetValue(Interrupt))
+            : null;
     }
 
     /// <param name="before">Revisions up to this one are from before the request.</param>
@@ -127,8 +149,12 @@ internal static class UpgradeCommand
             : [.. upgrade.Notes.Select(note => $"note: {note}").Concat(upgrade.Obstacles.Select(obstacle => $"obstacle: {obstacle}"))
                 .Append(upgrade.Doing).Concat(upgrade.Problem is { } problem ? [$"PROBLEM: {problem}"] : []).Select(PlainText.OneLine)];
         Array.ForEach(lines, parse.InvocationConfiguration.Output.WriteLine);
-        // A check that --back has ended is recorded as refused.
-        return upgrade.Phase == UpgradePhase.Refused && !parse.GetValue(Back) ? ExitCodes.Refused
-            : upgrade.Problem is null ? ExitCodes.Ok : ExitCodes.Error;
+        return upgrade.Phase switch
+        {
+            UpgradePhase.Refused when !parse.GetValue(Back) => ExitCodes.Refused, // a check that --back has ended is recorded as refused
+            UpgradePhase.Kept when parse.GetValue(Back) => ExitCodes.Refused,
+            not UpgradePhase.Finished when parse.GetValue(Finish) => ExitCodes.Error,
+            _ => upgrade.Problem is null ? ExitCodes.Ok : ExitCodes.Error,
+        };
     }
 }

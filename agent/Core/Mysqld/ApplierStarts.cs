@@ -7,6 +7,7 @@ namespace MySqlHa.Core;
 internal sealed class ApplierStarts
 {
     private GtidSet? _appliedBefore;
+    private GtidSet? _failedAt;
     private Instant _heldUntil = Instant.Zero;
 
     /// <summary>The number of starts since the applier last applied something.</summary>
@@ -14,6 +15,9 @@ internal sealed class ApplierStarts
 
     /// <summary>The error number with which the applier had ended before the last start; 0: none.</summary>
     public int After { get; private set; }
+
+    /// <summary>See <see cref="MemberReport.ApplierFailure"/>.</summary>
+    public string? Failure { get; private set; }
 
     public bool CannotApply => ApplierPolicy.CannotApply(Count, After);
 
@@ -25,6 +29,24 @@ internal sealed class ApplierStarts
     {
         _appliedBefore ??= status?.Executed;
         _heldUntil = now + (pause * Math.Pow(2, Math.Min(Count++, 8)));
+    }
+
+    public void TrackFailure(MysqldStatus? status)
+    {
+        if (status is null)
+        {
+            return;
+        }
+
+        if (ApplierPolicy.HasFailed(status))
+        {
+            Failure = status.ApplierError;
+            _failedAt = status.Executed;
+        }
+        else if (Failure is not null && !status.Executed.Equals(_failedAt))
+        {
+            Failure = null;
+        }
     }
 
     public void Observe(MysqldStatus status)

@@ -206,6 +206,7 @@ internal sealed class MysqldTracker(Timing timing)
             {
                 Status = status;
                 Applier.Observe(status);
+                Applier.TrackFailure(status);
                 _commits.Observe(now, status.WaitingSessions > 0 ? status.UnderWay : GtidSet.Empty);
                 _loginsWaitSince = status.LoginsWait ? _loginsWaitSince ?? now : null;
                 Pid = result.MysqldPid > 0 ? result.MysqldPid : Pid;
@@ -223,6 +224,7 @@ internal sealed class MysqldTracker(Timing timing)
         UnderWay = null;
         _firstValidProbe = _nextId;
         Status = result.Status ?? (State != MysqldState.Running ? Status : Known(ended, result));
+        Applier.TrackFailure(result.Status);
         _nextProbe = result.Status is not null ? now + ProbeInterval
             : ended is PromoteServer or DemoteServer && Status is not null ? now + timing.SwitchoverProbe
             : Instant.Zero;

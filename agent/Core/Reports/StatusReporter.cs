@@ -141,6 +141,7 @@ internal sealed class StatusReporter(NodeContext node)
             Archived = local.Archived,
             Errants = node.Errants.Report,
             CannotApply = mysqld.Applier.CannotApply,
+            ApplierFailure = node.State.Upgrade?.IsOpen() == true ? mysqld.Applier.Failure : null,
             CannotReceive = node.Receiver.Error,
             CannotStart = mysqld.Starts.CannotStart,
             Collation = local.Collation,

@@ -165,4 +165,10 @@ public sealed record ControllerRules
 
     /// <summary>R22: the way back is refused if no node of the old series can apply the leader's commits.</summary>
     public bool CheckWayBack { get; init; } = true;
+
+    /// <summary>R22: an applier that only tries again does not open the way back.</summary>
+    public bool RememberApplierFailure { get; init; } = true;
+
+    /// <summary>R22: a return is given up if the old series fails to apply a commit before it leads.</summary>
+    public bool GiveUpLostReturn { get; init; } = true;
 }

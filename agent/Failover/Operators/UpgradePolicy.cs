@@ -29,14 +29,31 @@ public static class UpgradePolicy
     /// <summary>Why the old series cannot lead again; null: it can, as far as is known.</summary>
     public static string? WhyNoWayBack(ControllerInput seen, UpgradeRecord upgrade)
     {
-        var old = Members(seen).Where(m => seen.Voters.Contains(m) && !IsOrdered(seen, upgrade, m, upgrade.To))
-            .Select(m => (Node: m, Report: seen.Reports.GetValueOrDefault(m)))
-            .Where(m => MysqlVersions.CompareSeries(m.Report?.Status?.Version, upgrade.From.Version) == 0).ToList();
-        return !upgrade.ChangesSeries() || !seen.Rules.CheckWayBack || old.Exists(m => m.Report?.ApplierHasFailed() != true) ? null
-            : "the way back is gone: " + (old is [var (node, report), ..]
-                ? $"{Name(seen, node)} cannot apply what the leader committed ({report?.Status?.ApplierError})"
-                : $"no voter runs MySQL {upgrade.From.Version} any more") + "; run 'mysqlha upgrade --finish'";
+        var old = OldVoters(seen, upgrade);
+        if (!upgrade.ChangesSeries() || !seen.Rules.CheckWayBack || old.Exists(voter => ApplierFailure(seen, voter) is null))
+        {
+            return null;
+        }
+
+        var why = old is [var first, ..]
+            ? $"{Name(seen, first)} cannot apply what the leader committed ({ApplierFailure(seen, first)})"
+            : $"no voter runs MySQL {upgrade.From.Version} any more";
+        return $"the way back is gone: {why}; run 'mysqlha upgrade --finish'";
     }
+
+    /// <summary>A voter whose version is unknown counts too, because it may come back.</summary>
+    private static List<NodeId> OldVoters(ControllerInput seen, UpgradeRecord upgrade) =>
+    [
+        .. Members(seen).Where(m => seen.Voters.Contains(m) && !IsOrdered(seen, upgrade, m, upgrade.To))
+            .Where(m => MysqlVersions.CompareSeries(seen.Reports.GetValueOrDefault(m)?.Status?.Version, upgrade.From.Version) == 0),
+    ];
+
+    private static string? ApplierFailure(ControllerInput seen, NodeId node) => seen.Reports.GetValueOrDefault(node) switch
+    {
+        { ApplierFailure: { } remembered } when seen.Rules.RememberApplierFailure => remembered,
+        { } report when report.ApplierHasFailed() => report.Status?.ApplierError ?? "",
+        _ => null,
+    };
 
     private static UpgradeStep Check(ControllerInput seen, UpgradeRecord upgrade)
     {
@@ -89,8 +106,7 @@ public static class UpgradePolicy
         if (returns && upgrade.ChangesSeries() && left.Contains(open.Leader))
         {
             // The other nodes are cloned from a leader of the old series.
-            return WhyNoWayBack(seen, upgrade) is { } gone ? new UpgradeStep("the upgrade waits", Problem: gone)
-                : SwitchOver(seen, open, left);
+            return WhyNoWayBack(seen, upgrade) is { } gone ? StopReturn(seen, upgrade, gone) : SwitchOver(seen, open, left);
         }
 
         if (seen.Rules.UpgradeInTurn && Members(seen).Where(m => IsOrdered(seen, upgrade, m, goal))
@@ -114,6 +130,12 @@ public static class UpgradePolicy
                 ? Enter(seen, upgrade with { Phase = UpgradePhase.Kept })
                 : Order(seen, upgrade, next, goal);
     }
+
+    /// <summary>An old node that lagged meets its obstacle only after the request. It is then kept as before.</summary>
+    private static UpgradeStep StopReturn(ControllerInput seen, UpgradeRecord upgrade, string gone) =>
+        seen.Rules.GiveUpLostReturn && OldVoters(seen, upgrade).Count > 0
+            ? Enter(seen, upgrade with { Phase = UpgradePhase.Kept })
+            : new UpgradeStep("the upgrade waits", Problem: gone);
 
     private static UpgradeStep Order(ControllerInput seen, UpgradeRecord upgrade, NodeId node, ProgramOrder goal)
     {

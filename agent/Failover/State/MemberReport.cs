@@ -196,6 +196,12 @@ public sealed record MemberReport
     /// <summary>The applier ends with an error each time it is started; false too if the agent is older.</summary>
     public bool CannotApply { get; init; }
 
+    /// <summary>
+    /// During an upgrade: the persistent error since which the applier has applied nothing. MySQL forgets it during each new attempt.
+    /// Null: there is none, or the agent is older.
+    /// </summary>
+    public string? ApplierFailure { get; init; }
+
     /// <summary>See <see cref="LocalRecord.Program"/>.</summary>
     public ProgramOrder? Program { get; init; }
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -11,7 +10,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Upgrades;
 
 /// <summary><c>./sandbox upgrade</c> with real programs of three versions, in a sandbox of its own. The rows are the judge.</summary>
-[Collection(ClusterCollection.Name)]
+[CollectionDefinition(nameof(UpgradeTests), DisableParallelization = true)]
+[Collection(nameof(UpgradeTests))]
 [Trait(Tier.Name, Tier.Nightly)]
 public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
 {
@@ -42,18 +42,13 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
     public async Task Clients_see_no_error_through_two_upgrades_and_back_and_each_stage_restores()
     {
         await BeginAsync(Programs.Mysql840!, "--backup", _backups);
+        _ = await SandboxCluster.TryAtAsync(Source, ["backup", "now"], within: 300); // refused if the first copy has begun by itself
         await UntilBackupsAsync(backups => backups.GetProperty("copies").GetArrayLength() > 0);
-        await using var clients = new SessionDrillClients(
-            [.. _status.Nodes.Select(n => (n.Address, n.MysqlPort))], 6450, _status.Client!.User, _status.Client.Password)
-        {
-            Interval = TimeSpan.FromMilliseconds(300),
-        };
-        await clients.PrepareAsync((Leader, 3306));
-        clients.Start();
-        var clock = Stopwatch.StartNew();
+        await using var clients = await StartClientsAsync();
         var moments = new List<Moment> { await MarkAsync(1, Programs.Mysql840!) };
 
         await UpgradeAsync(["--mysqld", Pinned], "8.4.2", "8.4.2", "8.4.2");
+        await UpgradeAsync(["--mysqld", Pinned, "--finish"], "8.4.2", "8.4.2", "8.4.2");
         await UpgradeAsync(["--mysqld", Newest], "8.4.2", "9.", "9.");
         Assert.StartsWith("9.", await AskAsync(Leader, "SELECT @@version"), StringComparison.Ordinal);
         moments.Add(await MarkAsync(2, Newest));
@@ -63,11 +58,7 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
             backups.GetProperty("copies").EnumerateArray().Any(copy => copy.GetProperty("begun").GetDateTimeOffset() > returning));
         moments.Add(await MarkAsync(3, Pinned));
 
-        await clients.StopAsync();
-        var answers = await clients.CompareAsync((Leader, 3306));
-        log.WriteLine($"{answers} in {clock.Elapsed.TotalSeconds:0} s");
-        Assert.True(answers.NoErrors, $"{answers}");
-        await AllHaveTheLeadersRowsAsync("SELECT CONCAT(COUNT(*), ' ', BIT_XOR(CRC32(CONCAT(n, '-', id)))) FROM mysqlha_drill.probe");
+        await SawNoErrorAsync(clients);
         await UntilBackupsAsync(backups => backups.GetProperty("until") is { ValueKind: JsonValueKind.String } until
             && until.GetDateTimeOffset() > moments[^1].At);
         foreach (var moment in moments)
@@ -105,10 +96,11 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
         _ = await AskAsync(Leader, "INSERT kept.notes VALUES (1)");
         await Eventually.HoldsAsync("the loss of the way back is named", async () =>
             (await SandboxCluster.TryAtAsync(Source, ["upgrade"], 60)).Output.Contains("way back is gone", StringComparison.Ordinal));
-        // While the applier is being retried, the request is accepted, and the upgrade then waits with the same advice.
-        var back = await SandboxCluster.TryAtAsync(Source, ["upgrade", "--back"], within: 300);
-        Assert.True(back.Exit != 0 && (back.Output + back.Errors).Contains("--finish", StringComparison.Ordinal), $"{back}");
-        await UpgradeAsync(["--finish"], "9.", "9.", "9.");
+        await RefusedAsync(["--back"], "--finish");
+        await RefusedAsync(["--mysqld", Pinned, "--finish"], "no upgrade to");
+        await using var clients = await StartClientsAsync();
+        await UpgradeAsync(["--mysqld", Newest, "--finish"], "9.", "9.", "9.");
+        await SawNoErrorAsync(clients);
         await RefusedAsync(["--mysqld", Pinned], "cannot open the data");
         await AllHaveTheLeadersRowsAsync("SELECT CONCAT(h, (SELECT COUNT(*) FROM kept.vectors)) FROM kept.hashed, kept.notes");
     }
@@ -144,6 +136,27 @@ public sealed class UpgradeTests(ITestOutputHelper log) : IAsyncLifetime
         await WholeAsync();
         _ = await AskAsync(Leader, "CREATE DATABASE kept");
         _ = await AskAsync(Leader, "CREATE TABLE kept.notes (id INT PRIMARY KEY)");
+    }
+
+    private async Task<SessionDrillClients> StartClientsAsync()
+    {
+        var clients = new SessionDrillClients(
+            [.. _status.Nodes.Select(n => (n.Address, n.MysqlPort))], 6450, _status.Client!.User, _status.Client.Password)
+        {
+            Interval = TimeSpan.FromMilliseconds(300),
+        };
+        await clients.PrepareAsync((Leader, 3306));
+        clients.Start();
+        return clients;
+    }
+
+    private async Task SawNoErrorAsync(SessionDrillClients clients)
+    {
+        await clients.StopAsync();
+        var answers = await clients.CompareAsync((Leader, 3306));
+        log.WriteLine($"{answers}");
+        Assert.True(answers.NoErrors, $"{answers}");
+        await AllHaveTheLeadersRowsAsync("SELECT CONCAT(COUNT(*), ' ', BIT_XOR(CRC32(CONCAT(n, '-', id)))) FROM mysqlha_drill.probe");
     }
 
     private Task WholeAsync() => Eventually.HoldsAsync("one node leads and two follow", async () =>

@@ -98,6 +98,42 @@ internal static class UpgradeScenarios
         End(s, UpgradeAction.Finish, UpgradePhase.Finished, New);
     });
 
+    public static readonly Scenario BackDuringRetry = new("the way back stays closed until the old node applies something", 3, s =>
+    {
+        Begin(s, New);
+        s.Until("n0 is kept", () => Upgrade(s)?.Phase == UpgradePhase.Kept && Script.Writable(s[1]), 60);
+        _ = s[0].Mysqld.TooNew.Add(s.Write(s[1]).Content);
+        s.Until("the applier of n0 fails", () => s[0].Mysqld.ApplierErrorNumber != 0);
+        s[0].Mysqld.ApplierStalled = true;
+        s.Until("it tries again", () => s[0].Mysqld.ApplierErrorNumber == 0);
+        s.For(1);
+        var before = Upgrade(s)!.Revision;
+        s.Ask(s.Controller!, new UpgradeRequest(0, UpgradeAction.Back));
+        s.For(1);
+        s.Demand("Undisturbed", Upgrade(s)!.Revision == before, "a way back was begun that does not exist");
+
+        s[0].Mysqld.TooNew.Clear();
+        s[0].Mysqld.ApplierStalled = false;
+        s[0].Mysqld.Apply();
+        s.For(2);
+        End(s, UpgradeAction.Back, UpgradePhase.Returned, Old);
+    });
+
+    public static readonly Scenario BackBeforeFailure = new("a return is given up when the lagging old node fails to apply", 3, s =>
+    {
+        Begin(s, New);
+        s.Until("n0 is kept", () => Upgrade(s)?.Phase == UpgradePhase.Kept && Script.Writable(s[1]), 60);
+        s[0].Mysqld.ApplierStalled = true;
+        _ = s[0].Mysqld.TooNew.Add(s.Write(s[1]).Content);
+        s.Ask(s.Controller!, new UpgradeRequest(0, UpgradeAction.Back));
+        s.Until("the return begins", () => Upgrade(s)!.Phase == UpgradePhase.Returning);
+        s[0].Mysqld.ApplierStalled = false;
+        s[0].Mysqld.Apply();
+        s.Demand("Converges", Reaches(s, UpgradePhase.Kept), "the return is not given up");
+        s.DemandLeader(10, s[1], s[2]);
+        End(s, UpgradeAction.Finish, UpgradePhase.Finished, New);
+    });
+
     private static UpgradeRecord? Upgrade(Script s) =>
         s.World.Nodes.Select(n => n.Core?.State.Upgrade).OfType<UpgradeRecord>().MaxBy(u => u.Revision);
 
