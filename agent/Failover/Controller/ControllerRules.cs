@@ -171,4 +171,7 @@ public sealed record ControllerRules
 
     /// <summary>R22: a return is given up if the old series fails to apply a commit before it leads.</summary>
     public bool GiveUpLostReturn { get; init; } = true;
+
+    /// <summary>R22: a node has not changed its program until its repair is done, because a clone takes it down again.</summary>
+    public bool UpgradeAwaitsRepair { get; init; } = true;
 }

@@ -165,6 +165,11 @@ public static class UpgradePolicy
     {
         var (name, report) = (Name(seen, node), seen.Reports.GetValueOrDefault(node));
         var (runs, taken) = (Runs(seen, upgrade, node, goal), report?.Program?.Number >= upgrade.Orders[node].Number);
+        if (runs && AwaitsRepair(seen, open, report!))
+        {
+            return new UpgradeStep($"{name} runs MySQL {MysqlVersions.Of(goal.Version)}, and needs a repair: {report!.Defect!.What}");
+        }
+
         if (runs && (node == open.Leader || ControllerPolicy.FollowerRefusals(seen, open, node).IsEmpty))
         {
             return null;
@@ -181,6 +186,16 @@ public static class UpgradePolicy
                 + (seen.Voters.Count == 3 && seen.Voters.Contains(node) ? "; no failover is possible meanwhile" : ""),
             Problem: fault is null ? null
                 : $"{fault}; remove the cause{(upgrade.Phase == UpgradePhase.Rolling ? ", or run 'mysqlha upgrade --back'" : "")}");
+    }
+
+    /// <summary>A node that stopped at a statement of the new series may be cloned as soon as it has the leader's series.</summary>
+    private static bool AwaitsRepair(ControllerInput seen, EpochRecord open, MemberReport report)
+    {
+        var repairsItself = report.Defect is not null && report.Node != open.Leader && !seen.State.Maintenance.ContainsKey(report.Node);
+        var hasDonor = seen.Reports.GetValueOrDefault(open.Leader) is { Defect: null } leader
+            && MysqlVersions.CompareSeries(report.Status?.Version, leader.Status?.Version) == 0;
+        var canBeCloned = report.Problems.All(p => p.Code != "not-cloneable");
+        return repairsItself && hasDonor && canBeCloned && seen.Rules.UpgradeAwaitsRepair;
     }
 
     private static UpgradeStep Enter(ControllerInput seen, UpgradeRecord next) => new(

@@ -133,7 +133,8 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             }
 
             ClientFile.Write(options.ElectionFile, setup.Accounts.Election);
-            return await probe.ProbeAsync(server, running.Pid, ServerCalls.Within(StartTimeout, _ended.Token)) with { MysqldPid = running.Pid };
+            var seen = await probe.ProbeAsync(server, running.Pid, ServerCalls.Within(StartTimeout, _ended.Token));
+            return seen with { MysqldPid = running.Pid };
         }
         catch (SupervisionException e) when (e.Error == SupervisionError.ExitedDuringStart && !_startUnwanted)
         {

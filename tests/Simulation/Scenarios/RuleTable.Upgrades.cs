@@ -23,6 +23,8 @@ internal static partial class RuleTable
             new() { Controller = new ControllerRules { RememberApplierFailure = false } }, "Undisturbed"),
         new("R22", UpgradeScenarios.BackBeforeFailure, "a return waits for ever for a way that is gone",
             new() { Controller = new ControllerRules { GiveUpLostReturn = false } }, "Converges"),
+        new("R22", UpgradeScenarios.FinishWithDefect, "the upgrade ends before the last repair",
+            new() { Controller = new ControllerRules { UpgradeAwaitsRepair = false } }, "Undisturbed"),
         new("R22", UpgradeScenarios.FailoverWhileKept, "a failover ignores the series",
             new() { Controller = new ControllerRules { PreferLeadersSeries = false } }, "Undisturbed"),
         new("R22", UpgradeScenarios.LoneNewLeader, "the only node of a new series goes on leading",

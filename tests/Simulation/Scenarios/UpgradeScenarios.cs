@@ -134,6 +134,18 @@ internal static class UpgradeScenarios
         End(s, UpgradeAction.Finish, UpgradePhase.Finished, New);
     });
 
+    public static readonly Scenario FinishWithDefect = new("an upgrade is finished only when its last node is repaired", 3, s =>
+    {
+        Begin(s, New);
+        s.Until("n0 is kept", () => Upgrade(s)?.Phase == UpgradePhase.Kept && Script.Follows(s[0], s[1]), 60);
+        s[0].Step(new DefectFound(new DataDefect("a view differs") { Differs = true, NeedsClone = true }));
+        s.For(2);
+        s.Ask(s.Controller!, new UpgradeRequest(0, UpgradeAction.Finish));
+        s.Demand("Converges", Reaches(s, UpgradePhase.Finished), "the upgrade is not finished");
+        s.Demand("Undisturbed", s[0].Core!.Local.Defect is null, "a clone takes n0 down after the upgrade");
+        DemandAll(s, New);
+    });
+
     private static UpgradeRecord? Upgrade(Script s) =>
         s.World.Nodes.Select(n => n.Core?.State.Upgrade).OfType<UpgradeRecord>().MaxBy(u => u.Revision);
 
