@@ -177,7 +177,7 @@ public static class UpgradePolicy
 
         var fault = !taken ? null
             : report!.CannotStart ? $"the mysqld of {name} does not start (see 'mysqlha status')"
-            : report.ApplierHasFailed() ? $"the applier of {name} has stopped ({report.Status?.ApplierError})"
+            : runs && report.ApplierHasFailed() ? $"the applier of {name} has stopped ({report.Status?.ApplierError})"
             : !runs && report.Status is { } status ? $"{name} runs MySQL {status.Version}, so its program has changed since the check"
             : report.Problems.FirstOrDefault(p => p.Code == "not-cloneable")?.Text;
         var state = report is null ? "it is not heard" : report.Activity.Length > 0 ? report.Activity : runs ? "catching up" : "restarting";

@@ -95,6 +95,11 @@ internal static class UpgradeScenarios
         s.For(2);
         s.Demand("Undisturbed", Upgrade(s)!.Phase == UpgradePhase.Kept, "a way back was begun that does not exist");
         s.DemandLeader(5, s[1], s[2]);
+        s[0].Mysqld.SlowStart = TimeSpan.FromSeconds(5);
+        s.Ask(s.Controller!, new UpgradeRequest(0, UpgradeAction.Finish));
+        s.Until("n0 takes the new program", () => s[0].Core!.Local.Program?.Version == New, 60);
+        s.For(2);
+        s.Demand("Undisturbed", s[1].Core!.View(s[1].LocalNow).Upgrade!.Problem is null, "the old program's failure counts for the new");
         End(s, UpgradeAction.Finish, UpgradePhase.Finished, New);
     });
 
