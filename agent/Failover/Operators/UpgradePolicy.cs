@@ -29,14 +29,31 @@ public static class UpgradePolicy
     /// <summary>Why the old series cannot lead again; null: it can, as far as is known.</summary>
     public static string? WhyNoWayBack(ControllerInput seen, UpgradeRecord upgrade)
     {
-        var old = Members(seen).Where(m => seen.Voters.Contains(m) && !IsOrdered(seen, upgrade, m, upgrade.To))
-            .Select(m => (Node: m, Report: seen.Reports.GetValueOrDefault(m)))
-            .Where(m => MysqlVersions.CompareSeries(m.Report?.Status?.Version, upgrade.From.Version) == 0).ToList();
-        return !upgrade.ChangesSeries() || !seen.Rules.CheckWayBack || old.Exists(m => m.Report?.ApplierHasFailed() != true) ? null
-            : "the way back is gone: " + (old is [var (node, report), ..]
-                ? $"{Name(seen, node)} cannot apply what the leader committed ({report?.Status?.ApplierError})"
-                : $"no voter runs MySQL {upgrade.From.Version} any more") + "; run 'mysqlha upgrade --finish'";
+        var old = OldVoters(seen, upgrade);
+        if (!upgrade.ChangesSeries() || !seen.Rules.CheckWayBack || old.Exists(voter => ApplierFailure(seen, voter) is null))
+        {
+            return null;
+        }
+
+        var why = old is [var first, ..]
+            ? $"{Name(seen, first)} cannot apply what the leader committed ({ApplierFailure(seen, first)})"
+            : $"no voter runs MySQL {upgrade.From.Version} any more";
+        return $"the way back is gone: {why}; run 'mysqlha upgrade --finish'";
     }
+
+    /// <summary>A voter whose version is unknown counts too, because it may come back.</summary>
+    private static List<NodeId> OldVoters(ControllerInput seen, UpgradeRecord upgrade) =>
+    [
+        .. Members(seen).Where(m => seen.Voters.Contains(m) && !IsOrdered(seen, upgrade, m, upgrade.To))
+            .Where(m => MysqlVersions.CompareSeries(seen.Reports.GetValueOrDefault(m)?.Status?.Version, upgrade.From.Version) == 0),
+    ];
+
+    private static string? ApplierFailure(ControllerInput seen, NodeId node) => seen.Reports.GetValueOrDefault(node) switch
+    {
+        { ApplierFailure: { } remembered } when seen.Rules.RememberApplierFailure => remembered,
+        { } report when report.ApplierHasFailed() => report.Status?.ApplierError ?? "",
+        _ => null,
+    };
 
     private static UpgradeStep Check(ControllerInput seen, UpgradeRecord upgrade)
     {
@@ -89,8 +106,7 @@ public static class UpgradePolicy
         if (returns && upgrade.ChangesSeries() && left.Contains(open.Leader))
         {
             // The other nodes are cloned from a leader of the old series.
-            return WhyNoWayBack(seen, upgrade) is { } gone ? new UpgradeStep("the upgrade waits", Problem: gone)
-                : SwitchOver(seen, open, left);
+            return WhyNoWayBack(seen, upgrade) is { } gone ? StopReturn(seen, upgrade, gone) : SwitchOver(seen, open, left);
         }
 
         if (seen.Rules.UpgradeInTurn && Members(seen).Where(m => IsOrdered(seen, upgrade, m, goal))
@@ -114,6 +130,12 @@ public static class UpgradePolicy
                 ? Enter(seen, upgrade with { Phase = UpgradePhase.Kept })
                 : Order(seen, upgrade, next, goal);
     }
+
+    /// <summary>An old node that lagged meets its obstacle only after the request. It is then kept as before.</summary>
+    private static UpgradeStep StopReturn(ControllerInput seen, UpgradeRecord upgrade, string gone) =>
+        seen.Rules.GiveUpLostReturn && OldVoters(seen, upgrade).Count > 0
+            ? Enter(seen, upgrade with { Phase = UpgradePhase.Kept })
+            : new UpgradeStep("the upgrade waits", Problem: gone);
 
     private static UpgradeStep Order(ControllerInput seen, UpgradeRecord upgrade, NodeId node, ProgramOrder goal)
     {
@@ -143,6 +165,11 @@ public static class UpgradePolicy
     {
         var (name, report) = (Name(seen, node), seen.Reports.GetValueOrDefault(node));
         var (runs, taken) = (Runs(seen, upgrade, node, goal), report?.Program?.Number >= upgrade.Orders[node].Number);
+        if (runs && AwaitsRepair(seen, open, report!))
+        {
+            return new UpgradeStep($"{name} runs MySQL {MysqlVersions.Of(goal.Version)}, and needs a repair: {report!.Defect!.What}");
+        }
+
         if (runs && (node == open.Leader || ControllerPolicy.FollowerRefusals(seen, open, node).IsEmpty))
         {
             return null;
@@ -150,7 +177,7 @@ public static class UpgradePolicy
 
         var fault = !taken ? null
             : report!.CannotStart ? $"the mysqld of {name} does not start (see 'mysqlha status')"
-            : report.ApplierHasFailed() ? $"the applier of {name} has stopped ({report.Status?.ApplierError})"
+            : runs && report.ApplierHasFailed() ? $"the applier of {name} has stopped ({report.Status?.ApplierError})"
             : !runs && report.Status is { } status ? $"{name} runs MySQL {status.Version}, so its program has changed since the check"
             : report.Problems.FirstOrDefault(p => p.Code == "not-cloneable")?.Text;
         var state = report is null ? "it is not heard" : report.Activity.Length > 0 ? report.Activity : runs ? "catching up" : "restarting";
@@ -159,6 +186,16 @@ public static class UpgradePolicy
                 + (seen.Voters.Count == 3 && seen.Voters.Contains(node) ? "; no failover is possible meanwhile" : ""),
             Problem: fault is null ? null
                 : $"{fault}; remove the cause{(upgrade.Phase == UpgradePhase.Rolling ? ", or run 'mysqlha upgrade --back'" : "")}");
+    }
+
+    /// <summary>A node that stopped at a statement of the new series may be cloned as soon as it has the leader's series.</summary>
+    private static bool AwaitsRepair(ControllerInput seen, EpochRecord open, MemberReport report)
+    {
+        var repairsItself = report.Defect is not null && report.Node != open.Leader && !seen.State.Maintenance.ContainsKey(report.Node);
+        var hasDonor = seen.Reports.GetValueOrDefault(open.Leader) is { Defect: null } leader
+            && MysqlVersions.CompareSeries(report.Status?.Version, leader.Status?.Version) == 0;
+        var canBeCloned = report.Problems.All(p => p.Code != "not-cloneable");
+        return repairsItself && hasDonor && canBeCloned && seen.Rules.UpgradeAwaitsRepair;
     }
 
     private static UpgradeStep Enter(ControllerInput seen, UpgradeRecord next) => new(

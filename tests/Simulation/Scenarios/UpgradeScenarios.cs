@@ -95,7 +95,60 @@ internal static class UpgradeScenarios
         s.For(2);
         s.Demand("Undisturbed", Upgrade(s)!.Phase == UpgradePhase.Kept, "a way back was begun that does not exist");
         s.DemandLeader(5, s[1], s[2]);
+        s[0].Mysqld.SlowStart = TimeSpan.FromSeconds(5);
+        s.Ask(s.Controller!, new UpgradeRequest(0, UpgradeAction.Finish));
+        s.Until("n0 takes the new program", () => s[0].Core!.Local.Program?.Version == New, 60);
+        s.For(2);
+        s.Demand("Undisturbed", s[1].Core!.View(s[1].LocalNow).Upgrade!.Problem is null, "the old program's failure counts for the new");
         End(s, UpgradeAction.Finish, UpgradePhase.Finished, New);
+    });
+
+    public static readonly Scenario BackDuringRetry = new("the way back stays closed until the old node applies something", 3, s =>
+    {
+        Begin(s, New);
+        s.Until("n0 is kept", () => Upgrade(s)?.Phase == UpgradePhase.Kept && Script.Writable(s[1]), 60);
+        _ = s[0].Mysqld.TooNew.Add(s.Write(s[1]).Content);
+        s.Until("the applier of n0 fails", () => s[0].Mysqld.ApplierErrorNumber != 0);
+        s[0].Mysqld.ApplierStalled = true;
+        s.Until("it tries again", () => s[0].Mysqld.ApplierErrorNumber == 0);
+        s.For(1);
+        var before = Upgrade(s)!.Revision;
+        s.Ask(s.Controller!, new UpgradeRequest(0, UpgradeAction.Back));
+        s.For(1);
+        s.Demand("Undisturbed", Upgrade(s)!.Revision == before, "a way back was begun that does not exist");
+
+        s[0].Mysqld.TooNew.Clear();
+        s[0].Mysqld.ApplierStalled = false;
+        s[0].Mysqld.Apply();
+        s.For(2);
+        End(s, UpgradeAction.Back, UpgradePhase.Returned, Old);
+    });
+
+    public static readonly Scenario BackBeforeFailure = new("a return is given up when the lagging old node fails to apply", 3, s =>
+    {
+        Begin(s, New);
+        s.Until("n0 is kept", () => Upgrade(s)?.Phase == UpgradePhase.Kept && Script.Writable(s[1]), 60);
+        s[0].Mysqld.ApplierStalled = true;
+        _ = s[0].Mysqld.TooNew.Add(s.Write(s[1]).Content);
+        s.Ask(s.Controller!, new UpgradeRequest(0, UpgradeAction.Back));
+        s.Until("the return begins", () => Upgrade(s)!.Phase == UpgradePhase.Returning);
+        s[0].Mysqld.ApplierStalled = false;
+        s[0].Mysqld.Apply();
+        s.Demand("Converges", Reaches(s, UpgradePhase.Kept), "the return is not given up");
+        s.DemandLeader(10, s[1], s[2]);
+        End(s, UpgradeAction.Finish, UpgradePhase.Finished, New);
+    });
+
+    public static readonly Scenario FinishWithDefect = new("an upgrade is finished only when its last node is repaired", 3, s =>
+    {
+        Begin(s, New);
+        s.Until("n0 is kept", () => Upgrade(s)?.Phase == UpgradePhase.Kept && Script.Follows(s[0], s[1]), 60);
+        s[0].Step(new DefectFound(new DataDefect("a view differs") { Differs = true, NeedsClone = true }));
+        s.For(2);
+        s.Ask(s.Controller!, new UpgradeRequest(0, UpgradeAction.Finish));
+        s.Demand("Converges", Reaches(s, UpgradePhase.Finished), "the upgrade is not finished");
+        s.Demand("Undisturbed", s[0].Core!.Local.Defect is null, "a clone takes n0 down after the upgrade");
+        DemandAll(s, New);
     });
 
     private static UpgradeRecord? Upgrade(Script s) =>
