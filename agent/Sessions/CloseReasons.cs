@@ -17,6 +17,7 @@ internal static class CloseReasons
     public const string AnswerCut = "answer-cut";
     public const string PartlyDone = "partly-done";
     public const string OutcomeUnknown = "outcome-unknown";
+    public const string LostTransaction = "lost-transaction";
     public const string NoLeader = "no-leader";
     public const string EndedByServer = "ended-by-server";
     public const string ProxyStops = "proxy-stops";

@@ -15,6 +15,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
 
     private const string IdAttribute = "mysqlha_session";
     private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
     private readonly ClientLogin _login = new(client);
     private readonly PacketWriter _message = new();
     private volatile Attachment? _attachment;
@@ -34,7 +35,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         {
             var greeting = await proxy.GreetingAsync() with { Connection = id };
             greeted = true;
-            var request = await InTimeAsync(_login.GreetAsync(greeting, proxy.Options.Certificate()));
+            var request = await InTimeAsync(_login.GreetAsync(greeting)) ?? await StartTlsAsync();
             while (request is not null)
             {
                 request = await ServeAsync(await LoginAsync(request));
@@ -69,6 +70,18 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         using var timeout = new CancellationTokenSource(LoginTimeout);
         await using var abort = timeout.Token.Register(client.Abort);
         return await step;
+    }
+
+    /// <summary>The client's time begins with its turn. A slow client continues beside the next one.</summary>
+    private async Task<LoginRequest> StartTlsAsync()
+    {
+        var certificate = proxy.Options.Certificate();
+        await proxy.Handshakes.WaitAsync();
+        var handshake = InTimeAsync(_login.StartTlsAsync(certificate));
+        Task turn = handshake.WaitAsync(LongestTurn);
+        await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ = proxy.Handshakes.Release();
+        return await handshake;
     }
 
     private async Task<Attachment> LoginAsync(LoginRequest request)

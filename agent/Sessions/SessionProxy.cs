@@ -34,6 +34,12 @@ internal sealed class SessionProxy : IDisposable
     /// <summary>Limits the logins of moving sessions. Thousands at once would starve running commands, and all time out.</summary>
     public SemaphoreSlim Logins { get; } = new(8);
 
+    /// <summary>The same for new clients, apart so that they do not delay a change of leader.</summary>
+    public SemaphoreSlim FirstLogins { get; } = new(32);
+
+    /// <summary>Limits the TLS handshakes with clients, for the same reason.</summary>
+    public SemaphoreSlim Handshakes { get; } = new(32);
+
     /// <summary>Set by a session that has done its part of a drain.</summary>
     public Wakeup Settled { get; private set; } = new();
 

@@ -24,19 +24,20 @@ internal sealed class ClientLogin(Wire client)
     /// <summary>The first call generates the key, which can take seconds on a busy machine.</summary>
     public static Task<string> PublicKeyAsync() => PublicKey.Value;
 
-    public async Task<LoginRequest> GreetAsync(Greeting greeting, SslStreamCertificateContext certificate)
+    /// <summary>Null: the client asks for TLS first.</summary>
+    public async Task<LoginRequest?> GreetAsync(Greeting greeting)
     {
         (greeting with { Nonce = _nonce }).Write(client.Output);
         await client.FlushAsync();
         var request = await client.ReadAsync(LongestRequest);
-        if (LoginRequest.AsksForTls(request))
-        {
-            var options = new SslServerAuthenticationOptions { ServerCertificateContext = certificate, AllowTlsResume = true };
-            await client.StartTlsAsync(tls => tls.AuthenticateAsServerAsync(options));
-            request = await client.ReadAsync(LongestRequest);
-        }
+        return LoginRequest.AsksForTls(request) ? null : LoginRequest.Read(request);
+    }
 
-        return LoginRequest.Read(request);
+    public async Task<LoginRequest> StartTlsAsync(SslStreamCertificateContext certificate)
+    {
+        var options = new SslServerAuthenticationOptions { ServerCertificateContext = certificate, AllowTlsResume = true };
+        await client.StartTlsAsync(tls => tls.AuthenticateAsServerAsync(options));
+        return LoginRequest.Read(await client.ReadAsync(LongestRequest));
     }
 
     /// <param name="changesUser">Clients expect the server to name its plugin again after COM_CHANGE_USER.</param>

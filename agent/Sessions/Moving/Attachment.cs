@@ -264,7 +264,7 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
             if (!await RepeatAsync(link, read, State.Reads) || State.Reads.TakeDigest()?.SequenceEqual(digest) != true)
             {
                 State.EndTransaction();
-                State.TransactionIsLost = true;
+                State.Lost = new LostTransaction();
                 _ = await link.Add("ROLLBACK AND NO CHAIN NO RELEASE").RunAsync();
                 return;
             }

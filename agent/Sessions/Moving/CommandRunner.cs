@@ -83,7 +83,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             return false;
         }
 
-        var error = State.TransactionIsLost && (command.RunsSql || command.Code == CommandCode.LongData) ? LostTransaction(command) : null;
+        var error = State.Lost is { } lost ? RefuseRest(lost, command) : null;
         if (error is null && command.Facts.Has(SqlTraits.ReadsDiagnostics | SqlTraits.ReadsInsertId))
         {
             error = await KnowsAskedValuesAsync(link, command.Facts) ? null : SqlError.ValueLost;
@@ -127,15 +127,24 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         return true;
     }
 
-    private SqlError? LostTransaction(ClientCommand command)
+    private SqlError? RefuseRest(LostTransaction lost, ClientCommand command)
     {
-        State.TransactionIsLost = !command.RunsSql;
-        if (command.RunsSql)
+        if (command.RunsSql && !lost.IsReported)
         {
             proxy.Counters.Interrupted("rolled-back");
         }
 
-        return command.Kind == CommandKind.Rollback ? null : SqlError.RolledBack;
+        if (lost.Admit(command, State.Status.HasFlag(ServerStatus.Autocommit), Clock.Now))
+        {
+            return null;
+        }
+
+        if (command.Kind == CommandKind.Commit)
+        {
+            State.Lost = null;
+        }
+
+        return SqlError.RolledBack;
     }
 
     private async Task<bool> KnowsAskedValuesAsync(ServerLink link, SqlFacts facts)
@@ -239,10 +248,10 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         switch (LostCommand.Rules.Judge(command.Kind, enclosed, attachment.MarkIsCurrent, outcome))
         {
             case LostVerdict.Undone:
-                proxy.Counters.Interrupted("sent-again", State.TransactionIsLost ? 0 : 1);
+                proxy.Counters.Interrupted("sent-again", State.Lost is { IsEnding: false } ? 0 : 1);
                 return false;
             case LostVerdict.Confirm:
-                State.TransactionIsLost = false;
+                State.Lost = null;
                 State.EndTransaction();
                 proxy.Counters.Interrupted("confirmed");
                 WriteOk();

@@ -135,7 +135,9 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         RouteTarget target, ServerLink? link, Func<ServerLink, Task<bool>> setUp, CancellationToken ends)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(ends);
-        var (serves, turn) = (false, link is null && Account is not null ? proxy.Logins : null);
+        var serves = false;
+        var queue = Account is null ? proxy.FirstLogins : proxy.Logins;
+        var turn = link is null ? queue : null;
         await (turn?.WaitAsync(CancellationToken.None) ?? Task.CompletedTask);
         limit.CancelAfter(Timeout);
         try

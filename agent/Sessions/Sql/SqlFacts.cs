@@ -29,6 +29,7 @@ internal enum SqlTraits
     CallsRoutine = 1 << 11,
     Kills = 1 << 12,
     Sets = 1 << 13,
+    SetsSavepoint = 1 << 14,
     ReadsDiagnostics = ReadsWarnings | ReadsRowCount | ReadsFoundRows,
 }
 
@@ -48,6 +49,8 @@ internal sealed class SqlFacts
     public CommandKind Kind { get; private set; }
 
     public SqlTraits Traits { get; private set; }
+
+    public TransactionControl Control { get; private set; }
 
     public bool HasSeveralStatements { get; private set; }
 
@@ -77,6 +80,11 @@ internal sealed class SqlFacts
         {
             if (!lexer.EndsStatement)
             {
+                if (statements == 0 || facts.Control == TransactionControl.Configure)
+                {
+                    facts.Control = ControlOf(lexer);
+                }
+
                 facts.Kind = facts.ReadBeginning(lexer, schema, isFirst: ++statements == 1);
                 var inserts = lexer.Is("INSERT") || lexer.Is("REPLACE");
                 facts.ReadTokens(ref lexer, own);
@@ -90,7 +98,30 @@ internal sealed class SqlFacts
             facts.Opens = facts.Has(SqlTraits.SetsRole) ? facts.Opens.Add(new Pin(CloseReasons.UnknownState)) : facts.Opens;
         }
 
+        if (lexer.IsUncertain)
+        {
+            facts.Control = TransactionControl.None;
+        }
+
         return facts;
+    }
+
+    private static TransactionControl ControlOf(SqlLexer lexer)
+    {
+        if (lexer.Skip("ROLLBACK"))
+        {
+            _ = lexer.Skip("WORK");
+            return lexer.Is("TO") ? TransactionControl.None : TransactionControl.Rollback;
+        }
+
+        if (lexer.Skip("SET"))
+        {
+            _ = lexer.Skip("SESSION");
+            return lexer.Is("TRANSACTION") ? TransactionControl.Configure : TransactionControl.None;
+        }
+
+        var begins = lexer.Is("BEGIN") || (lexer.Is("START") && lexer.Peek().Is("TRANSACTION"));
+        return begins ? TransactionControl.Begin : TransactionControl.None;
     }
 
     private static ImmutableHashSet<T> Bounded<T>(ImmutableHashSet<T> set, T item) => set.Count > MostNames ? set : set.Add(item);
@@ -119,7 +150,10 @@ internal sealed class SqlFacts
         {
             case "SELECT" or "WITH" or "TABLE" or "VALUES" or "(":
                 return CommandKind.Read;
-            case "INSERT" or "UPDATE" or "DELETE" or "REPLACE" or "DO" or "LOAD" or "SAVEPOINT" or "RELEASE" or "EXPLAIN" or "DESCRIBE":
+            case "INSERT" or "UPDATE" or "DELETE" or "REPLACE" or "DO" or "LOAD" or "RELEASE" or "EXPLAIN" or "DESCRIBE":
+                return CommandKind.Write;
+            case "SAVEPOINT":
+                Traits |= SqlTraits.SetsSavepoint;
                 return CommandKind.Write;
             case "SHOW" or "GET" when isFirst && (verb[0] == 'G' || lexer.Is("WARNINGS") || lexer.Is("ERRORS") || lexer.Is("COUNT")):
                 Traits |= SqlTraits.ReadsWarnings;

@@ -16,6 +16,9 @@ internal sealed class SessionState : IDisposable
     private Reported _reported;
     private bool _locksTables;
 
+    /// <summary>With autocommit off, a savepoint begins a transaction that the server does not report until it uses a table.</summary>
+    private bool _hasOnlySavepoint;
+
     /// <summary>What the server has reported during the present command.</summary>
     [Flags]
     private enum Reported
@@ -42,16 +45,16 @@ internal sealed class SessionState : IDisposable
 
     public ServerStatus Status { get; set; }
 
-    public bool InTransaction => Status.HasFlag(ServerStatus.InTransaction);
+    public bool InTransaction => Status.HasFlag(ServerStatus.InTransaction) || _hasOnlySavepoint;
 
     /// <summary>The statements that begin the same kind of transaction again, as the server reports them.</summary>
     public string Characteristics { get; private set; } = "";
 
-    /// <summary>The transaction went with its server, and the client has not been told yet.</summary>
-    public bool TransactionIsLost { get; set; }
+    /// <summary>Null: no transaction was lost, or the client has ended it.</summary>
+    public LostTransaction? Lost { get; set; }
 
-    /// <summary>Some drivers would skip the COMMIT of a lost transaction if a ping said that there is none.</summary>
-    public ServerStatus ShownStatus => TransactionIsLost ? Status | ServerStatus.InTransaction : Status;
+    /// <summary>Some drivers would skip the COMMIT or ROLLBACK of a lost transaction if a ping said that there is none.</summary>
+    public ServerStatus ShownStatus => Lost is { IsEnding: false } ? Status | ServerStatus.InTransaction : Status;
 
     /// <summary>Because of completion_type, COMMIT and ROLLBACK do more than end a transaction.</summary>
     public bool Chains { get; set; }
@@ -100,6 +103,7 @@ internal sealed class SessionState : IDisposable
     public void EndTransaction()
     {
         (Status, Characteristics, HasWritten) = (Status & ~(ServerStatus.InTransaction | ServerStatus.InReadOnlyTransaction), "", false);
+        _hasOnlySavepoint = false;
         Reads.Reset(repeatable: true);
     }
 
@@ -112,7 +116,7 @@ internal sealed class SessionState : IDisposable
         if (InTransaction && !Reads.IsRepeatable)
         {
             EndTransaction();
-            TransactionIsLost = true;
+            Lost = new LostTransaction();
         }
     }
 
@@ -192,7 +196,13 @@ internal sealed class SessionState : IDisposable
         if (command.RunsSql)
         {
             Apply(command, failed);
+            TrackSavepoint(command, failed);
             Last.Ran(command, failed || _reported.HasFlag(Reported.Warnings), failed || HasWritten || _reported.HasFlag(Reported.Commit));
+        }
+
+        if (Lost is { IsEnding: true } && (!failed || InTransaction))
+        {
+            Lost = null;
         }
 
         var begins = !wasInTransaction && command.Kind == CommandKind.ImplicitCommit
@@ -212,6 +222,15 @@ internal sealed class SessionState : IDisposable
     }
 
     public void Dispose() => Reads.Dispose();
+
+    private void TrackSavepoint(ClientCommand command, bool failed)
+    {
+        var isUnreported = (Status & (ServerStatus.InTransaction | ServerStatus.Autocommit)) == 0;
+        var commitsImplicitly = command.Kind == CommandKind.ImplicitCommit && !command.Facts.Has(SqlTraits.Sets);
+        var ends = commitsImplicitly || command.Kind is CommandKind.Commit or CommandKind.Rollback;
+        var isKept = _hasOnlySavepoint && (failed || !ends);
+        _hasOnlySavepoint = isUnreported && (isKept || command.Facts.Has(SqlTraits.SetsSavepoint));
+    }
 
     private void Apply(ClientCommand command, bool failed)
     {

@@ -13,7 +13,6 @@ internal sealed class LoadGenerator
     private readonly string _program = BenchmarkPlan.Program("SYSBENCH", "sysbench");
     private readonly string _options;
     private readonly int _rows;
-    private string _script = "oltp_point_select";
 
     /// <param name="folder">The folder for the file that keeps the password off the command line.</param>
     public LoadGenerator(string folder, ClientAccount account, int rows = 10_000)
@@ -44,13 +43,6 @@ internal sealed class LoadGenerator
         File.Copy(files.Certificate, Path.Combine(Folder, "client-cert.pem"), overwrite: true);
         File.Copy(files.Certificate, Path.Combine(Folder, "client-key.pem"), overwrite: true);
         File.AppendAllText(_options, "mysql-ssl=on\n");
-        // On two cores, a thousand simultaneous handshakes would take longer than a login may.
-        File.WriteAllText(_script = Path.Combine(Folder, "staggered.lua"), """
-            require("oltp_point_select")
-            local ffi, connect = require("ffi"), thread_init
-            ffi.cdef("int poll(void *, unsigned long, int);")
-            function thread_init() ffi.C.poll(nil, 0, sysbench.tid * 18) connect() end
-            """);
     }
 
     /// <summary>Recreates the table in the schema sbtest.</summary>
@@ -88,7 +80,7 @@ internal sealed class LoadGenerator
         // sysbench ignores the options of a script in its configuration file.
         string[] all =
         [
-            _script, $"--config-file={_options}", $"--mysql-host={host}", $"--mysql-port={Digits(port)}",
+            "oltp_point_select", $"--config-file={_options}", $"--mysql-host={host}", $"--mysql-port={Digits(port)}",
             $"--table-size={Digits(_rows)}", .. words, command,
         ];
         var result = await Shell.RunAsync(_program, all, line: (text, error) => line?.Invoke(text), folder: Folder);

@@ -53,6 +53,10 @@ public sealed class SameAnswersTests(SandboxCluster cluster) : SessionStory(clus
             var (expected, actual) = (await PlayAsync(seed, 3306), await PlayAsync(seed, Port));
             differences.AddRange(expected.Zip(actual).Index().Where(line => line.Item.First != line.Item.Second).Take(10).Select(line =>
                 $"seed {seed} {expected.Take(line.Index).Last(l => l[0] == '>')}: server {line.Item.First}, proxy {line.Item.Second}"));
+            if (expected.Count != actual.Count)
+            {
+                differences.Add($"seed {seed}: the server's transcript has {expected.Count} lines, the proxy's {actual.Count}");
+            }
         }
 
         _ = await MysqlhaAsync("config", "unset", "local_infile");

@@ -66,6 +66,18 @@ public sealed class SessionLoadTests(SandboxCluster cluster, ITestOutputHelper o
     }
 
     [Fact]
+    public async Task A_thousand_clients_log_in_with_TLS_at_once()
+    {
+        _ = await MysqlhaAsync("config", "set", "max_connections=1200");
+        await UntilAsync("SELECT @@max_connections", "1200");
+        var clients = await Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => RawClient.OpenAsync(Leader, App, Schema)));
+        var ids = await Task.WhenAll(clients.Select(client => client.AskAsync("SELECT CONNECTION_ID()")));
+        Array.ForEach(clients, client => client.Dispose());
+        Assert.Equal(1000, ids.Where(id => id.All(char.IsAsciiDigit)).Distinct().Count());
+        _ = await MysqlhaAsync("config", "unset", "max_connections");
+    }
+
+    [Fact]
     public async Task A_gigabyte_for_a_slow_reader_needs_constant_memory()
     {
         var (client, proxy) = (await OpenAsync(), ProxiesOf(1).MaxBy(p => p.StartTime)!);
