@@ -255,6 +255,8 @@ public sealed record ArchivedTail(NodeId Node, GtidSet Transactions, string Path
 /// </summary>
 public sealed record ClusterView
 {
+    internal const string WritesWait = "waiting-for-ackers";
+
     private readonly Lazy<Explanation?>? _explanation;
     private readonly Lazy<ImmutableArray<GroupView>>? _groups;
 
@@ -292,6 +294,9 @@ public sealed record ClusterView
 
     /// <summary>The leader is writable, or read-only because of the link.</summary>
     public bool LeaderServes { get => field || LeaderWritable; init; }
+
+    /// <summary>The leader serves, and its commits do not wait for followers. For alarms.</summary>
+    public bool LeaderCommits => LeaderServes && !Reasons.Any(r => r.Code == WritesWait);
 
     /// <summary>The link to a server outside of the cluster; null: there is none.</summary>
     public LinkView? Link { get; init; }

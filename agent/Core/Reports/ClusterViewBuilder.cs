@@ -8,6 +8,7 @@ namespace MySqlHa.Core;
 /// <summary>Builds the view of the cluster for the API, the page and the metrics.</summary>
 internal sealed class ClusterViewBuilder(NodeContext node)
 {
+    private static readonly TimeSpan LongestCommit = TimeSpan.FromSeconds(5);
     private readonly MemberViewBuilder _members = new(node);
     private readonly AuditViews _audit = new(node);
 
@@ -84,6 +85,11 @@ internal sealed class ClusterViewBuilder(NodeContext node)
             yield return reason;
         }
 
+        if (UnacknowledgedCommits(controllers) is { } waiting)
+        {
+            yield return waiting;
+        }
+
         // Shown for a day; later it is only in the history.
         if (node.State is { Current.PlansDropped: [.., { Cancelled: false } dropped], Plan: null } && IsInLastDay(dropped.When))
         {
@@ -104,6 +110,24 @@ internal sealed class ClusterViewBuilder(NodeContext node)
         {
             yield return new Reason("paused", "automatic failover is paused");
         }
+    }
+
+    /// <summary>
+    /// Alarms rest on this reason. The controller gives it if too few followers are attached, but mysqld also counts those as attached
+    /// that are cut off or hang.
+    /// </summary>
+    private Reason? UnacknowledgedCommits(ImmutableArray<Reason> controllers)
+    {
+        if (controllers.Any(r => r.Code == ClusterView.WritesWait))
+        {
+            return null;
+        }
+
+        var isCutOff = controllers.Any(r => r.Code == "data-plane-cut");
+        var isStalled = node.Reports.Commits.StalledFor(node.CurrentEpoch) >= LongestCommit && node.Reports.Leader is not null;
+        return isCutOff || isStalled
+            ? new Reason(ClusterView.WritesWait, "Writes wait: too few followers acknowledge; check their mysqld, disks and network")
+            : null;
     }
 
     private Reason? Versions(UpgradeView? upgrade, ImmutableArray<MemberView> members) =>

@@ -14,6 +14,8 @@ internal sealed class MemberReports(NodeContext node)
     /// <summary>The last report of each member, however old.</summary>
     public IReadOnlyDictionary<NodeId, (MemberReport Report, Instant At)> All => _all;
 
+    public CommitProgress Commits { get; } = new();
+
     /// <summary>The recent reports: a member that is silent drops out after <see cref="Timing.ReportFresh"/>.</summary>
     public ImmutableSortedDictionary<NodeId, MemberReport> Fresh
     {
@@ -74,6 +76,10 @@ internal sealed class MemberReports(NodeContext node)
         node.Errants.Hear(member == node.Self ? null : report.Errants);
         _fresh = _fresh.SetItem(member, report);
         _freshUntil = Instant.Earlier(_freshUntil, UntilFresh(member, node.Now));
+        if (member == node.State.Current?.Leader)
+        {
+            Commits.Observe(node.Now, report);
+        }
     }
 
     /// <summary>The member's last report is no longer used for decisions.</summary>

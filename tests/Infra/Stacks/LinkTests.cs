@@ -84,11 +84,13 @@ public sealed class LinkTests
     }
 
     [Theory(Skip = "needs Linux", SkipUnless = nameof(Has.Linux), SkipType = typeof(Has))]
+    [InlineData("""{"leaderCommits": true, "writable": false}""", 0, 1)]
+    [InlineData("""{"leaderCommits": true, "writable": false}""", 3, 0)]
+    [InlineData("""{"leaderCommits": false, "leaderServes": true, "writable": true}""", 0, 0)]
     [InlineData("""{"leaderServes": true, "writable": false}""", 0, 1)]
-    [InlineData("""{"leaderServes": true, "writable": false}""", 3, 0)]
     [InlineData("""{"leaderServes": false, "writable": false}""", 0, 0)]
     [InlineData("""{"writable": true}""", 0, 1)]
-    public async Task A_leader_that_is_read_only_for_a_link_causes_no_alarm(string census, int code, int leaders)
+    public async Task The_alarm_follows_the_agents_verdict_and_not_whether_the_leader_is_writable(string census, int code, int leaders)
     {
         var plan = Good.Plan([("alarmsTo", "oncall@example.com")]);
         var ran = await RunAsync(

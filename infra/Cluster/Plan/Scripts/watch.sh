@@ -23,8 +23,12 @@ gib_of() { echo $(($(blockdev --getsize64 "$(source_of "$1")") >> 30)); }
 census() { timeout 20 "$AGENT" status --json; }
 
 report() {
-    local all leads='"(writable|leaderServes)":true' metrics=() number=0 one answer
-    all=$(census | tr -d '[:space:]') || leads=never # without a leader it prints the census and fails
+    local all leads='"leaderCommits":true' metrics=() number=0 one answer
+    if ! all=$(census | tr -d '[:space:]'); then
+        leads=never # without a leader it prints the census and fails
+    elif [[ $all != *'"leaderCommits":'* ]]; then
+        leads='"(writable|leaderServes)":true' # agentArchive may hold an agent up to 0.4.0
+    fi
     has() { if grep -Eq "[{,]$1" <<<"$all"; then echo 1; else echo 0; fi; }
     for one in "Leader=$(has "$leads")" "FailoverPossible=$(has '"failoverPossible":true')" "Defect=$(has '"defect":[{]')" \
         "BackupProblem=$(has '"code":"backup(s|-gap)"')" "DiskPercent=$(percent "$DATA")"; do
