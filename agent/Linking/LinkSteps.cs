@@ -14,6 +14,9 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
     private LinkComparison? _comparison;
     private ServerProfile? _facts;
 
+    /// <summary>The events for which the last preparation of a switch has decided whether they start.</summary>
+    private HashSet<string> _settledEvents = [];
+
     public LocalServer Server => server;
 
     public async Task<LinkResult> RunAsync(LinkStep step, LinkRecord link, LinkRequest? request, CancellationToken cancellation)
@@ -28,6 +31,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         {
             LinkStep.Copy => await CopyAsync(both, link),
             LinkStep.Follow => await FollowAsync(both, link),
+            LinkStep.PrepareSwitch => await PrepareSwitchAsync(both, link, withWayBack: !request!.Force),
             LinkStep.Lead => new LinkResult { Progress = await LeadAsync(both, link) },
             _ => new LinkResult { Link = await ChangeAsync(step, both, link, request) },
         };
@@ -49,16 +53,18 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
                 await Writers.CloseClusterAsync(both);
                 Require(await SourceCheck.ContentAsync(both.Cluster) is { Count: > 0 } content ? [SourceCheck.NotEmpty(content)] : []);
                 return link;
-            case LinkStep.PrepareSwitch:
-                return await PrepareSwitchAsync(both, link, withWayBack: !request!.Force);
             case LinkStep.DrainSource:
                 await Writers.LockSourceAsync(both, link, _facts ?? await ServerProfile.ReadAsync(both.Source));
                 Require(await WayIn.CatchUpAsync(both) ? [] : ["the cluster did not catch up within a second; try again"]);
+                if (!_settledEvents.IsSupersetOf(await ScheduledEvents.NamesAsync(both.Cluster)))
+                {
+                    throw LinkSessions.Refused("an event of the source has just changed; try again");
+                }
+
                 return link with { Shared = link.Shared is null ? null : await both.Cluster.ExecutedAsync() };
             case LinkStep.PrepareBack:
                 Require(link.Shared is null ? [NoWayBack] : (await BackProgressAsync(both, link, compares: !request!.Force)).WaitsFor);
-                _ = await both.Cluster.UseAsync(Events.SettleAsync);
-                return link with { Locks = link.Locks! with { Events = [.. await ScheduledEvents.EnabledAsync(both.Cluster)] } };
+                return link with { Locks = link.Locks! with { Events = [.. await ScheduledEvents.ObserveClusterAsync(both.Cluster)] } };
             case LinkStep.DrainCluster:
                 await Writers.CloseClusterAsync(both);
                 Require(await Writers.LongWorkAsync(both.Cluster, both.Cluster)); // read_only would not prevent XA COMMIT
@@ -131,6 +137,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
     private async Task<LinkProgress> InProgressAsync(LinkSessions both, LinkRecord link, bool withWayBack)
     {
         _facts = await ServerProfile.ReadAsync(both.Source);
+        await ScheduledEvents.ObserveAsync(both, _facts);
         var seen = (await ComparisonAsync(link, isWayIn: true)).AddTo(await WayIn.ProgressAsync(both, link));
         var noWayBack = withWayBack ? await WayBack.ObstaclesAsync(both, _facts) : [];
         return seen with
@@ -144,22 +151,25 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         };
     }
 
-    private async Task<LinkRecord> PrepareSwitchAsync(LinkSessions both, LinkRecord link, bool withWayBack)
+    private async Task<LinkResult> PrepareSwitchAsync(LinkSessions both, LinkRecord link, bool withWayBack)
     {
         Require((await InProgressAsync(both, link, withWayBack)).WaitsFor);
         await (withWayBack ? WayBack.ProveAsync(both) : Task.CompletedTask);
         var accounts = await SourceAccount.ReadAllAsync(both.Source);
-        await ScheduledEvents.NoteDisabledAsync(both, !_facts!.CanNameDefiners);
+        _settledEvents = await ScheduledEvents.NamesAsync(both.Cluster);
+        var note = await ScheduledEvents.HoldBackAsync(both.Cluster);
         var next = link with
         {
-            Accounts = await AccountCopy.RunAsync(both, _facts, accounts, link.Accounts),
+            Accounts = await AccountCopy.RunAsync(both, _facts!, accounts, link.Accounts),
             Shared = withWayBack ? GtidSet.Empty : null,
             Locks = new SourceLocks(
                 [.. accounts.Where(a => a.MustBeLocked).Select(a => a.Name)],
-                _facts.CanNameDefiners ? [.. await ScheduledEvents.EnabledAsync(both.Source)] : []),
+                _facts!.CanNameDefiners ? [.. await ScheduledEvents.EnabledAsync(both.Source)] : []),
         };
         Require((await WayIn.ProgressAsync(both, link)).WaitsFor);
-        return next;
+        var findings = note is null ? null : new LinkFindings([], [], [], [note]);
+        var answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("link", "")) { Findings = findings };
+        return new LinkResult { Link = next, Answer = answer };
     }
 
     private async Task<LinkProgress> LeadAsync(LinkSessions both, LinkRecord link)
@@ -204,6 +214,14 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         _ = await both.Cluster.RunAsync($"DROP USER IF EXISTS {AccountStatements.Account(node.WayBack.User, "%")}");
         await (link is { Phase: LinkPhase.Copying } && (removed is Outcome<Nothing>.Done || link.Position is null)
             ? FirstCopy.ClearAsync(both.Cluster) : Task.CompletedTask);
+        if (link.KeepsClusterReadOnly())
+        {
+            var note = await ScheduledEvents.HoldBackAsync(both.Cluster);
+            if (note is not null)
+            {
+                node.ReportEvent(new Reason("link", note));
+            }
+        }
     }
 
     /// <summary>A result counts only for this leader, and until a transaction is skipped.</summary>

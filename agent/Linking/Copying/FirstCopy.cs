@@ -42,7 +42,9 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
             if (await CopyOnceAsync() is { } position)
             {
                 await using var both = new LinkSessions(node, link.Source, node.OnSource, cancellation);
-                await ScheduledEvents.NoteDisabledAsync(both, cannotEnable: false);
+                await RunningEvents.ClearAsync(both.Cluster);
+                await ScheduledEvents.ObserveAsync(both, await ServerProfile.ReadAsync(both.Source));
+                _ = await ScheduledEvents.HoldBackAsync(both.Cluster);
                 await WayBack.CreateAccountAsync(both);
                 await CopyAccountsAsync(both);
                 return link with { Position = position, Accounts = _accounts };

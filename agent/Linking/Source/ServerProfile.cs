@@ -7,6 +7,8 @@ internal sealed class ServerProfile(Dictionary<string, string> variables, List<G
 {
     public Version Version { get; } = Version.Parse(variables["version"].Split('-')[0]);
 
+    public bool RunsEvents => this["event_scheduler"] == "ON";
+
     public bool CanKill => May("CONNECTION_ADMIN");
 
     public bool CanNameDefiners => May("SET_USER_ID") || May("SET_ANY_DEFINER");

@@ -30,7 +30,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
     public static async Task<List<string>> BeforeSwitchAsync(LinkSessions both, ServerProfile source)
     {
         var found = new List<string>();
-        if (source["event_scheduler"] == "ON" && !source.CanNameDefiners)
+        if (source.RunsEvents && !source.CanNameDefiners)
         {
             Add(found, await ScheduledEvents.EnabledAsync(both.Source), "these events cannot be disabled without changing their definers",
                 "set event_scheduler=OFF on the source just before the switch");
@@ -84,6 +84,12 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         await LogAsync();
         await TablesAsync();
         await AccountsAsync();
+        if (!source.RunsEvents)
+        {
+            Add(_notes, await ScheduledEvents.EnabledAsync(both.Source), "the source's event scheduler is off, so these stay disabled",
+                "after the switch, run ALTER EVENT … ENABLE for those that you need");
+        }
+
         Add(_notes, Behaviour.Where(v => Effective(source[v]) != Effective(cluster[v])).Select(v => $"{v}={source[v]}"),
             "the cluster has other values than these of the source", "if applications rely on them, use 'mysqlha config set'");
         return new LinkFindings(

@@ -4,19 +4,60 @@ using MySqlHa.Replication;
 
 namespace MySqlHa.Linking;
 
-/// <summary>Lets scheduled events run on the side that takes the writes. Replication does not tell which ones are enabled.</summary>
+/// <summary>
+/// Lets scheduled events run on the side that takes the writes. Replication tells neither which ones are enabled, nor whether the source's
+/// scheduler is on. So the cluster starts only those in <see cref="RunningEvents"/>.
+/// </summary>
 internal static class ScheduledEvents
 {
     public static async Task<List<string>> EnabledAsync(TableReader server) =>
         [.. (await AllAsync(server)).Where(e => e.Flag("enabled")).Select(NameOf)];
 
-    /// <summary>Tells the cluster which events it must not enable after the switch.</summary>
-    /// <param name="cannotEnable">The link could not enable the source's events again, so only those count that a user disabled.</param>
-    public static async Task NoteDisabledAsync(LinkSessions both, bool cannotEnable)
+    public static async Task<HashSet<string>> NamesAsync(TableReader server) => [.. (await AllAsync(server)).Select(NameOf)];
+
+    /// <summary>Records which events the source runs.</summary>
+    public static async Task ObserveAsync(LinkSessions both, ServerProfile source)
     {
+        var known = await RunningEvents.ReadAsync(both.Cluster);
         var all = await AllAsync(both.Source);
-        _ = await both.Cluster.UseAsync(c => Events.KeepDisabledAsync(
-            c, all.Where(e => cannotEnable ? e.Flag("disabled") : !e.Flag("enabled")), all.Where(e => e.Flag("enabled"))));
+        await RunningEvents.WriteAsync(both.Cluster, known, [.. all.Where(e => Runs(e) || WaitsForSwitch(e)).Select(NameOf)]);
+
+        bool Runs(Row found) => source.RunsEvents && found.Flag("enabled");
+
+        // A link that cannot alter events asks for the scheduler to be stopped, and cannot enable them again after the way back.
+        bool WaitsForSwitch(Row found) => !source.CanNameDefiners && !found.Flag("disabled") && known.Contains(NameOf(found));
+    }
+
+    /// <summary>Records and returns the events that the cluster runs.</summary>
+    public static async Task<List<string>> ObserveClusterAsync(TableReader cluster)
+    {
+        _ = await cluster.UseAsync(Events.SettleAsync);
+        var enabled = await EnabledAsync(cluster);
+        await RunningEvents.WriteAsync(cluster, await RunningEvents.ReadAsync(cluster), [.. enabled]);
+        return enabled;
+    }
+
+    /// <summary>Keeps any leader from starting the events that are not recorded as running. Returns a note on them; null: none.</summary>
+    public static async Task<string?> HoldBackAsync(TableReader cluster)
+    {
+        var all = await AllAsync(cluster);
+        if (all.Count == 0)
+        {
+            return null;
+        }
+
+        var running = await RunningEvents.ReadAsync(cluster);
+        var held = all.FindAll(e => !running.Contains(NameOf(e)));
+        _ = await cluster.UseAsync(c => Events.KeepDisabledAsync(c, held, all.Where(e => running.Contains(NameOf(e)))));
+        foreach (var found in held.Where(e => e.Flag("enabled")))
+        {
+            // The leader that made the copy has them enabled. In the state that they have on followers, the list decides.
+            _ = await cluster.RunAsync($"{Events.Switch(found, on: false)} ON REPLICA; {Events.UseDriversCharacterSet}");
+        }
+
+        return held.Count == 0 ? null
+            : $"these events were not seen running on the source, and stay disabled: {NewNames.List(held.ConvertAll(NameOf))};"
+                + " run ALTER EVENT … ENABLE in the cluster for those that you need";
     }
 
     /// <summary>Returns the events that could not be switched.</summary>

@@ -31,7 +31,8 @@ internal static class Writers
         await both.FenceAsync();
         if (await ScheduledEvents.SwitchAsync(both.Source, link.Locks!.Events, on: false) is { Count: > 0 } failed)
         {
-            throw LinkSessions.Refused($"the events {NewNames.List(failed)} cannot be disabled; set event_scheduler=OFF on the source");
+            throw LinkSessions.Refused(
+                $"the link cannot disable the events {NewNames.List(failed)}; do that on the source, and enable them after the switch");
         }
 
         await AlterAsync(both, link.Locks, "LOCK");
@@ -49,7 +50,7 @@ internal static class Writers
 
         if ((await SourceAccount.NamesAsync(both.Source, "account_locked = 'N'"))
                 .Any(a => !link.Accounts.ContainsKey(a) || link.Locks.Accounts.Contains(a))
-            || (source["event_scheduler"] == "ON" && (await ScheduledEvents.EnabledAsync(both.Source)).Count > 0))
+            || (source.RunsEvents && (await ScheduledEvents.EnabledAsync(both.Source)).Count > 0))
         {
             throw LinkSessions.Refused("an account or an event of the source has just changed; try again");
         }
@@ -63,6 +64,11 @@ internal static class Writers
         {
             both.Node.ReportEvent(new Reason(
                 "link", $"these events are not enabled on the source: {NewNames.List(failed)}; enable them there as their definer"));
+        }
+
+        if (!locks.Events.IsEmpty && (await both.Source.RowAsync("SELECT @@global.event_scheduler")).First != "ON")
+        {
+            both.Node.ReportEvent(new Reason("link", "no events run on the source; if you need them, set event_scheduler=ON there"));
         }
     }
 

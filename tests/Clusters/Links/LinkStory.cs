@@ -74,7 +74,7 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
     private protected Task<LinkView> ReadyAsync() => UntilAsync("nothing is in the way", link => link.WaitsFor.IsEmpty);
 
     /// <summary>On a busy machine a change of direction may be refused or undone because of its time limit.</summary>
-    private protected async Task ChangeAsync(string verb, Customers? customers = null)
+    private protected async Task<string> ChangeAsync(string verb, Customers? customers = null)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -85,7 +85,7 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
             Say(FormattableString.Invariant($"longest pause of the clients: {customers?.LongestPause(since!.Value).TotalSeconds:0.00} s"));
             if (exit == 0)
             {
-                return;
+                return said;
             }
 
             await cluster.AssertAsync(exit == Refused && attempt < 10, said);
