@@ -28,7 +28,7 @@ internal sealed class Cluster
         AssetOrArchive archive = new FileAsset(Blocking.Await(agent.ArchiveAsync));
 
         var network = new ClusterNetwork("network", plan, Below());
-        var firewall = new ClusterFirewall("firewall", plan, network, Below());
+        var firewall = new ClusterFirewall("firewall", plan, network, survey.LacksSecondGroup, Below());
         var login = new Login("login", plan, configuration, Below());
 
         var backups = plan.Settings.Backup is { IsOwn: true } ? new OwnBackups("backups", plan, Below()) : null;

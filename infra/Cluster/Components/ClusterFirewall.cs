@@ -7,10 +7,19 @@ namespace MySqlHa.Infra.Components;
 /// <summary>The security groups of the nodes and the load balancer. Rules are inline, so the next up removes manually added ones.</summary>
 public sealed class ClusterFirewall : ComponentResource
 {
+    /// <summary>Marks the machines that have the second group.</summary>
+    internal const string SecondGroupTag = "mysqlha:second-group";
+
     private readonly ClusterPlan _plan;
     private readonly ClusterNetwork _network;
 
     public ClusterFirewall(string name, ClusterPlan plan, ClusterNetwork network, ComponentResourceOptions? options = null)
+        : this(name, plan, network, keepsRules: false, options)
+    {
+    }
+
+    /// <param name="keepsRules">The inbound rules of the nodes' first group stay as they are.</param>
+    internal ClusterFirewall(string name, ClusterPlan plan, ClusterNetwork network, bool keepsRules, ComponentResourceOptions? options)
         : base("mysqlha:infra:ClusterFirewall", plan.Resource(name), options)
     {
         (_plan, _network) = (plan, network);
@@ -23,7 +32,14 @@ public sealed class ClusterFirewall : ComponentResource
                 [.. Openings.Of(plan.Settings).Where(opening => opening.Balancer).Select(ToNodes)]);
         }
 
-        GroupId = Group($"{name}-nodes", $"Nodes of {plan.ServiceGroup}", Ingress(Openings.Of(plan.Settings)), [ToAnywhere()]);
+        var first = Ingress(Openings.OfFirstGroup(plan.Settings));
+        GroupId = Group($"{name}-nodes", $"Nodes of {plan.ServiceGroup}", first, [ToAnywhere()], keepsRules);
+        if (Openings.HasSecondGroup(plan.Settings))
+        {
+            var second = Ingress(Openings.OfSecondGroup(plan.Settings));
+            SecondGroupId = Group($"{name}-sessions", $"Session proxies of {plan.ServiceGroup}", second, []);
+        }
+
         RegisterOutputs();
     }
 
@@ -33,11 +49,15 @@ public sealed class ClusterFirewall : ComponentResource
     /// <summary>Null without a load balancer.</summary>
     public Output<string>? LoadBalancerGroupId { get; }
 
+    /// <summary>The nodes' group for port 6450; null: the first one has its rules.</summary>
+    internal Output<string>? SecondGroupId { get; }
+
     private Output<string> Group(
         string name,
         string description,
         IEnumerable<Aws.Ec2.Inputs.SecurityGroupIngressArgs> ingress,
-        IEnumerable<Aws.Ec2.Inputs.SecurityGroupEgressArgs> egress) =>
+        IEnumerable<Aws.Ec2.Inputs.SecurityGroupEgressArgs> egress,
+        bool keepsRules = false) =>
         new Aws.Ec2.SecurityGroup(_plan.Resource(name), new Aws.Ec2.SecurityGroupArgs
         {
             Description = description,
@@ -45,7 +65,7 @@ public sealed class ClusterFirewall : ComponentResource
             Ingress = ingress.ToArray(),
             Egress = egress.ToArray(),
             Tags = Tags.Of(_plan, name),
-        }, new CustomResourceOptions { Parent = this }).Id;
+        }, new CustomResourceOptions { Parent = this, IgnoreChanges = keepsRules ? ["ingress"] : [] }).Id;
 
     private IEnumerable<Aws.Ec2.Inputs.SecurityGroupIngressArgs> Ingress(IEnumerable<Opening> openings)
     {

@@ -59,14 +59,21 @@ public sealed class NodeMachine : ComponentResource
         // Recorded before the machine is modified, so that the next machine waits for this one even if the modification fails.
         var type = node.KeepsType ?? settings.InstanceType;
         var change = Change.Of(plan.Resource($"{node.Name}-machine"), this, type, settings.RootGb);
+        var machineTags = Tags.Of(plan, node.Name);
+        List<Input<string>> groups = [firewall.GroupId, .. settings.Existing.SecurityGroupIds];
+        if (firewall.SecondGroupId is { } second)
+        {
+            groups.Add(second);
+            machineTags[ClusterFirewall.SecondGroupTag] = "yes";
+        }
+
         _instance = new Aws.Ec2.Instance(plan.Resource($"{node.Name}-machine"), new Aws.Ec2.InstanceArgs
         {
             Ami = image,
             InstanceType = type,
             SubnetId = network.SubnetIn(node.Zone),
             PrivateIp = node.PrivateIp,
-            VpcSecurityGroupIds = new[] { (Input<string>)firewall.GroupId }
-                .Concat(settings.Existing.SecurityGroupIds.Select(id => (Input<string>)id)).ToArray(),
+            VpcSecurityGroupIds = groups.ToArray(),
             // If unset, the subnet decides.
             AssociatePublicIpAddress = settings.PublicAddresses ? null : false,
             IamInstanceProfile = profile,
@@ -88,7 +95,7 @@ public sealed class NodeMachine : ComponentResource
                 HttpTokens = "required",
                 HttpPutResponseHopLimit = 1,
             },
-            Tags = Tags.Of(plan, node.Name),
+            Tags = machineTags,
         }, new CustomResourceOptions
         {
             Parent = this,

@@ -15,6 +15,9 @@ public static class Openings
     /// <summary>AWS's default quota of inbound rules in a security group. An account may have a higher one.</summary>
     private const int RuleQuota = 60;
 
+    /// <summary>AWS's default quota of security groups for a network interface.</summary>
+    private const int GroupQuota = 5;
+
     public static IReadOnlyList<Opening> Of(Settings settings)
     {
         var balancer = settings.HasLoadBalancer;
@@ -58,13 +61,25 @@ public static class Openings
             yield return "MySQL is open to the whole internet: set clientsFrom to the networks of your applications";
         }
 
-        var rules = Of(settings).Sum(o => o.From.Count + o.Groups.Count + (o.Members ? 1 : 0) + (o.Balancer ? 1 : 0));
+        var rules = CountRules(OfFirstGroup(settings));
         if (rules > RuleQuota)
         {
             yield return $"the nodes' security group needs {rules} inbound rules, and AWS allows {RuleQuota} by default: merge entries of "
-                + "clientsFrom, which take four rules each, or raise the quota 'Inbound or outbound rules per security group'";
+                + "clientsFrom, or raise the quota 'Inbound or outbound rules per security group'";
         }
     }
+
+    /// <summary>Whether the rules of port 6450 are in a second security group, because one has no room for all.</summary>
+    internal static bool HasSecondGroup(Settings settings) =>
+        CountRules(Of(settings)) > RuleQuota && settings.Existing.SecurityGroupIds.Count + 2 <= GroupQuota;
+
+    internal static IEnumerable<Opening> OfFirstGroup(Settings settings) =>
+        HasSecondGroup(settings) ? Of(settings).Where(opening => opening.Port != Ports.Sessions) : Of(settings);
+
+    internal static IEnumerable<Opening> OfSecondGroup(Settings settings) => Of(settings).Where(opening => opening.Port == Ports.Sessions);
+
+    private static int CountRules(IEnumerable<Opening> openings) =>
+        openings.Sum(o => o.From.Count + o.Groups.Count + (o.Members ? 1 : 0) + (o.Balancer ? 1 : 0));
 
     private static Opening ForClients(Settings settings, string what, int port, bool members, bool balancer) =>
         new(what, "tcp", port, settings.ClientsFrom, settings.GroupsOf("clientsFrom"), members, balancer);

@@ -20,6 +20,9 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
     /// <summary>Whether the last run had a <see cref="Watch"/>.</summary>
     public bool WasWatched { get; init; }
 
+    /// <summary>See <see cref="SecondGroup"/>.</summary>
+    public bool LacksSecondGroup { get; init; }
+
     /// <summary>See <see cref="Questions.Sources"/>.</summary>
     public IReadOnlyList<Resource> Sources { get; init; } = [];
 
@@ -40,6 +43,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         var made = await image;
         settings = MadeVolumes.WithDefaults(settings, [.. found.Volumes, .. scratch]);
         var existing = await ExistingSurvey.OfAsync(settings, found, questions);
+        var lacksGroup = await questions.AskAsync("the machines' security groups", () => SecondGroup.IsMissingAsync(settings, questions));
         questions.ThrowFailures();
         (settings, found) = (existing.Settings, found with { Given = existing.Subnets });
         settings = settings with { Zones = ZoneChoice.Of(settings, found, offered) };
@@ -81,6 +85,7 @@ internal sealed record AwsSurvey(ClusterPlan Plan, string Image, IReadOnlyList<s
         {
             HasScratch = scratch.Count > 0,
             WasWatched = found.Volumes.Any(volume => volume.Tags.ContainsKey(MadeVolumes.WatchTag)),
+            LacksSecondGroup = lacksGroup,
             Sources = questions.Sources,
         };
     }

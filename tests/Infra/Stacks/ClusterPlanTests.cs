@@ -113,8 +113,8 @@ public sealed class ClusterPlanTests
             .Warnings(Good.Settings(("clientsFrom", $"[{string.Join(',', Enumerable.Range(0, count).Select(n => $"\"10.{n}.0.0/16\""))}]")))
             .Where(warning => warning.Contains("quota", StringComparison.Ordinal));
 
-        Assert.Empty(Warnings(13));
-        Assert.Contains("needs 63 inbound rules", Assert.Single(Warnings(14)), StringComparison.Ordinal);
+        Assert.Empty(Warnings(18));
+        Assert.Contains("needs 63 inbound rules", Assert.Single(Warnings(19)), StringComparison.Ordinal);
     }
 
     [Fact]
