@@ -157,6 +157,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         await (withWayBack ? WayBack.ProveAsync(both) : Task.CompletedTask);
         var accounts = await SourceAccount.ReadAllAsync(both.Source);
         _settledEvents = await ScheduledEvents.NamesAsync(both.Cluster);
+        await ScheduledEvents.ObserveAsync(both, _facts!); // some may be newer than the last look at the source
         var note = await ScheduledEvents.HoldBackAsync(both.Cluster);
         var next = link with
         {
