@@ -16,14 +16,15 @@ internal sealed class InstalledNode : IAsyncDisposable
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../.."));
 
     private readonly string _opt;
+    private readonly List<int> _others;
     private Process? _guard;
 
     /// <param name="versions">Each version's name and the folder of its program. The first is in use.</param>
     public InstalledNode(string home, int last, IReadOnlyList<int> all, params (string Name, string Folder)[] versions)
     {
-        var others = all.Where(l => l != last).ToList();
-        Agent = new AgentNode(home, last, others, released: true);
-        Agent.Configure(MysqldOnThisMachine.Mysqld, others, "guard: service");
+        _others = [.. all.Where(l => l != last)];
+        Agent = new AgentNode(home, last, _others, released: true);
+        Configure();
         _opt = Path.Combine(Agent.Directory, "opt");
         _ = Directory.CreateDirectory(Path.Combine(_opt, "versions"));
         _ = Directory.CreateDirectory(Path.Combine(_opt, "bin"));
@@ -38,6 +39,8 @@ internal sealed class InstalledNode : IAsyncDisposable
 
     public AgentNode Agent { get; }
 
+    public void Configure(params string[] lines) => Agent.Configure(MysqldOnThisMachine.Mysqld, _others, ["guard: service", .. lines]);
+
     /// <summary>Starts guard and agent, as at boot.</summary>
     public void Start()
     {
@@ -48,7 +51,8 @@ internal sealed class InstalledNode : IAsyncDisposable
         var start = new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", program, "guard", "--data", Agent.Data]);
         start.Environment["DOTNET_ROOT"] = DotnetRoot;
         _guard = Process.Start(start)!;
-        Agent.Program = ["env", $"DOTNET_ROOT={DotnetRoot}", program];
+        // A session of its own, as a service has. Otherwise Linux gives all agents and the test one share of a busy machine.
+        Agent.Program = ["setsid", "env", $"DOTNET_ROOT={DotnetRoot}", program];
         Agent.Start();
     }
 
@@ -68,6 +72,17 @@ internal sealed class InstalledNode : IAsyncDisposable
             return "";
         }
 
+        var (exit, output, errors) = await TryAsync(line);
+        if (exit != 0)
+        {
+            Assert.Fail($"{Agent.Host}: '{line}' ended with {exit}: {errors}{output}\n{Agent.Printed}");
+        }
+
+        return output;
+    }
+
+    public async Task<(int Exit, string Output, string Errors)> TryAsync(string line)
+    {
         var start = new ProcessStartInfo("/bin/sh", ["-c", line.Replace("/opt/mysqlha", _opt, StringComparison.Ordinal)])
         {
             WorkingDirectory = Agent.Directory, // where its agent.yaml is
@@ -80,8 +95,7 @@ internal sealed class InstalledNode : IAsyncDisposable
         var errors = shell.StandardError.ReadToEndAsync();
         var output = await shell.StandardOutput.ReadToEndAsync();
         await shell.WaitForExitAsync();
-        Assert.True(shell.ExitCode == 0, $"{Agent.Host}: '{line}' ended with {shell.ExitCode}: {await errors}{output}\n{Agent.Printed}");
-        return output;
+        return (shell.ExitCode, output, await errors);
     }
 
     /// <summary>Identifies the running mysqld by its pid and start time.</summary>

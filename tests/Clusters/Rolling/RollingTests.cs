@@ -11,7 +11,7 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 
 /// <summary>
 /// Upgrades a cluster from a released version to the current agent, node by node and under write load, with the commands from
-/// docs/operations.md. The leader changes while the versions are mixed.
+/// docs/operations.md. The leader changes while the versions are mixed. A script's results before and after are compared.
 /// </summary>
 [Collection(AgentCollection.Name)]
 public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifetime
@@ -19,6 +19,16 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     private const string Today = "today";
 
     private static readonly int[] Lasts = [181, 182, 183];
+
+    /// <summary>The changelog has an upgrade step for each. Its two others show only after ten minutes, or with a gap in the log.</summary>
+    private static readonly string[] DifferencesSince039 =
+    [
+        "node down: wait --timeout 2s: exit: 0, now 1",
+        "healthy: backup now: returns with the copy complete: False, now True",
+        "again: config set long_query_time=3 --json: exit: 4, now 0",
+        "again: config set long_query_time=3 --json: .outcome: refused, now done",
+        "again: PATCH /v1/config: 409 refused, now 200 done",
+    ];
 
     private readonly string _home = Directory.CreateTempSubdirectory("ha").FullName;
     private readonly List<InstalledNode> _nodes = [];
@@ -51,9 +61,43 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
 
     private async Task UpgradeClusterAsync(Release release)
     {
-        await CreateClusterAsync(release);
-        await using var writers = await WriteAsync();
+        // 0.1.0 lacks most commands of the script.
+        using var script = release == Release.All[0] ? null : new OperatorScript(_nodes, _home);
+        await CreateClusterAsync(release, script);
+        if (script is null)
+        {
+            await RollOutAsync();
+            return;
+        }
 
+        var released = await RunAsync(script);
+        _nodes[^1].Start();
+        await AllOkAsync();
+        await RollOutAsync();
+        var differences = released.DifferencesTo(await RunAsync(script)).ToList();
+        var documented = release.Version == "0.3.9" ? DifferencesSince039 : [];
+        Repository.None([.. differences.Except(documented), .. documented.Except(differences).Select(line => $"not seen: {line}")]);
+    }
+
+    /// <summary>Leaves the last node down.</summary>
+    private async Task<ScriptResults> RunAsync(OperatorScript script)
+    {
+        var leader = await LeaderAsync();
+        _ = await leader.TypeAsync($"mysqlha wait --address {leader.Agent.Host}");
+        if (leader != _nodes[0])
+        {
+            await SwitchOverAsync(leader, _nodes[0]);
+            await AllOkAsync();
+        }
+
+        var results = await script.RunAsync();
+        Note($"the script has run:\n{results}");
+        return results;
+    }
+
+    private async Task RollOutAsync()
+    {
+        await using var writers = await WriteAsync();
         var leader = await LeaderAsync();
         var (first, second) = (_nodes.First(n => n != leader), _nodes.Last(n => n != leader));
         await UpgradeAsync(first, Today);
@@ -106,11 +150,16 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         await CheckRowsAsync(writers);
     }
 
-    private async Task CreateClusterAsync(Release release)
+    private async Task CreateClusterAsync(Release release, OperatorScript? script = null)
     {
         var old = release.Folder();
         _nodes.AddRange(Lasts.Select(
             last => new InstalledNode(_home, last, Lasts, (release.Version, old), (Today, AppContext.BaseDirectory))));
+        if (script is not null)
+        {
+            await script.ConfigureAsync();
+        }
+
         _nodes.ForEach(n => n.Start());
         await AllRunAsync(release.Version);
         Note($"three nodes of {release} are a cluster");

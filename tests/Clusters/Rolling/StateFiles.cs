@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
@@ -5,6 +6,7 @@ using MySqlHa.Consensus;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Storage;
+using MySqlHa.Verification;
 
 namespace MySqlHa.Tests.Clusters.Rolling;
 
@@ -33,7 +35,10 @@ internal static class StateFiles
                     "local.json" => Json(file, DurableFile.ReadChecked(target)!, FailoverJson.Default.LocalRecord),
                     "node-id" => NodeId.TryParse(File.ReadAllText(target).Trim(), out _) ? [] : [$"{file} is no id"],
                     "announced" => long.TryParse(File.ReadAllText(target), out _) ? [] : [$"{file} is no number"],
-                    "raft/lock" => [],
+                    "checks.json" => Json(file, File.ReadAllBytes(target), CheckJson.Default.CheckRecord),
+                    "trends-hour.jsonl" or "trends-week.jsonl" => File.ReadAllLines(target).Where(line => line.Length > 0)
+                        .SelectMany(line => Json(file, Encoding.UTF8.GetBytes(line), ViewJson.Default.Trend)),
+                    "raft/lock" or "sync-probe" => [],
                     _ => [$"{file} is not known to this test"],
                 });
             }

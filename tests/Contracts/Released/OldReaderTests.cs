@@ -20,9 +20,11 @@ public sealed class OldReaderTests
     public void A_released_agent_reads_current_messages(string version)
     {
         var folder = Built.All.Single(r => r.Version == version).Folder();
-        var agent = new AssemblyLoadContext(version).LoadFromAssemblyPath(Path.Combine(folder, "mysqlha.dll"));
+        var context = new AssemblyLoadContext(version);
+        var files = Directory.GetFiles(folder, "mysqlha*.dll", new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive });
+        var agent = Array.ConvertAll(files, context.LoadFromAssemblyPath);
         Reader Of(params string[] names) =>
-            names.Select(n => agent.GetType(n)).First(t => t is not null)!.GetMethod("Decode")!.CreateDelegate<Reader>();
+            agent.SelectMany(part => names.Select(part.GetType)).First(t => t is not null)!.GetMethod("Decode")!.CreateDelegate<Reader>();
         var (frames, datagrams) = (Of("MySqlHa.Core.PeerCodec"), Of("MySqlHa.Gossip.GossipCodec", "MySqlHa.Membership.GossipCodec"));
 
         Assert.NotNull(Refusal(frames, [3, .. """{"t":"no-such-kind"}"""u8]));
