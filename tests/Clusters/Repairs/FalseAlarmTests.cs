@@ -33,14 +33,14 @@ public sealed class FalseAlarmTests(RepairCluster cluster, ITestOutputHelper out
     ];
 
     [Fact]
-    public async Task Ten_minutes_of_writes_DDL_and_changes_of_leader_raise_no_alarm()
+    public async Task Writes_DDL_and_changes_of_leader_raise_no_alarm()
     {
         var (l, _, _) = await cluster.RolesAsync();
         _ = await cluster.FillAsync(l, "mixed");
         await cluster.SqlAsync(l, "USE mixed; CREATE TABLE p (id INT PRIMARY KEY); CREATE TABLE keyless (at DATETIME(6), v DOUBLE);"
             + " CREATE TABLE c (id SERIAL, p INT, j JSON, FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE)");
         var logs = Numbers.Select(n => Path.Combine(FolderOf(n), "agent.log")).ToDictionary(log => log, log => File.ReadLines(log).Count());
-        using var over = new CancellationTokenSource(TimeSpan.FromMinutes(10));
+        using var over = new CancellationTokenSource(Scale.Minutes(nightly: 4, soak: 10));
         var (clients, epoch, equal) = (Task.WhenAll(Workloads.Select(w => WriteAsync(w, over.Token))), await cluster.EpochAsync(l), 0);
         for (var round = 0; !over.IsCancellationRequested; round++)
         {

@@ -39,7 +39,7 @@ public sealed class Ipv6Tests
         _ = await SandboxCluster.TryAtAsync(SandboxCluster.BaseIp, ["--help"], within: 900);
         var output = await MySqlHa.Machines.Hosts.Shell.MustAsync(
             "unshare", "--net", "--pid", "--fork", "--mount-proc", "sh", "-ec", Script, "sh", folder.Path,
-            Path.Combine(SandboxCluster.Home, "bin", "mysqlha"), MysqldOnThisMachine.Mysqld);
+            TestedAgent.OfSandbox, MysqldOnThisMachine.Mysqld);
         Assert.Equal(2, output.Split(" equals ").Length - 1);
     }
 }

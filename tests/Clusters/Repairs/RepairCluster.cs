@@ -135,6 +135,7 @@ public sealed class RepairCluster : SandboxCluster
 }
 
 [CollectionDefinition(Name, DisableParallelization = true)]
+[Trait(Lane.SharedCluster, "repairs")]
 public sealed class RepairCollection : ICollectionFixture<RepairCluster>
 {
     public const string Name = "repairs";

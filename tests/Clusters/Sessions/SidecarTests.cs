@@ -94,7 +94,8 @@ public sealed class SidecarTests : OwnAgents
     {
         var start = new ProcessStartInfo(Nodes[0].Program[0],
         [
-            Nodes[0].Program[1], "proxy", "--address", Nodes[0].Host, "--ca", Path.Combine(Home, "ca.pem"), "--listen", Address,
+            .. Nodes[0].Program.Skip(1),
+            "proxy", "--address", Nodes[0].Host, "--ca", Path.Combine(Home, "ca.pem"), "--listen", Address,
             "--socket", Socket, "--wait", "100s", .. flags,
         ]);
         (start.RedirectStandardOutput, start.RedirectStandardError, start.Environment["MYSQLHA_TOKEN"]) = (true, true, $"mha_{role}");
