@@ -4,7 +4,7 @@ namespace MySqlHa.Tests.Runner;
 /// <param name="Lane">A value of <see cref="Support.Lane"/>; null: an ordinary lane.</param>
 internal sealed record Job(string Name, string? Lane, IReadOnlyList<TestCase> Cases)
 {
-    /// <summary>The job with only the wanted cases; null: it has none. A story stays whole, because its steps build on each other.</summary>
+    /// <summary>The job with only the wanted cases; null: it has none. A story stays whole: its steps build on each other.</summary>
     public Job? Only(Func<TestCase, bool> isWanted)
     {
         var wanted = Cases.Where(isWanted).ToList();

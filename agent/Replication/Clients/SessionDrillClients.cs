@@ -112,6 +112,11 @@ public sealed class SessionDrillClients(
                 _firstError ??= $"{connection.DataSource}: {e.Message}";
                 Close(client);
             }
+            else if (write.Answer == WriteAnswer.RolledBack)
+            {
+                // The proxy refuses all SQL until the lost transaction is ended. The next write notices a closed connection.
+                _ = await TryRollBackAsync(connection);
+            }
         }
 
         _writes.Enqueue(write);
@@ -126,16 +131,20 @@ public sealed class SessionDrillClients(
         };
 
     // An error may be the last packet of a connection, and the driver does not know that yet.
-    private static async Task<bool> IsClosedAsync(DbConnection connection)
+    private static async Task<bool> IsClosedAsync(DbConnection connection) =>
+        await TryRollBackAsync(connection) is not (null or TimeoutException);
+
+    /// <summary>Returns the error; null: there was none.</summary>
+    private static async Task<Exception?> TryRollBackAsync(DbConnection connection)
     {
         try
         {
             await connection.ExecuteAsync("ROLLBACK").WaitAsync(Patience);
-            return false;
+            return null;
         }
         catch (Exception e) when (IsDriverError(e))
         {
-            return e is not TimeoutException;
+            return e;
         }
     }
 

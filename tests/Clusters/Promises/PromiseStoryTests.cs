@@ -14,7 +14,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Promises;
 
-/// <summary>The life of one cluster, from a move out of RDS to its restore from a bucket. Each step keeps the data of those before.</summary>
+/// <summary>The life of one cluster, from a move out of RDS to its restore from a bucket. No step may lose a row.</summary>
 [Collection(LinkCollection.Name)]
 [Trait(Tier.Name, Tier.Full)]
 public sealed class PromiseStoryTests(LinkCluster cluster, MinioServer bucket, ITestOutputHelper output)

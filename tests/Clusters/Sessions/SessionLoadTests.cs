@@ -13,6 +13,7 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 /// <summary>Clients that never retry, through planned work and crashes. Every answer is compared with the rows.</summary>
 [Collection(ClusterCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
+[Trait(Lane.Name, Lane.Alone)]
 public sealed class SessionLoadTests(SandboxCluster cluster, ITestOutputHelper output) : SessionStory(cluster)
 {
     private const int Rounds = 20;
