@@ -24,7 +24,7 @@ internal sealed class JobRun(Job job, Ledger ledger, string results, bool maySki
         process.StandardInput.Close();
         try
         {
-            while (await process.StandardOutput.ReadLineAsync().WaitAsync(Silence, interrupted) is { } line)
+            while (await process.StandardOutput.ReadLineAsync(interrupted).AsTask().WaitAsync(Silence, interrupted) is { } line)
             {
                 report.Read(line);
             }
