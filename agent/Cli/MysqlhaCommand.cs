@@ -112,7 +112,19 @@ public static class MysqlhaCommand
     internal static async Task<int> RunAsync(
         RootCommand root, IReadOnlyList<string> args, TextWriter output, TextWriter error, bool isLinux)
     {
-        var parse = root.Parse(AddImpliedHelp(root, args));
+        ParseResult parse;
+        try
+        {
+            parse = root.Parse(AddImpliedHelp(root, args));
+        }
+        catch (InvalidOperationException e)
+        {
+            // A command's validator has read an option whose value is missing, repeated or invalid.
+            await error.WriteLineAsync(PlainText.OneLine(e.Message));
+            await error.WriteLineAsync(UsageHint(isSandbox: args is [SandboxCommand.Name, ..]));
+            return ExitCodes.Usage;
+        }
+
         var configuration = new InvocationConfiguration
         {
             Output = output,
@@ -143,9 +155,12 @@ public static class MysqlhaCommand
         _ = await parse.InvokeAsync(configuration);
         var text = parse.Errors.Aggregate(said.ToString(), (text, e) => text.Replace(e.Message, Sentence(e), StringComparison.Ordinal));
         await error.WriteAsync(text.TrimStart('\n'));
-        await error.WriteLineAsync($"Run '{(isSandbox ? "./sandbox" : "mysqlha")} --help' for usage, or add --help to a command.");
+        await error.WriteLineAsync(UsageHint(isSandbox));
         return ExitCodes.Usage;
     }
+
+    private static string UsageHint(bool isSandbox) =>
+        $"Run '{(isSandbox ? "./sandbox" : "mysqlha")} --help' for usage, or add --help to a command.";
 
     /// <summary>
     /// Adds <c>--help</c>, so that <c>mysqlha</c>, <c>mysqlha help</c>, <c>mysqlha ring</c> and <c>mysqlha help ring new</c> show help.

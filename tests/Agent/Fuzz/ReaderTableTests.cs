@@ -47,6 +47,7 @@ public sealed partial class ReaderTableTests
         ["Linking/Copying/FirstCopy"] = [Carries + "rows of MySQL's driver"],
         ["Linking/LinkSteps"] = [Carries + "rows of MySQL's driver"],
         ["Linking/Source/Enrolment"] = [Carries + "rows of MySQL's driver"],
+        ["Linking/Switching/ScheduledEvents"] = [Carries + "rows of MySQL's driver"],
         ["Replication/Clients/SlowLogFile"] = [nameof(SlowLogFileTests)],
         ["Backups/Rehearsing/Rehearsal"] = [Carries + "rows of MySQL's driver"],
         ["Replication/Warming/CachePublisher"] = [Trusted + "the list of pages that mysqld wrote; lines without two numbers are skipped"],
