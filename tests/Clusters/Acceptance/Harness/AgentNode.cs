@@ -229,7 +229,7 @@ internal sealed class AgentNode : IAsyncDisposable
             await _agent.WaitForExitAsync();
         }
 
-        var ours = LiveProcess.All().Where(p => p.Arguments.Any(a => a.StartsWith($"--datadir={MysqlDirectory}", StringComparison.Ordinal))
+        var ours = LiveProcess.All().Where(p => p.Arguments.Any(a => a.StartsWith($"--datadir={Data}/", StringComparison.Ordinal))
             || (p.Arguments.Contains("guard") && p.Arguments.Contains(Data)) || p.IsProxyOf(Data)).ToList();
         foreach (var process in ours)
         {
