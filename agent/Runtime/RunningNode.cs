@@ -46,7 +46,7 @@ internal sealed class RunningNode(AgentOptions options, MysqldSetup setup, Mysql
 
     public string ClientUser => options.ClientUser;
 
-    public CancellationToken Life => host.Life;
+    public CancellationToken Life => host.DataLife;
 
     public CancellationToken AgentEnded => host.AgentEnded;
 

@@ -25,7 +25,7 @@ internal interface IVerifiedNode
     /// <summary>The account with which the leader's tables are read.</summary>
     MysqlAccount Cloning { get; }
 
-    /// <summary>Cancelled when the running mysqld ends.</summary>
+    /// <summary>Cancelled when the running mysqld ends, or a clone begins to replace its data.</summary>
     CancellationToken Life { get; }
 
     MemberView? Self => View is { } view ? view.Member(view.Self) : null;

@@ -29,7 +29,7 @@ internal interface IBackupNode
 
     MysqlAccount Cloning { get; }
 
-    /// <summary>Cancelled when the running mysqld ends.</summary>
+    /// <summary>Cancelled when the running mysqld ends, or a clone begins to replace its data.</summary>
     CancellationToken Life { get; }
 
     CancellationToken AgentEnded { get; }

@@ -40,7 +40,7 @@ internal sealed class EffectRunner : IAsyncDisposable
         _data = new DataEffects(options, self, _setup, _host, _ownership, local, loop, logger);
         var node = new RunningNode(options, _setup, _host, loop, logger);
         Verifier = new Verifier(node);
-        Backups = new BackupKeeper(node, () => Verifier.Requested.CompareAllAsync(self, _host.Life), logger);
+        Backups = new BackupKeeper(node, () => Verifier.Requested.CompareAllAsync(self, node.Life), logger);
         _link = new LinkRunner(node);
         _server = new ServerEffects(options, self, _setup, _host, look, loop, guard, Backups, Verifier);
         Upkeep = new ServerUpkeep(options, _setup, _host, certificate, loop, logger);

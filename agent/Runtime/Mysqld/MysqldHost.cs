@@ -17,6 +17,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
     private RunningMysqld? _mysqld;
     private LocalServer? _server;
     private CancellationTokenSource _life = new();
+    private CancellationTokenSource _dataLife = new();
     private CancellationTokenSource? _starting;
     private bool _startUnwanted;
     private bool _expectExit;
@@ -38,6 +39,9 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
 
     /// <summary>Cancelled when the running mysqld ends.</summary>
     public CancellationToken Life => _life.Token;
+
+    /// <summary>Like <see cref="Life"/>, but already cancelled before a clone begins to drop the tables.</summary>
+    public CancellationToken DataLife => _dataLife.Token;
 
     /// <summary>Cancelled when the agent ends.</summary>
     public CancellationToken AgentEnded => _ended.Token;
@@ -189,9 +193,10 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
         }
     }
 
-    /// <summary>The next end of mysqld belongs to an effect, and is not reported to the core.</summary>
+    /// <summary>The next end of mysqld belongs to a clone, and is not reported to the core. Ends <see cref="DataLife"/>.</summary>
     public RunningMysqld? ExpectExit()
     {
+        _dataLife.Cancel();
         lock (_gate)
         {
             _expectExit = true;
@@ -227,6 +232,7 @@ internal sealed class MysqldHost(AgentOptions options, MysqldSetup setup, Server
             _mysqld = running;
             _server = new LocalServer(setup.Agent);
             _life = new CancellationTokenSource();
+            _dataLife = CancellationTokenSource.CreateLinkedTokenSource(_life.Token);
             _expectExit = false;
             (_starting, Errants) = (null, new ErrantLog(options.MysqldDirectory));
         }

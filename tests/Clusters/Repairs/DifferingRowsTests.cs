@@ -122,8 +122,29 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
     }
 
     [Fact]
+    public async Task A_comparison_does_not_report_the_tables_that_a_clone_drops()
+    {
+        var (l, f, _) = await cluster.RolesAsync();
+        // The clone drops the oldest table first, so it meets the comparison, which goes by name.
+        var tables = Enumerable.Range(100, 300).Reverse().Select(n => $"CREATE TABLE many.t{n} (id INT PRIMARY KEY);");
+        await cluster.SqlAsync(l, $"CREATE SCHEMA many; {string.Concat(tables)}");
+        await cluster.AllHaveAsync(await cluster.ContentsAsync(l, "many"), "many");
+
+        var comparison = MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(10), "compare", "many");
+        await Task.Delay(1000);
+        _ = await RunAsync("reinit", $"{f}");
+        Assert.False(comparison.IsCompleted, "the comparison ended before the clone began; create more tables");
+
+        var (exit, found, errors) = await comparison;
+        Assert.True(exit == 0, found + errors);
+        await cluster.SqlAsync(l, "DROP SCHEMA many");
+    }
+
+    [Fact]
     public async Task Other_objects_that_differ_are_found_in_the_background_and_repaired_by_a_clone()
     {
+        // A pass works for 1 % of the time, so the tables of earlier tests would add minutes.
+        await cluster.RecreateAsync();
         var (l, f, _) = await cluster.RolesAsync();
         var schemas = PlantedDifference.OfOthers.Select(p => p.Schema).ToList();
         await cluster.SqlAsync(l, string.Join("; ", PlantedDifference.OfOthers.Select(p => p.CreateAll)));

@@ -122,6 +122,7 @@ public sealed class OperatorsWayTests(RepairCluster cluster)
     /// With one follower away, each switchover takes the longer way, in which servers disconnect their clients one by one.
     /// </summary>
     [Fact]
+    [Trait(Lane.Name, Lane.Alone)]
     public async Task Switchovers_with_many_clients_on_busy_processors_kill_no_server()
     {
         var (l, f, g) = await cluster.RolesAsync();

@@ -135,6 +135,7 @@ public sealed class RepairCluster : SandboxCluster
 }
 
 [CollectionDefinition(Name, DisableParallelization = true)]
+[RecordsFailures]
 [Trait(Lane.SharedCluster, "repairs")]
 public sealed class RepairCollection : ICollectionFixture<RepairCluster>
 {
