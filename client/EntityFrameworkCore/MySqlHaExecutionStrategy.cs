@@ -90,6 +90,8 @@ internal sealed class MySqlHaExecutionStrategy(ExecutionStrategyDependencies dep
         {
             // The context takes another one from its data source.
             var timeout = context.Database.GetCommandTimeout();
+            // After a transaction has failed to begin, EF Core still counts the connection as open, and would refuse to replace it.
+            context.GetService<IRelationalConnection>().ResetState();
             context.Database.SetDbConnection(null, contextOwnsConnection: true);
             context.Database.SetCommandTimeout(timeout);
         }

@@ -27,7 +27,7 @@ public sealed class WebShopTests(SandboxCluster cluster)
         using var terminal = ClusterTerminal.Of(cluster);
         var connections = await ConnectionStringAsync(Path.Combine(terminal.Folder, "mysqlha-ca.pem"));
         _ = await terminal.SqlAsync("app.cnf", "CREATE DATABASE shop; CREATE TABLE shop.orders (id BIGINT PRIMARY KEY)");
-        await using var app = WebShop.Build(["--urls", "http://127.0.0.1:0", "--ConnectionStrings:Shop", connections]);
+        await using var app = WebShop.Build(Arguments(connections));
         await app.StartAsync();
 
         var taken = new long[2 * Customers];
@@ -50,6 +50,13 @@ public sealed class WebShopTests(SandboxCluster cluster)
         await terminal.ExpectAsync("SELECT COUNT(*) FROM shop.orders", $"COUNT(*)\n{orders}\n");
         _ = await terminal.SqlAsync("app.cnf", "DROP DATABASE shop");
     }
+
+    /// <summary>In this environment, the answer to a failed request has the exception.</summary>
+    internal static string[] Arguments(string connections) =>
+    [
+        "--urls", "http://127.0.0.1:0", "--environment", "Development", "--Logging:LogLevel:Default", "None",
+        "--ConnectionStrings:Shop", connections,
+    ];
 
     /// <summary>The first half of the customers orders by the driver, the others by EF Core.</summary>
     private static async Task OrderAsync(WebApplication app, int customer, long[] taken, CancellationToken end)
