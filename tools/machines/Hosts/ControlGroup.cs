@@ -9,6 +9,9 @@ internal sealed class ControlGroup(string folder)
 
     public bool HasProcesses => Processes().Count > 0;
 
+    /// <summary>A killed process leaves <see cref="Processes"/> before it has freed its memory, but keeps its group busy.</summary>
+    private bool IsEmpty => File.ReadLines(Path.Combine(Folder, "cgroup.events")).Contains("populated 0");
+
     public IReadOnlyList<int> Processes()
     {
         try
@@ -35,7 +38,7 @@ internal sealed class ControlGroup(string folder)
         }
 
         await File.WriteAllTextAsync(Path.Combine(Folder, "cgroup.kill"), "1");
-        if (!await Shell.UntilAsync(() => Task.FromResult(!HasProcesses), TimeSpan.FromSeconds(20)))
+        if (!await Shell.UntilAsync(() => Task.FromResult(!Directory.Exists(Folder) || IsEmpty), TimeSpan.FromSeconds(20)))
         {
             throw new MachinesException($"processes {string.Join(", ", Processes())} of {Folder} do not end");
         }
