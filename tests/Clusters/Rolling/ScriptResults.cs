@@ -14,8 +14,18 @@ internal sealed class ScriptResults
         ".election", ".election_status", ".alive", ".user", ".users[].name", ".for", ".long_query_time", ".place", ".leader.name",
     ];
 
-    /// <summary>Lists that grow while the cluster runs. Only their fields are compared.</summary>
-    private static readonly string[] Growing = [".audit[]", ".history[]", ".load."];
+    /// <summary>Lists that grow while the cluster runs, and durations. Only their fields are compared.</summary>
+    private static readonly string[] Changing = [".audit[]", ".history[]", "/v1/history: ", ".load.", ".phases."];
+
+    /// <summary>
+    /// Fields that every version leaves out at times, as in the first minute of an agent. Only their types are compared here.
+    /// tests/Contracts/Released compares their names.
+    /// </summary>
+    private static readonly string[] Occasional =
+    [
+        "status --json: .backups", ".backups.archivedUntil", ".backups.copied", ".backups.stored", ".backups.proof", ".backups.wanted",
+        ".backups.doing", ".backups.notes", ".checks", ".loadsCache", ".syncMilliseconds", ".usage", ".timeZones",
+    ];
 
     private readonly Dictionary<string, string> _values = [];
     private readonly Dictionary<string, (string Parent, JsonValueKind Kind)> _fields = [];
@@ -41,7 +51,8 @@ internal sealed class ScriptResults
             var present = now.KindOf(path);
             var isGone = present == JsonValueKind.Undefined && now.KindOf(parent) == JsonValueKind.Object;
             var areBothKnown = kind != JsonValueKind.Null && present is not (JsonValueKind.Undefined or JsonValueKind.Null);
-            if (isGone || (areBothKnown && present != kind))
+            var mayBeLeftOut = Occasional.Any(name => path.EndsWith(name, StringComparison.Ordinal));
+            if ((isGone && !mayBeLeftOut) || (areBothKnown && present != kind))
             {
                 yield return $"{path}: {kind}, now {present}";
             }
@@ -69,7 +80,7 @@ internal sealed class ScriptResults
             case JsonValueKind.Array:
                 value.EnumerateArray().ToList().ForEach(element => Walk(path, $"{path}[]", element));
                 break;
-            case var _ when Meaningful.Any(name => path.EndsWith(name, StringComparison.Ordinal)) && !Growing.Any(path.Contains):
+            case var _ when Meaningful.Any(name => path.EndsWith(name, StringComparison.Ordinal)) && !Changing.Any(path.Contains):
                 _values[path] = $"{_values.GetValueOrDefault(path)} {value}".TrimStart();
                 break;
         }
