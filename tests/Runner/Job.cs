@@ -1,18 +1,17 @@
+using MySqlHa.Tests.Support;
+
 namespace MySqlHa.Tests.Runner;
 
 /// <summary>Cases of one project that run in one process.</summary>
 /// <param name="Lane">A value of <see cref="Support.Lane"/>; null: an ordinary lane.</param>
 internal sealed record Job(string Name, string? Lane, IReadOnlyList<TestCase> Cases)
 {
-    /// <summary>The job with only the wanted cases; null: it has none. A story stays whole: its steps build on each other.</summary>
-    public Job? Only(Func<TestCase, bool> isWanted)
-    {
-        var wanted = Cases.Where(isWanted).ToList();
-        if (wanted.Count == 0)
-        {
-            return null;
-        }
+    /// <summary>The job with only the wanted cases, and those that they build on; null: none is wanted.</summary>
+    public Job? Only(Func<TestCase, bool> isWanted) =>
+        Cases.Any(isWanted) ? this with { Cases = [.. Cases.Where(test => isWanted(test) || IsNeededByOthers(test))] } : null;
 
-        return Plan.IsStoryStep(Cases[0]) ? this : this with { Cases = wanted };
-    }
+    /// <summary>The steps of a story build on those of the full tier. If it has none, they build on each other.</summary>
+    private bool IsNeededByOthers(TestCase test) => Plan.IsStoryStep(test) && (IsOfFullTier(test) || !Cases.Any(IsOfFullTier));
+
+    private static bool IsOfFullTier(TestCase test) => test.Trait(Tier.Name) == Tier.Full;
 }

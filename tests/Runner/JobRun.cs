@@ -48,9 +48,11 @@ internal sealed class JobRun(Job job, Ledger ledger, string results, bool maySki
 
     private ProcessStartInfo Command()
     {
+        // Machines install packages, so they need the host's network also when they run alone.
+        var kind = Plan.IsStoryStep(job.Cases[0]) ? Lane.Host : job.Lane ?? "ordinary";
         string[] words =
         [
-            job.Lane ?? "ordinary", "dotnet", TestCase.AssemblyOf(job.Cases[0].Project), "-noColor", "-automated", "async",
+            kind, "dotnet", TestCase.AssemblyOf(job.Cases[0].Project), "-noColor", "-automated", "async",
             "-preEnumerateTheories", .. job.Cases.SelectMany(test => (string[])["-id", test.Id]),
         ];
         var start = new ProcessStartInfo(Path.Combine(Repository.Root, "tests", "lane"), words)

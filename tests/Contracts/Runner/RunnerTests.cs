@@ -34,6 +34,16 @@ public sealed class RunnerTests : IDisposable
         Assert.Distinct(planned.Select(job => job.Name));
     }
 
+    [Theory]
+    [InlineData(Tier.Full, "ac")]
+    [InlineData(Tier.Nightly, "abc")]
+    public void A_step_of_a_story_runs_with_the_steps_that_it_builds_on(string tierOfFirst, string steps)
+    {
+        const string Story = "Machines.StoryTests";
+        var job = Plan.Jobs([Case(Story, "a", tierOfFirst), Case(Story, "b"), Case(Story, "c")], Tier.Nightly, isSoak: false).Single();
+        Assert.Equal(steps, string.Concat(job.Only(test => test.Id == "c")!.Cases.Select(test => test.Id)));
+    }
+
     [Fact]
     public void A_story_runs_with_all_its_steps_and_the_main_job_also_on_MySQL_9()
     {
