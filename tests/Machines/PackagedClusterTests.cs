@@ -8,6 +8,7 @@ namespace MySqlHa.Tests.Machines;
 /// <summary>Three machines that have agent and MySQL from packages.</summary>
 [Collection("machines")]
 [Trait(Tier.Name, Tier.Nightly)]
+[Trait(Lane.Name, Lane.Alone)]
 public sealed class PackagedClusterTests : IAsyncLifetime
 {
     private const int PerSecond = 300;

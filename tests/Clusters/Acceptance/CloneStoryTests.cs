@@ -57,7 +57,8 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         silent.Start();
         await _leader.UntilAsync(
             "an epoch counts on one follower",
-            async () => await _leader.EpochAsync() > epoch && await _leader.FollowersAsync() == 2,
+            async () => await _leader.EpochAsync() > epoch && await _leader.FollowersAsync() == 2
+                && (await _leader.ViewAsync()).GetProperty("established").GetBoolean(),
             within: 60);
         await using var probe = await WritersProbe.StartAsync((_, within) => ConnectAsync(within), [1], leader: 1);
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 60);

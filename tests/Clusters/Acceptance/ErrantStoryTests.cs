@@ -115,7 +115,7 @@ public sealed class ErrantStoryTests : OwnAgents
     }
 
     [Fact]
-    public async Task Followers_that_cannot_apply_a_row_stop_acknowledging_and_are_cloned()
+    public async Task Followers_that_cannot_apply_a_row_are_repaired_from_the_leader()
     {
         var followers = Nodes.Where(n => n != _leader).ToArray();
         await ExpectRowsAsync("0");
@@ -128,7 +128,7 @@ public sealed class ErrantStoryTests : OwnAgents
         }
 
         await DoAsync(_leader, "INSERT INTO t.xa VALUES (1)");
-        await Task.WhenAll(followers.Select(n => n.UntilPrintedAsync("this node acknowledges nothing", Timeout)));
+        await Task.WhenAll(followers.Select(n => n.UntilPrintedAsync("tables are repaired from the leader: t.xa", Timeout)));
         await _leader.UntilAsync("writes work again", () => TryAsync(_leader, "REPLACE INTO t.xa VALUES (2)"), Timeout);
         await ExpectRowsAsync("0 1 2");
     }

@@ -29,7 +29,6 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
     public async Task Writes_go_to_the_leader_and_reads_to_the_followers_whoever_leads()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
-        var nodes = await NodesAsync(leader);
         var followers = SandboxCluster.Numbers.Where(n => n != leader).ToArray();
         var file = Path.GetTempFileName();
         using var haproxy = await StartAsync(file);
@@ -38,10 +37,10 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
             foreach (var port in new[] { WritePort, BarePort })
             {
                 await UntilAsync(
-                    $"port {port} leads to node {leader}", async () => await NodeBehindAsync(port, nodes) == leader, within: 20);
+                    $"port {port} leads to node {leader}", async () => await NodeBehindAsync(port) == leader, within: 20);
             }
 
-            await ExpectReadersOnAsync(followers, nodes, within: 20);
+            await ExpectReadersOnAsync(followers, within: 20);
             await DoAsync(WritePort, "CREATE DATABASE IF NOT EXISTS h");
             await DoAsync(WritePort, "CREATE TABLE IF NOT EXISTS h.rows_kept (id INT PRIMARY KEY)");
             await DoAsync(WritePort, "INSERT INTO h.rows_kept VALUES (1)");
@@ -54,20 +53,20 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
             await UntilAsync(
                 "a write reaches another node",
                 async () => await DoAsync(WritePort, "REPLACE INTO h.rows_kept VALUES (3)") > 0
-                    && await NodeBehindAsync(WritePort, nodes) != leader,
+                    && await NodeBehindAsync(WritePort) != leader,
                 within: 40);
             output.WriteLine($"writes again {Stopwatch.GetElapsedTime(lost).TotalSeconds:0.0} s after the command that killed the leader");
-            var next = await NodeBehindAsync(WritePort, nodes);
+            var next = await NodeBehindAsync(WritePort);
             Assert.Equal((await cluster.OtherLeaderAsync(leader, within: 40)).LeaderNumber, next);
             _ = await Assert.ThrowsAnyAsync<Exception>(() => SandboxCluster.DoAsync(held, "SELECT 1", within: 10));
             SandboxCluster.Abandon(held);
-            await UntilAsync("the bare check too", async () => await NodeBehindAsync(BarePort, nodes) == next, within: 20);
-            await ExpectReadersOnAsync([.. followers.Except([next])], nodes, within: 20);
+            await UntilAsync("the bare check too", async () => await NodeBehindAsync(BarePort) == next, within: 20);
+            await ExpectReadersOnAsync([.. followers.Except([next])], within: 20);
             Assert.Equal([1, 3], await cluster.ReadAsync(next, "SELECT id FROM h.rows_kept ORDER BY id"));
 
             await SandboxCluster.RunAsync("start", leader.ToString(CultureInfo.InvariantCulture));
-            await ExpectReadersOnAsync([.. SandboxCluster.Numbers.Except([next])], nodes, within: 40);
-            Assert.Equal(next, await NodeBehindAsync(WritePort, nodes));
+            await ExpectReadersOnAsync([.. SandboxCluster.Numbers.Except([next])], within: 40);
+            Assert.Equal(next, await NodeBehindAsync(WritePort));
             await DoAsync(WritePort, "DROP DATABASE h");
         }
         finally
@@ -79,14 +78,14 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
     }
 
     /// <summary>Waits until eight consecutive reader sessions reach all of these nodes and no other.</summary>
-    private async Task ExpectReadersOnAsync(int[] wanted, Dictionary<string, int> nodes, double within)
+    private async Task ExpectReadersOnAsync(int[] wanted, double within)
     {
         await UntilAsync($"readers reach {string.Join(" and ", wanted)}, all of them and no other", async () =>
         {
             var seen = new List<int>();
             for (var session = 0; session < 8; session++)
             {
-                seen.Add(await NodeBehindAsync(ReadPort, nodes));
+                seen.Add(await NodeBehindAsync(ReadPort));
             }
 
             return seen.Distinct().Order().SequenceEqual(wanted.Order());
@@ -108,19 +107,10 @@ public sealed partial class HaproxyTests(SandboxCluster cluster, ITestOutputHelp
         return process;
     }
 
-    /// <summary>Node numbers by the uuid of their servers.</summary>
-    private async Task<Dictionary<string, int>> NodesAsync(int asked) =>
-        (await cluster.ViewAsync(asked)).GetProperty("members").EnumerateArray().ToDictionary(
-            m => m.GetProperty("serverUuid").GetString()!,
-            m => Numbered(m.GetProperty("address").GetProperty("host").GetString()!));
-
-    private static int Numbered(string host) => SandboxCluster.Numbers.Single(n => SandboxCluster.AddressOf(n) == host);
-
-    private async Task<int> NodeBehindAsync(int port, Dictionary<string, int> nodes)
+    private async Task<int> NodeBehindAsync(int port)
     {
         await using var connection = await ConnectAsync(port);
-        var uuid = (await Column.ReadAsync(connection, "SELECT @@server_uuid", value => (string)value)).Single();
-        return nodes[uuid];
+        return await SandboxCluster.NodeOfAsync(connection);
     }
 
     private async Task<int> DoAsync(int port, string sql)

@@ -12,11 +12,12 @@ public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper o
 {
     /// <summary>Each statement holds the privilege lock for seconds, first on the leader and then on each follower.</summary>
     [Fact]
-    public async Task Ten_thousand_accounts_are_created_600_at_a_time_and_survive_a_failover()
+    public async Task Thousands_of_accounts_are_created_600_at_a_time_and_survive_a_failover()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var (epoch, killed) = (await cluster.EpochAsync(leader), new KilledServers());
-        foreach (var numbers in Enumerable.Range(1, 10_000).Chunk(600))
+        var accounts = Scale.Of(nightly: 3_000, soak: 10_000);
+        foreach (var numbers in Enumerable.Range(1, accounts).Chunk(600))
         {
             var began = Stopwatch.GetTimestamp();
             _ = await cluster.DoAsync(leader, $"CREATE USER {string.Join(", ", numbers.Select(n => $"tenant{n}"))}", within: 300);
@@ -30,11 +31,12 @@ public sealed class HeavyClientTests(SandboxCluster cluster, ITestOutputHelper o
         _ = await SandboxCluster.RunAsync("kill", "leader", "--machine");
         _ = await cluster.OtherLeaderAsync(leader, within: 120);
         var next = (await cluster.ReadyAsync(within: 120)).LeaderNumber;
-        _ = await cluster.DoAsync(next, "DROP USER tenant1, tenant10000", within: 60);
+        _ = await cluster.DoAsync(next, $"DROP USER tenant1, tenant{accounts}", within: 60);
         Repository.None(killed.All());
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.Alone)]
     public async Task Commits_slow_down_until_followers_keep_up_and_are_quick_again_after_the_load()
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;

@@ -82,6 +82,7 @@ public sealed class OperatorVerbTests(SandboxCluster cluster)
     [Theory]
     [InlineData("mysqld")]
     [InlineData("switchover")]
+    [Trait(Lane.Name, Lane.Alone)]
     public async Task A_repeated_drill_through_the_session_proxies_gets_only_true_answers(string kind)
     {
         var epoch = await cluster.EpochAsync((await cluster.ReadyAsync()).LeaderNumber);

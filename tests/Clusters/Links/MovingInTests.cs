@@ -13,9 +13,11 @@ namespace MySqlHa.Tests.Clusters.Links;
 public sealed class MovingInTests(LinkCluster cluster, ITestOutputHelper output) : LinkStory(cluster, output)
 {
     [Fact(Skip = "needs micromamba", SkipUnless = nameof(Has.Mysql80), SkipType = typeof(Has))]
+    [Trait(Lane.Name, Lane.Alone)]
     public Task RDS_8_0_without_GTIDs_moves_in_and_back_five_times() => MoveAsync(Programs.Mysql80!, gtids: false);
 
     [Fact]
+    [Trait(Lane.Name, Lane.Alone)]
     public Task RDS_of_the_same_series_with_GTIDs_moves_in_and_back_five_times() => MoveAsync(MysqldOnThisMachine.Mysqld, gtids: true);
 
     [Fact]

@@ -34,7 +34,8 @@ public sealed class SameAnswersTests(SandboxCluster cluster) : SessionStory(clus
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public Task The_proxy_answers_as_the_server_does_for_more_seeds() => CompareAsync(3, 30);
+    public Task The_proxy_answers_as_the_server_does_for_more_seeds() =>
+        CompareAsync(Scale.Seed * 100, (Scale.Seed * 100) + Scale.Of(nightly: 4, soak: 28) - 1);
 
     private async Task CompareAsync(int first, int last)
     {

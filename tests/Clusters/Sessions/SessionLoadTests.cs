@@ -16,7 +16,15 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 [Trait(Lane.Name, Lane.Alone)]
 public sealed class SessionLoadTests(SandboxCluster cluster, ITestOutputHelper output) : SessionStory(cluster)
 {
-    private const int Rounds = 20;
+    private static int Rounds => Scale.Of(nightly: 6, soak: 20);
+
+    /// <summary>At this rate the followers of a small machine fall behind, so the leader has to slow its commits.</summary>
+    [Fact]
+    public async Task Switchovers_succeed_at_twice_the_rate_of_a_drill()
+    {
+        var answers = await UnderLoadAsync(Enumerable.Repeat(SwitchOverAsync, Rounds), pauseMilliseconds: 50);
+        Assert.True(answers.NoErrors, $"{answers}");
+    }
 
     [Fact]
     public async Task Switchovers_a_rolling_restart_and_an_upgrade_cause_no_error()
@@ -120,12 +128,12 @@ public sealed class SessionLoadTests(SandboxCluster cluster, ITestOutputHelper o
         }
     }
 
-    private async Task<SessionAnswers> UnderLoadAsync(IEnumerable<Func<Task>> steps)
+    private async Task<SessionAnswers> UnderLoadAsync(IEnumerable<Func<Task>> steps, int pauseMilliseconds = 250)
     {
         await using var clients = new SessionDrillClients(
             [.. Status.Nodes.Select(n => (n.Address, n.MysqlPort))], RawClient.Port, App.User, App.Password)
         {
-            Interval = TimeSpan.FromMilliseconds(250),
+            Interval = TimeSpan.FromMilliseconds(pauseMilliseconds),
         };
         await clients.PrepareAsync((Leader, 3306));
         clients.Start();

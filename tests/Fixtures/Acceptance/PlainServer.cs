@@ -91,9 +91,11 @@ internal static class PlainServer
             }
             catch (Exception e) when (e is System.Data.Common.DbException or IOException or System.Net.Sockets.SocketException)
             {
-                Assert.False(
-                    server.HasExited || deadline.IsCancellationRequested,
-                    $"mysqld: {await File.ReadAllTextAsync($"{home}/plain.err", CancellationToken.None)}");
+                if (server.HasExited || deadline.IsCancellationRequested)
+                {
+                    Assert.Fail($"mysqld: {await File.ReadAllTextAsync($"{home}/plain.err", CancellationToken.None)}");
+                }
+
                 await Task.Delay(50, CancellationToken.None);
             }
         }

@@ -196,29 +196,19 @@ public sealed class FaultCluster : SandboxCluster
         }
     }
 
-    /// <summary>Waits until a requested clone is running, but at most five seconds, because it may already have finished.</summary>
-    internal async Task CloningAsync(int node)
+    /// <summary>Waits until a requested clone is running.</summary>
+    internal Task CloningAsync(int node) => Eventually.HoldsAsync($"node {node} clones", async () =>
     {
-        var since = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(since).TotalSeconds < 5)
+        try
         {
-            try
-            {
-                var view = await ViewAsync(node);
-                if (Member(view, view.GetProperty("self").GetString()) is { ValueKind: JsonValueKind.Object } self
-                    && self.GetRawText().Contains("clon", StringComparison.OrdinalIgnoreCase))
-                {
-                    return;
-                }
-            }
-            catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
-            {
-                // The node is busy: retry.
-            }
-
-            await Task.Delay(5);
+            var view = await ViewAsync(node);
+            return Member(view, view.GetProperty("self").GetString()).GetProperty("mysqld").ValueEquals("cloning");
         }
-    }
+        catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
+        {
+            return false;
+        }
+    });
 
     /// <summary>The table that is written to, for <see cref="BlockApplierAsync"/>.</summary>
     internal string LockedTable { get; set; } = "t.probe";
