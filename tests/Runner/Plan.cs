@@ -37,6 +37,7 @@ internal static class Plan
     {
         "Core" or "Simulation" => Lane.Idle,
         "Infra" or "Contracts" or "Machines" => Lane.Host,
+        "Servers" => Lane.Alone, // its classes run side by side
         _ => null,
     };
 

@@ -1,7 +1,7 @@
 namespace MySqlHa.Tests.Support;
 
 /// <summary>
-/// The trait that says what may run beside a test. A test without it runs beside two others, in namespaces that have only a loopback
+/// The trait that says what may run beside a test. A test without it runs beside others, in namespaces that have only a loopback
 /// interface.
 /// </summary>
 internal static class Lane

@@ -8,6 +8,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// <summary>Two groups of real nodes in one ring: each has its own leader and epochs, and sees the other's.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
+[Trait(Lane.Name, Lane.Alone)]
 public sealed class RingOfGroupsStoryTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly int[] ProductionLasts = [111, 112, 113];

@@ -17,6 +17,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 /// </summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
+[Trait(Lane.Name, Lane.Alone)]
 public sealed class RotationTests(ITestOutputHelper output) : OwnAgents
 {
     private static readonly int First = int.Parse(SandboxCluster.BaseIp.Split('.')[3], CultureInfo.InvariantCulture) + 3;

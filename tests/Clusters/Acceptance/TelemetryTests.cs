@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Telemetry;
 using MySqlHa.Tests.Support;
@@ -39,9 +40,12 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
     }
 
     /// <summary>The receiver rejects the first requests, and nothing is lost.</summary>
-    [Fact]
-    public async Task A_failover_reaches_the_webhook_and_the_collector_although_both_fail_at_first()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failover_reaches_the_webhook_and_the_collector_although_both_fail_at_first(bool isByteCode)
     {
+        Nodes.ForEach(node => node.Program = isByteCode ? TestedAgent.ByteCode(AppContext.BaseDirectory) : TestedAgent.Command);
         _receiver.Answer = n => n < 5 ? 503 : 200;
         var leader = await AgentNode.StartAsync(Nodes);
         await _receiver.UntilAsync("the first epoch is reported", _ => Bodies("epoch-established").Any(b => b.Epoch == 1), within: 60);
@@ -71,7 +75,11 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
         Assert.InRange(root.End, root.Start, after);
         Assert.Equal(root.SpanId, Assert.Single(spans, s => s.Name == "writable").ParentId);
         Assert.Equal("hidden", _receiver.Requests.First(r => r.Path == "/v1/traces").Headers["x-key"]);
-        Assert.Contains(Nodes, n => n.IsRunning && Loaded(n).Contains("OpenTelemetry", StringComparison.Ordinal));
+        if (isByteCode)
+        {
+            Assert.Contains(Nodes, n => n.IsRunning && Loaded(n).Contains("OpenTelemetry", StringComparison.Ordinal));
+        }
+
         Assert.All(Nodes, n => Assert.DoesNotContain("hidden", n.Printed, StringComparison.Ordinal));
         Assert.All(Nodes, n => Assert.DoesNotContain(Secret, n.Printed, StringComparison.Ordinal));
     }
@@ -80,6 +88,7 @@ public sealed class TelemetryTests(ITestOutputHelper output) : OwnAgents
     [Fact]
     public async Task Opentelemetrys_library_is_not_loaded_before_there_is_a_trace()
     {
+        Nodes[0].Program = TestedAgent.ByteCode(AppContext.BaseDirectory); // a native program has no libraries
         Nodes[0].Start();
         await Nodes[0].UntilAsync("it answers", async () => (await Nodes[0].ViewAsync()).ValueKind == JsonValueKind.Object, within: 30);
         Assert.Contains("mysqlha.dll", Loaded(Nodes[0]), StringComparison.Ordinal);
