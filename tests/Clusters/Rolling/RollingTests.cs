@@ -161,6 +161,8 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
         }
 
         _nodes.ForEach(n => n.Start());
+        var first = _nodes[0].Agent;
+        await first.UntilAsync("the release has founded a cluster", async () => await first.LeaderAsync() != "", within: 120);
         await AllRunAsync(release.Version);
         Note($"three nodes of {release} are a cluster");
     }

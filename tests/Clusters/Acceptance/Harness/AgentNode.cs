@@ -119,8 +119,9 @@ internal sealed class AgentNode : IAsyncDisposable
     {
         Assert.False(IsRunning, $"{Host}: its agent is already running");
         _logStart = File.Exists(LogFile) ? new FileInfo(LogFile).Length : 0;
+        // In its own session, as in the sandbox. Otherwise all agents and the test would get one share of the cores together.
         var start = new ProcessStartInfo("/bin/sh");
-        foreach (var word in (string[])["-c", "log=$1; shift; exec \"$@\" </dev/null >>\"$log\" 2>&1", "sh", LogFile, .. Program,
+        foreach (var word in (string[])["-c", "log=$1; shift; exec setsid \"$@\" </dev/null >>\"$log\" 2>&1", "sh", LogFile, .. Program,
             "agent", "--config", ConfigFile, .. flags])
         {
             start.ArgumentList.Add(word);
@@ -248,6 +249,10 @@ internal sealed class AgentNode : IAsyncDisposable
     {
         await KillAsync();
         _agent?.Dispose();
+        if (TestContext.Current.TestState?.Result == TestResult.Failed && File.Exists(LogFile))
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine($"--- {Host}\n{Printed}");
+        }
     }
 
     /// <summary>The application account.</summary>
