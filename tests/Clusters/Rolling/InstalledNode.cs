@@ -51,8 +51,7 @@ internal sealed class InstalledNode : IAsyncDisposable
         var start = new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", program, "guard", "--data", Agent.Data]);
         start.Environment["DOTNET_ROOT"] = DotnetRoot;
         _guard = Process.Start(start)!;
-        // A session of its own, as a service has. Otherwise Linux gives all agents and the test one share of a busy machine.
-        Agent.Program = ["setsid", "env", $"DOTNET_ROOT={DotnetRoot}", program];
+        Agent.Program = ["env", $"DOTNET_ROOT={DotnetRoot}", program];
         Agent.Start();
     }
 

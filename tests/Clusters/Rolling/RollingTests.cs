@@ -14,6 +14,7 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 /// docs/operations.md. The leader changes while the versions are mixed. A script's results before and after are compared.
 /// </summary>
 [Collection(AgentCollection.Name)]
+[Trait(Lane.Name, Lane.Alone)] // a restarted agent has to compile its byte code within a lease
 public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Today = "today";
