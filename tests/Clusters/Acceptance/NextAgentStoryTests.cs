@@ -3,6 +3,7 @@ using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -51,9 +52,17 @@ public sealed class NextAgentStoryTests : OwnAgents
         }
     }
 
-    [Fact]
-    public async Task A_leader_is_replaced_if_an_account_statement_keeps_followers_and_the_next_agent_out()
+    /// <summary>The controller notices it first (R18). In a paused cluster the leader's own agent has to.</summary>
+    [Theory]
+    [InlineData(false, "too few followers can receive from the leader")]
+    [InlineData(true, "a statement like CREATE USER waits")]
+    public async Task A_leader_is_replaced_if_an_account_statement_keeps_followers_and_the_next_agent_out(bool isPaused, string reason)
     {
+        if (isPaused)
+        {
+            await RunCliAsync("pause");
+        }
+
         var followers = await FollowersAsync();
         var (agent, accounts) = await RewindStoryTests.ConnectAsAgentAsync(_leader.MysqlDirectory);
         await using var connection = agent;
@@ -62,11 +71,19 @@ public sealed class NextAgentStoryTests : OwnAgents
         var statement = agent.ExecuteAsync("SET SESSION sql_log_bin = 1; CREATE USER late");
         _leader.Start();
 
-        await _leader.UntilPrintedAsync("a statement like CREATE USER waits", Timeout);
+        await _leader.UntilPrintedAsync(reason, Timeout);
         Assert.DoesNotContain("this agent takes it over", _leader.Printed, StringComparison.Ordinal);
         _ = await Assert.ThrowsAnyAsync<DbException>(() => statement);
+        if (isPaused)
+        {
+            await RunCliAsync("resume");
+        }
+
         await _leader.UntilAsync("all follow again", async () => (await FollowersAsync()).Count == 2, Timeout);
     }
+
+    private async Task RunCliAsync(string verb) =>
+        (await CommandLineRun.OfAsync(verb, "--address", _leader.Host, "--ring-key", _leader.KeyFile)).Expect(0);
 
     private async Task<List<NodeId>> FollowersAsync() =>
     [
