@@ -27,6 +27,13 @@ public static class Greeting
         return await WaitAsync(socket, new IPEndPoint(own, 0), new IPEndPoint(to, port), deadline, cancellation);
     }
 
+    /// <summary>The same from the address that the system chooses, as <c>CLONE</c> connects. The host may be a name.</summary>
+    public static async Task<bool> WaitAsync(string host, int port, TimeSpan deadline, CancellationToken cancellation)
+    {
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        return await WaitAsync(socket, null, new DnsEndPoint(host, port), deadline, cancellation);
+    }
+
     /// <summary>
     /// The same for a server behind a Unix socket. It greets before it checks any account, so no lock of a client or a commit can delay it.
     /// </summary>

@@ -13,6 +13,10 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
     /// <summary>The clone is complete. mysqld wanted to be restarted, found no supervisor to do it, and ended.</summary>
     private const int NotSupervised = 3707;
 
+    private const int CannotConnect = 2003;
+
+    private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(10);
+
     private readonly MysqlSession _clone = new(access);
     private readonly MysqlSession _watch = new(access);
 
@@ -25,6 +29,13 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         if (prepared is not Outcome<Nothing>.Done)
         {
             return prepared;
+        }
+
+        // CLONE would wait for a silent donor until it is cancelled. Its outcome is then unknown, so the data would count as lost.
+        if (!await Greeting.WaitAsync(order.DonorHost, order.DonorPort, GreetingTimeout, cancellation))
+        {
+            _ = await LocalServer.RunAsync(effects, CloseAsync, cancellation);
+            return new Outcome<Nothing>.Failed(CannotConnect, "The donor does not answer; check its mysqld and the network.");
         }
 
         DroppedData = true;
@@ -42,7 +53,10 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
 
         if (outcome is Outcome<Nothing>.Failed)
         {
-            DroppedData = before is null || await DroppedAsync(cancellation) != before;
+            // Depending on where it fails, a clone resets the stages of the clone before it, or leaves them.
+            var after = await DroppedAsync(cancellation);
+            var isUntouched = after is not null && (after.Length == 0 || after == before);
+            DroppedData = !isUntouched;
             _ = await LocalServer.RunAsync(effects, CloseAsync, cancellation);
         }
 
@@ -103,7 +117,7 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
         return default;
     }
 
-    /// <summary>Returns when the last clone began to delete old data; null: the query failed.</summary>
+    /// <summary>Returns when the last clone began to delete old data; empty: it did not; null: the query failed.</summary>
     private async Task<string?> DroppedAsync(CancellationToken cancellation) =>
         await LocalServer.RunAsync(_watch, connection => connection.RowAsync(Statements.DataDropped), cancellation)
             is Outcome<Row>.Done done

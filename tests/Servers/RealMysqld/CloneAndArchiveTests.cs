@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
@@ -92,23 +94,47 @@ public sealed class CloneAndArchiveTests(MysqldTemplate template) : IClassFixtur
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task A_clone_that_MySQL_refuses_leaves_the_data_as_it_was()
+    public async Task A_clone_that_cannot_begin_leaves_the_data_as_it_was()
     {
         await using var nodes = await TestNodes.StartAsync(template, 2);
         var (donor, node) = (nodes[0], nodes[1]);
-        await node.LeadAsync(acknowledgements: 0);
-        await node.ClientDoesAsync("CREATE DATABASE kept", "CREATE TABLE kept.t (id INT PRIMARY KEY)", "INSERT INTO kept.t VALUES (7)");
-        _ = (await node.Server.DemoteAsync(TimeSpan.FromSeconds(10), CancellationToken.None)).OrThrow();
-        await node.AgentDoesAsync("SET GLOBAL max_allowed_packet = 1048576");
+        await donor.LeadAsync(acknowledgements: 0);
+        await donor.ClientDoesAsync("CREATE DATABASE kept", "CREATE TABLE kept.t (id INT PRIMARY KEY)", "INSERT INTO kept.t VALUES (7)");
 
-        var refused = Assert.IsType<Outcome<Nothing>.Failed>(
-            await node.Server.CloneAsync(From(donor), new Reports([]), TestNode.Within(60)));
-        Assert.Contains("max_allowed_packet", refused.Sentence, StringComparison.Ordinal);
-        Assert.False(node.Server.CloneDroppedData);
+        // A server that was cloned before still shows when that clone deleted its data.
+        _ = (await node.Server.CloneAsync(From(donor), new Reports([]), TestNode.Within(120))).OrThrow();
+        _ = await node.Mysqld.Exited.WaitAsync(TestNode.Within(60));
+        DataDirectory.ForgetReplacedData(node.Options.DataDirectory);
+        await node.StartAgainAsync();
+
+        var countedAsDropped = new List<string>();
+        await node.AgentDoesAsync("SET GLOBAL max_allowed_packet = 1048576");
+        Assert.Contains("max_allowed_packet", await FailAsync("a refusal after a clone", From(donor)), StringComparison.Ordinal);
+        _ = await FailAsync("another refusal", From(donor));
+        await node.AgentDoesAsync("SET GLOBAL max_allowed_packet = DEFAULT");
+        await donor.KillAsync();
+        _ = await FailAsync("a dead donor", From(donor));
+        using var silent = new TcpListener(IPAddress.Parse(From(donor).DonorHost), From(donor).DonorPort);
+        silent.Start();
+        _ = await FailAsync("a silent donor", From(donor) with { Timeout = TimeSpan.FromSeconds(5) });
+        Repository.None(countedAsDropped);
+
         await node.KillAsync();
         await node.StartAgainAsync();
         await node.AgentDoesAsync("SET GLOBAL offline_mode = OFF");
         Assert.Equal("7", await node.ClientReadsAsync("id FROM kept.t"));
+
+        async Task<string> FailAsync(string cause, CloneOrder order)
+        {
+            var outcome = await node.Server.CloneAsync(order, new Reports([]), TestNode.Within(60));
+            Assert.IsNotType<Outcome<Nothing>.Done>(outcome);
+            if (node.Server.CloneDroppedData)
+            {
+                countedAsDropped.Add($"{cause}: {outcome}");
+            }
+
+            return ServerCalls.Sentence(outcome);
+        }
     }
 
     /// <summary>The transaction holds a lock for which MySQL would wait for lock_wait_timeout, which is a year for the agent.</summary>

@@ -6,8 +6,8 @@ namespace MySqlHa.Tests.Simulator;
 /// <summary>A server's data replaced by another one's.</summary>
 internal static partial class SimEffects
 {
-    /// <summary>Starts the clone, and returns the life number of the donor's mysqld.</summary>
-    private static long BeginClone(World world, SimNode node, ReseedServer reseed)
+    /// <summary>Starts the clone, and returns the life number of the donor's mysqld; null: the donor is out of reach.</summary>
+    private static long? BeginClone(World world, SimNode node, ReseedServer reseed)
     {
         var donor = world.Node(reseed.Donor.Id);
         if (node.Mysqld.Running)
@@ -16,11 +16,12 @@ internal static partial class SimEffects
             node.Mysqld.BeginClone();
         }
 
-        return donor.Mysqld.Life;
+        var isReached = donor.Mysqld.Running && world.Network.DataFlows(donor, node);
+        return isReached ? donor.Mysqld.Life : null;
     }
 
     /// <summary>Finishes a clone after the copy. CLONE first waits for each commit that is then in progress on the donor.</summary>
-    private static void Reseed(World world, SimNode node, ReseedServer reseed, long life, long donorsLife, Action<EffectResult> tell)
+    private static void Reseed(World world, SimNode node, ReseedServer reseed, long life, long? donorsLife, Action<EffectResult> tell)
     {
         if (!node.Mysqld.HalfMade)
         {
@@ -29,8 +30,9 @@ internal static partial class SimEffects
         }
 
         var (donor, recipientsLife) = (world.Node(reseed.Donor.Id), node.Mysqld.Life);
-        if (donor.Mysqld.Running
-            && (donor.Mysqld.Clone != node.Mysqld.Clone || MysqlVersions.CompareSeries(donor.Mysqld.Version, node.Mysqld.Version) != 0))
+        var isAlike = donor.Mysqld.Clone == node.Mysqld.Clone
+            && MysqlVersions.CompareSeries(donor.Mysqld.Version, node.Mysqld.Version) == 0;
+        if (donorsLife is null || (donor.Mysqld.Running && !isAlike))
         {
             node.Mysqld.KeepData();
             node.Mysqld.Die();
