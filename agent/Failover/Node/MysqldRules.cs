@@ -206,6 +206,9 @@ public sealed record MysqldRules
     /// <summary>R22: a node ends its mysqld for an upgrade only while enough others acknowledge.</summary>
     public bool UpgradeOnlyIfSpare { get; init; } = true;
 
+    /// <summary>R22: a node that is about to attach to the leader is needed like one that is attached.</summary>
+    public bool AttachBeforeUpgrade { get; init; } = true;
+
     /// <summary>R22: a node that returns to an older series gives its data up, and is cloned.</summary>
     public bool ReplaceNewerData { get; init; } = true;
 }

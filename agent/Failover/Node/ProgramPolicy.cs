@@ -65,7 +65,22 @@ internal static class ProgramPolicy
     private static bool AnotherLeads(MysqldInput seen) =>
         seen.State.Current is { Closed: false } open && open.Leader != seen.Self && HandOverPolicy.Leads(LeaderOf(seen), open);
 
-    private static bool IsNeeded(MysqldInput seen, EpochRecord open) => seen.Rules.UpgradeOnlyIfSpare && open.Ackers.Contains(seen.Self)
-        && seen.Mysqld.Status is { ReceiverRunning: true } own && !ApplierPolicy.HasFailed(own)
-        && open.Ackers.Count(a => a != seen.Self && seen.Reports.GetValueOrDefault(a)?.Receives(open) == true) < open.AcksNeeded;
+    private static bool IsNeeded(MysqldInput seen, EpochRecord open)
+    {
+        var others = open.Ackers.Count(acker => acker != seen.Self && seen.Reports.GetValueOrDefault(acker)?.Receives(open) == true);
+        return seen.Rules.UpgradeOnlyIfSpare && others < open.AcksNeeded && CanAcknowledge(seen, open);
+    }
+
+    /// <summary>A receiver is stopped for a moment after each start of the agent, and at each change of leader.</summary>
+    private static bool CanAcknowledge(MysqldInput seen, EpochRecord open)
+    {
+        var own = seen.Mysqld.Status!;
+        if (!open.Ackers.Contains(seen.Self) || ApplierPolicy.HasFailed(own))
+        {
+            return false;
+        }
+
+        var isAttaching = own.ReceiverConnecting || FollowerPolicy.FollowLeader(seen, open) is MysqldAction.Follow;
+        return own.ReceiverRunning || (isAttaching && seen.Rules.AttachBeforeUpgrade);
+    }
 }

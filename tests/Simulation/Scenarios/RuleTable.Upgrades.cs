@@ -11,6 +11,8 @@ internal static partial class RuleTable
             new() { Controller = new ControllerRules { UpgradeInTurn = false } }, "Undisturbed"),
         new("R22", UpgradeScenarios.LateOrder, "a node follows a late order although it alone acknowledges",
             new() { Mysqld = new MysqldRules { UpgradeOnlyIfSpare = false } }, "Undisturbed"),
+        new("R22", UpgradeScenarios.LateOrder, "a node counts itself as spare while its receiver restarts",
+            new() { Mysqld = new MysqldRules { AttachBeforeUpgrade = false } }, "Undisturbed"),
         new("R22", UpgradeScenarios.ThereAndBack, "no node stays in the old series",
             new() { Controller = new ControllerRules { KeepWayBack = false } }, "Undisturbed"),
         new("R22", UpgradeScenarios.ThereAndBack, "the old program is started on data of the new series",
