@@ -13,7 +13,7 @@ public sealed class LastingFaultTests(ITestOutputHelper output)
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public void Forecasts_hold_and_advice_helps_for_more_seeds() => Play(31, 1000);
+    public void Forecasts_hold_and_advice_helps_for_more_seeds() => Play(31, Scale.Of(nightly: 300, soak: 1000));
 
     private static (World World, bool Forecast) Play(int seed, bool verbose)
     {

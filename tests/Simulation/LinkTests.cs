@@ -14,8 +14,9 @@ public sealed class LinkTests(ITestOutputHelper output)
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public void Seeds_4_to_300_keep_one_side_writable() => Play(
-        4, 300, "links from Starting to Ended", "links from Switching to Following", "links from Returning to Leading",
+    public void Later_seeds_keep_one_side_writable() => Play(
+        4, Scale.Of(nightly: 100, soak: 300),
+        "links from Starting to Ended", "links from Switching to Following", "links from Returning to Leading",
         "links from Returning to Following", "links from Following to Copying", "links from Leading to Ended", "rewinds");
 
     [Fact]

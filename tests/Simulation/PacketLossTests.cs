@@ -17,7 +17,7 @@ public sealed class PacketLossTests(ITestOutputHelper output)
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
     public void Ten_percent_loss_changes_no_leader_for_half_an_hour() =>
-        Lose(0.1, seeds: 50, TimeSpan.FromMinutes(30), changes: 0, written: 0.95);
+        Lose(0.1, seeds: Scale.Of(nightly: 4, soak: 50), TimeSpan.FromMinutes(30), changes: 0, written: 0.95);
 
     /// <summary>With 25 % packet loss clients can still write most of the time.</summary>
     [Fact]

@@ -36,7 +36,7 @@ public sealed class SettingsTests(ITestOutputHelper output)
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public void All_nodes_apply_the_configuration_on_later_seeds() => Play(first: 31, seeds: 120);
+    public void All_nodes_apply_the_configuration_on_later_seeds() => Play(first: 31, seeds: Scale.Of(nightly: 40, soak: 120));
 
     private void Play(int first, int seeds)
     {
