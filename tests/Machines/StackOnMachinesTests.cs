@@ -132,34 +132,11 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
     }
 
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
-    [Step(7)]
-    [Trait(Tier.Name, Tier.Nightly)]
-    public async Task The_ring_key_can_be_rotated_outside_the_stack()
-    {
-        var machines = room.Machines;
-        var key = await room.ExecAsync(machines[0], "mysqlha ring new --name rotated");
-        foreach (var machine in machines)
-        {
-            var put = await room.SshAsync(machine, "sudo sh -c 'umask 077; cat >/etc/mysqlha/new.key'", key);
-            Assert.True(put.Good, put.Error);
-        }
-
-        foreach (var step in new[] { "accept", "use", "finish" })
-        {
-            foreach (var machine in machines)
-            {
-                _ = await room.ExecAsync(machine, $"sudo /usr/local/bin/mysqlha ring rotate --new /etc/mysqlha/new.key --step {step}");
-            }
-        }
-
-        Assert.Contains("rotated-", await room.ExecAsync(machines[0], ShowKeys), StringComparison.Ordinal);
-    }
-
-    [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
     [Step(8)]
     [Trait(Tier.Name, Tier.Nightly)]
-    public async Task A_deleted_machine_is_replaced_by_one_that_boots_slowly_while_the_others_serve()
+    public async Task A_deleted_machine_is_replaced_by_one_that_boots_slowly_and_gets_the_rotated_ring_key()
     {
+        await RotateRingKeyOutsideOfStackAsync();
         var lost = room.Machines.First(m => m.Record.Id != room.Leader().Record.Id);
         await using var writer = await RowWriter.StartAsync(room);
         await lost.DeleteAsync();
@@ -263,5 +240,26 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
         var nodes = await Task.WhenAll(room.Machines.Select(async m => (m.Record.Name, Processes: await room.ExecAsync(m, Each))));
         Assert.All(nodes, node => Assert.Contains("(mysqld)", node.Processes, StringComparison.Ordinal));
         return string.Join('\n', nodes);
+    }
+
+    private async Task RotateRingKeyOutsideOfStackAsync()
+    {
+        var machines = room.Machines;
+        var key = await room.ExecAsync(machines[0], "mysqlha ring new --name rotated");
+        foreach (var machine in machines)
+        {
+            var put = await room.SshAsync(machine, "sudo sh -c 'umask 077; cat >/etc/mysqlha/new.key'", key);
+            Assert.True(put.Good, put.Error);
+        }
+
+        foreach (var step in new[] { "accept", "use", "finish" })
+        {
+            foreach (var machine in machines)
+            {
+                _ = await room.ExecAsync(machine, $"sudo /usr/local/bin/mysqlha ring rotate --new /etc/mysqlha/new.key --step {step}");
+            }
+        }
+
+        Assert.Contains("rotated-", await room.ExecAsync(machines[0], ShowKeys), StringComparison.Ordinal);
     }
 }

@@ -7,11 +7,23 @@ namespace MySqlHa.Tests.Runner;
 internal sealed record Job(string Name, string? Lane, IReadOnlyList<TestCase> Cases)
 {
     /// <summary>The job with only the wanted cases, and those that they build on; null: none is wanted.</summary>
-    public Job? Only(Func<TestCase, bool> isWanted) =>
-        Cases.Any(isWanted) ? this with { Cases = [.. Cases.Where(test => isWanted(test) || IsNeededByOthers(test))] } : null;
+    public Job? Only(Func<TestCase, bool> isWanted)
+    {
+        if (!Cases.Any(isWanted))
+        {
+            return null;
+        }
+
+        var needed = Cases.Where(test => isWanted(test) || IsNeededByOthers(test));
+        return this with { Cases = [.. needed] };
+    }
 
     /// <summary>The steps of a story build on those of the full tier. If it has none, they build on each other.</summary>
-    private bool IsNeededByOthers(TestCase test) => Plan.IsStoryStep(test) && (IsOfFullTier(test) || !Cases.Any(IsOfFullTier));
+    private bool IsNeededByOthers(TestCase test)
+    {
+        var allStepsAreNightly = !Cases.Any(IsOfFullTier);
+        return Plan.IsStoryStep(test) && (IsOfFullTier(test) || allStepsAreNightly);
+    }
 
     private static bool IsOfFullTier(TestCase test) => test.Trait(Tier.Name) == Tier.Full;
 }

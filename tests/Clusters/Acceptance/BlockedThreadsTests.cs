@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using MySqlHa.Backups;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -71,6 +70,6 @@ public sealed class BlockedThreadsTests : OwnAgents
     /// <summary>Repeats a command that is refused, because the node may still be busy with the step before.</summary>
     private static Task RunCliAsync(AgentNode node, params string[] words) => node.UntilAsync(
         $"'{string.Join(' ', words)}' is done",
-        async () => (await CommandLineRun.OfAsync([.. words, "--address", node.Host, "--ring-key", node.KeyFile])).Code == 0,
+        async () => (await node.TryCliAsync(words)).Code == 0,
         Timeout);
 }

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Globalization;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -29,7 +28,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
     {
         var (maintained, replaced) = (Followers()[0], Followers()[1]);
         await using var probe = await WritersProbe.StartAsync((_, within) => ConnectAsync(within), [1], leader: 1);
-        await RunCliAsync("maintenance", maintained.Host, "--for", "1h", "--reason", "a new disk");
+        await _leader.RunCliAsync("maintenance", maintained.Host, "--for", "1h", "--reason", "a new disk");
         await CrashAsync(maintained);
         await replaced.KillAsync();
         Directory.Delete(replaced.Data, recursive: true);
@@ -39,7 +38,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         await probe.ProgressAsync(Stopwatch.GetTimestamp(), within: 300);
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"rows are acknowledged after {Stopwatch.GetElapsedTime(since).TotalSeconds:0.0} s"));
-        await RunCliAsync("maintenance", maintained.Host, "--end");
+        await _leader.RunCliAsync("maintenance", maintained.Host, "--end");
         var (user, password) = _leader.Account();
         await probe.EveryRowIsEverywhereAsync([.. Nodes.Select(n => n.Host)], user, password, within: 60);
     }
@@ -67,7 +66,7 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
         await silent.StopAsync();
         await cloned.UntilAsync("its agent is missed", async () => (await cloned.ViewAsync()).GetProperty("members").EnumerateArray()
             .Any(m => m.GetProperty("liveness").GetString() == "confirmed"), within: 60);
-        await RunCliAsync("reinit", cloned.Host, "--yes");
+        await _leader.RunCliAsync("reinit", cloned.Host, "--yes");
         silent.Start();
 
         await cloned.UntilPrintedAsync("waits for commits that no follower acknowledges", within: 120);
@@ -87,12 +86,6 @@ public sealed class CloneStoryTests(ITestOutputHelper output) : OwnAgents
             .GetProperty("mysqldPid").GetInt32()) > 0, within: 60);
         using var kill = Process.Start("kill", ["-KILL", pid.ToString(CultureInfo.InvariantCulture)]);
         await kill.WaitForExitAsync();
-    }
-
-    private async Task RunCliAsync(params string[] words)
-    {
-        var run = await CommandLineRun.OfAsync([.. words, "--address", _leader.Host, "--ring-key", _leader.KeyFile]);
-        Assert.True(run.Code == 0, $"{string.Join(' ', words)}: {run.Code}: {run.Output}{run.Error}");
     }
 
     /// <summary>Uses a long timeout: the test checks only that writes resume, however slow the machine is.</summary>

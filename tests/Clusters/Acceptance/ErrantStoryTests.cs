@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
 using MySqlHa.Replication;
-using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -60,7 +59,7 @@ public sealed class ErrantStoryTests : OwnAgents
         const int many = 60;
         await PrepareAsync([.. Enumerable.Range(1, many)]);
         var next = Nodes.First(n => n != _leader);
-        var switchover = CommandLineRun.OfAsync(["switchover", "--to", next.Host, "--address", next.Host, "--ring-key", next.KeyFile]);
+        var switchover = next.TryCliAsync("switchover", "--to", next.Host);
         var confirmed = 0;
         foreach (var number in Enumerable.Range(1, many))
         {

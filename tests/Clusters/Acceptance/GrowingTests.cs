@@ -4,7 +4,6 @@ using System.Globalization;
 using System.Text.Json;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Acceptance;
-using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -122,20 +121,17 @@ public sealed class GrowingTests(ITestOutputHelper output) : OwnAgents
 
     private async Task ExpectSuccessAsync(params string[] words)
     {
-        var run = await RunCliAsync(words);
+        var run = await Nodes[0].TryCliAsync(words);
         output.WriteLine($"mysqlha {string.Join(' ', words)}:\n{run.Output}");
         Assert.True(run.Code == 0, $"{string.Join(' ', words)}: {run.Code}: {run.Error}");
     }
 
     private async Task RefusedAsync(string says, params string[] words)
     {
-        var run = await RunCliAsync(words);
+        var run = await Nodes[0].TryCliAsync(words);
         Assert.True(run.Code == 4, $"{string.Join(' ', words)}: {run.Code}: {run.Output}{run.Error}");
         Assert.Contains(says, run.Error, StringComparison.Ordinal);
     }
-
-    private Task<CommandLineRun> RunCliAsync(string[] words) =>
-        CommandLineRun.OfAsync([.. words, "--address", Nodes[0].Host, "--ring-key", Nodes[0].KeyFile]);
 
     private (string User, string Password) Account()
     {

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
-using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -60,7 +59,7 @@ public sealed class NextAgentStoryTests : OwnAgents
     {
         if (isPaused)
         {
-            await RunCliAsync("pause");
+            await _leader.RunCliAsync("pause");
         }
 
         var followers = await FollowersAsync();
@@ -76,14 +75,11 @@ public sealed class NextAgentStoryTests : OwnAgents
         _ = await Assert.ThrowsAnyAsync<DbException>(() => statement);
         if (isPaused)
         {
-            await RunCliAsync("resume");
+            await _leader.RunCliAsync("resume");
         }
 
         await _leader.UntilAsync("all follow again", async () => (await FollowersAsync()).Count == 2, Timeout);
     }
-
-    private async Task RunCliAsync(string verb) =>
-        (await CommandLineRun.OfAsync(verb, "--address", _leader.Host, "--ring-key", _leader.KeyFile)).Expect(0);
 
     private async Task<List<NodeId>> FollowersAsync() =>
     [

@@ -1,3 +1,4 @@
+using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Links;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
@@ -8,6 +9,7 @@ namespace MySqlHa.Tests.Clusters.Applications;
 /// <summary>
 /// The web application from docs/clients.md loses its connection at each message of an order, and once more at a random later one.
 /// </summary>
+[Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
 public sealed class CutConnectionTests : IDisposable
 {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.Loader;
 using System.Text.Json.Nodes;
 using Moq;
 using MySqlHa.Infra.Census;
@@ -13,11 +14,18 @@ public class Unbooted : DispatchProxy
     /// <param name="type">The interface ICensus of any release.</param>
     internal static object Census(Type type)
     {
+        if (type != typeof(ICensus))
+        {
+            // The proxies of one class share a generated assembly, which cannot refer to two assemblies of the same name.
+            var release = AssemblyLoadContext.GetLoadContext(type.Assembly)!;
+            var ownCopy = release.LoadFromAssemblyPath(typeof(Unbooted).Assembly.Location);
+            return Create(type, ownCopy.GetType(typeof(Unbooted).FullName!)!);
+        }
+
         var today = new Mock<ICensus>();
         _ = today.Setup(c => c.LeaderAsync(It.IsAny<IReadOnlyList<CensusNode>>(), It.IsAny<TimeSpan>()))
             .ReturnsAsync((IReadOnlyList<CensusNode> nodes, TimeSpan _) => nodes[0]);
-        // One kind of proxy cannot serve two assemblies of the same name.
-        return type == typeof(ICensus) ? today.Object : Create(type, typeof(Unbooted));
+        return today.Object;
     }
 
     internal static Dictionary<string, IProvider> Providers(Func<string, IProvider> ofAws)

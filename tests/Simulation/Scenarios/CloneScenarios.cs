@@ -52,9 +52,8 @@ internal static class CloneScenarios
     public static readonly Scenario WaitedFor = new("a node that lost its data follows where commits wait for it", 3, s =>
     {
         var t = WriteAndFollow(s);
-        s.Ask(s[0], new ReinitRequest(2, s[0].Id));
-        s.Until("n0 is being cloned", () => s[0].Mysqld.HalfMade);
         s[0].LosePower();
+        s[0].Mysqld.DropData(); // not by 'reinit', whose request for a clone would outlast the power loss
         Script.BreakMysqld(s[2]);
         s.For(1);
         var waits = s.Write(s[1]);

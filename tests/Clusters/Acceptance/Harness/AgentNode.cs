@@ -5,6 +5,7 @@ using System.Text.Json;
 using MySqlHa.Replication;
 using MySqlHa.Sandbox;
 using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Cli;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Transport;
 using Xunit;
@@ -178,6 +179,13 @@ internal sealed class AgentNode : IAsyncDisposable
             await Task.Delay(50);
         }
     }
+
+    /// <summary>Runs a command against this node, with the ring key.</summary>
+    public Task<CommandLineRun> TryCliAsync(params string[] words) =>
+        CommandLineRun.OfAsync([.. words, "--address", Host, "--ring-key", KeyFile]);
+
+    /// <summary>Runs a command that has to succeed.</summary>
+    public async Task RunCliAsync(params string[] words) => (await TryCliAsync(words)).Expect(0);
 
     /// <summary>Reads <c>/view</c>.</summary>
     public async Task<JsonElement> ViewAsync() =>
