@@ -39,7 +39,8 @@ internal sealed class MysqldWatch : IAsyncDisposable
             var running = _room.Machines.Where(machine => machine.Runs("mysqld")).Select(machine => machine.Record.Name).ToList();
             if (running.Count <= Voters / 2)
             {
-                _minorities.Add(running.Count == 0 ? "none" : $"only {string.Join(", ", running)}");
+                var who = running.Count == 0 ? "none" : $"only {string.Join(", ", running)}";
+                _minorities.Add($"{who} at {DateTime.UtcNow:HH:mm:ss}");
             }
 
             await Task.Delay(200);

@@ -194,9 +194,19 @@ public sealed class StackFixture : IAsyncLifetime
         return archive;
     }
 
+    /// <summary>Adds the journals to the output of a test that has failed, because they are deleted with the machines.</summary>
+    internal async ValueTask ExplainFailureAsync()
+    {
+        if (TestContext.Current.TestState?.Result == TestResult.Failed)
+        {
+            var nodes = await Task.WhenAll(Machines.Select(DiagnoseAsync));
+            TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', nodes));
+        }
+    }
+
     private async Task<string> DiagnoseAsync(Machine machine)
     {
-        const string Words = "date; mysqlha history | tail -n 5; sudo journalctl --no-pager -o short-iso-precise -u 'mysqlha*' -n 60";
+        const string Words = "date; mysqlha history | tail -n 5; sudo journalctl --no-pager -o short-iso-precise -u 'mysqlha*' -n 150";
         var role = await NodeRole.AskAsync(machine.Record.Address, default);
         try
         {

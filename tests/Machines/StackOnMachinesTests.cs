@@ -13,7 +13,7 @@ namespace MySqlHa.Tests.Machines;
 /// </summary>
 [Collection("machines")]
 [TestMethodOrderer(typeof(StoryOrder))]
-public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixture<StackFixture>
+public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixture<StackFixture>, IAsyncDisposable
 {
     private const string ShowKeys = "sudo /usr/local/bin/mysqlha ring show /etc/mysqlha/ring.key";
 
@@ -241,6 +241,8 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
         Assert.All(nodes, node => Assert.Contains("(mysqld)", node.Processes, StringComparison.Ordinal));
         return string.Join('\n', nodes);
     }
+
+    public ValueTask DisposeAsync() => room.ExplainFailureAsync();
 
     private async Task RotateRingKeyOutsideOfStackAsync()
     {
