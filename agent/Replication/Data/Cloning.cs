@@ -13,7 +13,8 @@ internal sealed class Cloning(ServerAccess access, MysqlSession effects) : IAsyn
     /// <summary>The clone is complete. mysqld wanted to be restarted, found no supervisor to do it, and ended.</summary>
     private const int NotSupervised = 3707;
 
-    private const int CannotConnect = 2003;
+    /// <summary>The number with which the driver reports a server that it cannot reach.</summary>
+    private const int CannotConnect = 1042;
 
     private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(10);
 
