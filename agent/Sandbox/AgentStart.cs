@@ -55,10 +55,14 @@ internal static class AgentStart
 
     private static void Detached(SandboxNode node)
     {
+        // Linux can share the cores among sessions first. On a busy machine, one share for all threads of an agent is too little to renew
+        // a lease in time. Only root may ask for more. mysqld has its own session, and keeps one share.
+        const string RaisePriority = """{ echo -5 >/proc/self/autogroup; } 2>/dev/null; exec "$@" """;
+
         // sh opens the files and setsid leaves the terminal's session; both exec, so the agent keeps the process id.
         var start = new ProcessStartInfo("/bin/sh") { WorkingDirectory = node.Directory };
         start.ArgumentList.Add("-c");
-        start.ArgumentList.Add("log=$1; shift; exec setsid \"$@\" </dev/null >>\"$log\" 2>&1");
+        start.ArgumentList.Add($"log=$1; shift; exec setsid /bin/sh -c '{RaisePriority}' sh \"$@\" </dev/null >>\"$log\" 2>&1");
         start.ArgumentList.Add("sh");
         start.ArgumentList.Add(node.LogFile);
         foreach (var word in LinuxProcess.OwnProgram().Concat(["agent", "--config", node.ConfigFile]))
