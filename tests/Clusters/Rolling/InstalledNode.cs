@@ -56,8 +56,7 @@ internal sealed class InstalledNode : IAsyncDisposable
     }
 
     /// <summary>The version string that an installed agent reports.</summary>
-    public string VersionOf(string name) =>
-        FileVersionInfo.GetVersionInfo(Path.Combine(_opt, "versions", name, "mysqlha.dll")).ProductVersion!.Split('+')[0];
+    public async Task<string> VersionOfAsync(string name) => (await TypeAsync($"/opt/mysqlha/versions/{name}/mysqlha --version")).Trim();
 
     /// <summary>Runs an operator's command line on this node, asserts that it succeeds, and returns its output.</summary>
     public async Task<string> TypeAsync(string line)

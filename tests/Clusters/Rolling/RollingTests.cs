@@ -14,7 +14,7 @@ namespace MySqlHa.Tests.Clusters.Rolling;
 /// docs/operations.md. The leader changes while the versions are mixed. A script's results before and after are compared.
 /// </summary>
 [Collection(AgentCollection.Name)]
-[Trait(Lane.Name, Lane.Alone)] // a restarted agent has to compile its byte code within a lease
+[Trait(Lane.Name, Lane.Alone)] // a leader's agent has only seconds for its restart
 public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Today = "today";
@@ -154,8 +154,8 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     private async Task CreateClusterAsync(Release release, OperatorScript? script = null)
     {
         var old = release.Folder();
-        _nodes.AddRange(Lasts.Select(
-            last => new InstalledNode(_home, last, Lasts, (release.Version, old), (Today, AppContext.BaseDirectory))));
+        var today = Path.GetDirectoryName(TestedAgent.Packaged) ?? AppContext.BaseDirectory;
+        _nodes.AddRange(Lasts.Select(last => new InstalledNode(_home, last, Lasts, (release.Version, old), (Today, today))));
         if (script is not null)
         {
             await script.ConfigureAsync();
@@ -234,7 +234,7 @@ public sealed partial class RollingTests(ITestOutputHelper output) : IAsyncLifet
     {
         foreach (var node in _nodes)
         {
-            var program = node.VersionOf(version);
+            var program = await node.VersionOfAsync(version);
             await node.Agent.UntilAsync(
                 $"all are ok in version {program}",
                 async () => IsHealthy(await node.Agent.ViewAsync(), m => m.GetProperty("agentVersion").GetString() == program),
