@@ -62,6 +62,8 @@ internal sealed class OldServer : IAsyncDisposable
             $"--gtid-mode={(gtids ? "ON" : "OFF_PERMISSIVE")}", "--enforce-gtid-consistency", "--default-time-zone=+02:00",
             "--log-bin-trust-function-creators", "--loose-binlog-transaction-dependency-tracking=WRITESET",
             "--loose-restrict-fk-on-non-standard-key=OFF", "--skip-innodb-doublewrite",
+            // It shares one disk with three nodes. With two syncs for each commit it cannot keep up as their replica.
+            "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=2",
             .. "mysql.% sys.% mysqlha%.%".Split(' ').Where(_ => isRds).Select(t => $"--replicate-wild-ignore-table={t}"), .. flags,
         ]);
         await using var root = MysqlDriver.Local(Socket, "root", "");
