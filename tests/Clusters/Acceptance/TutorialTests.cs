@@ -18,7 +18,7 @@ public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
     /// <summary>Before these commands the reader waits until all nodes are healthy.</summary>
     private static readonly string[] NeedAllNodes = ["kill leader", "switchover", "drill", "mysql leader", "election"];
 
-    private readonly Terminal _terminal = new();
+    private readonly Terminal _terminal = new() { HasOwnSessions = true };
     private string _exports = ":";
     private string _found = "";
     private int _killedLeader;
@@ -74,7 +74,11 @@ public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
     {
         if (NeedAllNodes.Any(words => command.Contains(words, StringComparison.Ordinal)))
         {
-            await Eventually.HoldsAsync($"all nodes are healthy before '{command}'", async () => (await StatusAsync()).Whole, seconds: 300);
+            await Eventually.HoldsAsync(
+                $"all nodes are healthy before '{command}'",
+                async () => (await StatusAsync()).Whole,
+                seconds: 300,
+                every: TimeSpan.FromSeconds(1));
         }
 
         if (command.StartsWith("export ", StringComparison.Ordinal))

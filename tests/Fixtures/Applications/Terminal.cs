@@ -21,6 +21,9 @@ internal sealed class Terminal : IDisposable
 
     public string Folder => _folder.Path;
 
+    /// <summary>Each command is a session, so that it does not get the test's priority.</summary>
+    public bool HasOwnSessions { get; init; }
+
     public string this[string variable]
     {
         set => _environment[variable] = value;
@@ -62,7 +65,9 @@ internal sealed class Terminal : IDisposable
     /// <summary>Starts a command line. The caller must stop it.</summary>
     public Process Start(string command)
     {
-        var start = new ProcessStartInfo("bash", ["-o", "pipefail", "-c", command])
+        string[] shell = ["bash", "-o", "pipefail", "-c", command];
+        var words = HasOwnSessions ? ["setsid", "--wait", .. shell] : shell;
+        var start = new ProcessStartInfo(words[0], words[1..])
         {
             WorkingDirectory = Folder, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
         };
