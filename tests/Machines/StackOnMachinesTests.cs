@@ -101,6 +101,7 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
     [Step(6)]
     [Trait(Tier.Name, Tier.Nightly)]
+    [Trait(Lane.Name, Lane.Alone)]
     public async Task A_new_version_is_rolled_out_node_by_node_leader_last_without_losing_writes()
     {
         var leader = room.Leader().Record.Name;
@@ -172,6 +173,7 @@ public sealed partial class StackOnMachinesTests(StackFixture room) : IClassFixt
     [Fact(Skip = "see tools/machine-root --can", SkipUnless = nameof(Has.Machines), SkipType = typeof(Has))]
     [Step(10)]
     [Trait(Tier.Name, Tier.Nightly)]
+    [Trait(Lane.Name, Lane.Alone)]
     public async Task A_stopped_machine_is_started_by_the_next_up_while_a_majority_serves()
     {
         var stopped = room.Leader();

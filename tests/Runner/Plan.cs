@@ -45,13 +45,15 @@ internal static class Plan
     {
         var className = test.Class[$"MySqlHa.Tests.{test.Project}.".Length..];
         var unit = test.Project is "Clusters" or "Machines" ? test.Trait(Lane.SharedCluster) ?? className : null;
-        string?[] words = [test.Project, unit, test.Trait(Lane.Name), test.OnNewestMysql ? "mysql9" : null];
+        var lane = IsStoryStep(test) ? null : test.Trait(Lane.Name); // the steps of a story stay together
+        string?[] words = [test.Project, unit, lane, test.OnNewestMysql ? "mysql9" : null];
         return string.Join('-', words.OfType<string>());
     }
 
     private static IEnumerable<Job> Divide(IGrouping<string, TestCase> group)
     {
-        var lane = LaneOf(group.First());
+        var needsAllCores = group.Any(test => LaneOf(test) == Lane.Alone);
+        var lane = needsAllCores ? Lane.Alone : LaneOf(group.First());
         var size = lane == Lane.Busy ? CasesPerBusyCluster : CasesPerCluster;
         if (group.First().Project != "Clusters" || group.Count() <= size)
         {

@@ -44,6 +44,15 @@ public sealed class RunnerTests : IDisposable
         Assert.Equal(steps, string.Concat(job.Only(test => test.Id == "c")!.Cases.Select(test => test.Id)));
     }
 
+    [Theory]
+    [InlineData(Tier.Full, Lane.Host)]
+    [InlineData(Tier.Nightly, Lane.Alone)]
+    public void A_story_runs_alone_if_one_of_its_steps_has_to(string tier, string lane)
+    {
+        TestCase[] steps = [Case("Machines.StoryTests", "a", Tier.Full), Case("Machines.StoryTests", "b", lane: Lane.Alone)];
+        Assert.Equal(lane, Assert.Single(Plan.Jobs(steps, tier, isSoak: false)).Lane);
+    }
+
     [Fact]
     public void A_story_runs_with_all_its_steps_and_the_main_job_also_on_MySQL_9()
     {
