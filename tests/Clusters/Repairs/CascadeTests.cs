@@ -37,12 +37,49 @@ public sealed class CascadeTests(SandboxCluster cluster)
         await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
         var began = DateTime.UtcNow;
         await cluster.StartAsync(follower);
-        await CatchUpAsync(leader, follower);
+        await AssertCascadedAsync(leader, follower, began);
+        Assert.Equal(adoptedInItsStart, Processes(follower).MysqldPid == starting);
+    }
 
+    [Fact]
+    public async Task A_former_leader_applies_the_cascades_of_its_successor()
+    {
+        var former = (await cluster.ReadyAsync()).LeaderNumber;
+        _ = await cluster.DoAsync(former, $"{RelatedTables.Drop}; {RelatedTables.Create}", Patience);
+        _ = await SandboxCluster.RunAsync("kill", $"{former}", "--machine");
+        var leader = (await cluster.OtherLeaderAsync(former, Patience)).LeaderNumber;
+
+        await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
+        var began = DateTime.UtcNow;
+        await cluster.StartAsync(former);
+        await AssertCascadedAsync(leader, former, began);
+    }
+
+    /// <summary>The parents change while the cloned server starts.</summary>
+    [Fact]
+    public async Task A_clone_applies_the_cascades_that_follow_it()
+    {
+        var leader = (await cluster.ReadyAsync()).LeaderNumber;
+        var follower = (leader % 3) + 1;
+        _ = await cluster.DoAsync(leader, $"{RelatedTables.Drop}; {RelatedTables.Create}", Patience);
+        await Task.WhenAll(SandboxCluster.Numbers.Select(node => CatchUpAsync(leader, node)));
+        var recipient = Processes(follower).Mysqlds.Single();
+        var began = DateTime.UtcNow;
+        var cloning = SandboxCluster.RunAsync("reinit", $"{follower}");
+        await Eventually.HoldsAsync("the clone has ended", () => !recipient.Alive, Patience);
+
+        await new RelatedTables().ChangeParentsAsync(() => cluster.ConnectAsync(leader, Patience));
+        _ = await cloning;
+        await AssertCascadedAsync(leader, follower, began);
+        Assert.Equal("Completed", await AskAsync(follower, "SELECT STATE FROM performance_schema.clone_status"));
+    }
+
+    private async Task AssertCascadedAsync(int leader, int follower, DateTime began)
+    {
+        await CatchUpAsync(leader, follower);
         Assert.Equal("", await AskAsync(follower, RelatedTables.Orphans));
         var archives = new DirectoryInfo(FolderOf(follower)).GetFiles("*replaced-rows*", SearchOption.AllDirectories);
         Assert.DoesNotContain(archives, file => file.LastWriteTimeUtc > began); // a repair would hide the fault
-        Assert.Equal(adoptedInItsStart, Processes(follower).MysqldPid == starting);
         _ = await cluster.DoAsync(leader, RelatedTables.Drop, Patience);
     }
 
