@@ -55,7 +55,7 @@ public sealed class FuzzTests(ITestOutputHelper output)
     public void No_message_from_a_member_crashes_an_agent()
     {
         var changed = 0;
-        for (var seed = Seed; seed < Seed + 40 || changed < Runs / 10; seed++)
+        for (var seed = Seed; seed < Seed + Scale.Of(nightly: 8, soak: 40) || changed < Runs / 10; seed++)
         {
             var random = new Random(seed);
             var script = new Script(3, seed, mutation: null, verbose: false);

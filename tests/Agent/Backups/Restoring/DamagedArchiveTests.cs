@@ -17,7 +17,7 @@ public sealed class DamagedArchiveTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
-    public Task A_bad_object_costs_only_what_it_holds_for_more_seeds() => PlayAsync(16, 1032);
+    public Task A_bad_object_costs_only_what_it_holds_for_more_seeds() => PlayAsync(16, Scale.Of(nightly: 120, soak: 1032));
 
     private static async Task PlayAsync(int first, int count)
     {
