@@ -118,18 +118,45 @@ public sealed class ErrantStoryTests : OwnAgents
     {
         var followers = Nodes.Where(n => n != _leader).ToArray();
         await ExpectRowsAsync("0");
-        foreach (var follower in followers)
-        {
-            await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(follower.MysqlDirectory)).Connection;
-            await connection.ExecuteAsync(
-                "SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; INSERT INTO t.xa VALUES (1), (99);"
-                    + " SET GLOBAL super_read_only = ON");
-        }
+        await Task.WhenAll(followers.Select(n => PlantAsync(n, "INSERT INTO t.xa VALUES (1), (99)")));
 
         await DoAsync(_leader, "INSERT INTO t.xa VALUES (1)");
         await Task.WhenAll(followers.Select(n => n.UntilPrintedAsync("tables are repaired from the leader: t.xa", Timeout)));
         await _leader.UntilAsync("writes work again", () => TryAsync(_leader, "REPLACE INTO t.xa VALUES (2)"), Timeout);
         await ExpectRowsAsync("0 1 2");
+    }
+
+    [Fact]
+    public async Task Followers_that_cannot_apply_a_statement_stop_acknowledging_and_are_cloned()
+    {
+        const string acknowledges =
+            "SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_replica_status'";
+        var followers = Nodes.Where(n => n != _leader).ToArray();
+        await ExpectRowsAsync("0");
+        await _leader.RunCliAsync("pause"); // a clone would end the state before the test sees it
+        foreach (var follower in followers)
+        {
+            await PlantAsync(follower, "CREATE DATABASE twice; INSERT INTO t.xa VALUES (99)");
+            Assert.Equal(["ON"], await follower.ReadAsync(acknowledges));
+        }
+
+        await DoAsync(_leader, "CREATE DATABASE twice");
+        foreach (var follower in followers)
+        {
+            await follower.UntilPrintedAsync("this node acknowledges nothing", Timeout);
+            await follower.UntilAsync("it does not acknowledge", async () => await follower.ReadAsync(acknowledges) is ["OFF"], Timeout);
+        }
+
+        await _leader.RunCliAsync("resume");
+        await _leader.UntilAsync("writes work again", () => TryAsync(_leader, "REPLACE INTO t.xa VALUES (2)"), Timeout);
+        await ExpectRowsAsync("0 2");
+    }
+
+    /// <summary>Changes a follower's data without its binary log.</summary>
+    private static async Task PlantAsync(AgentNode node, string sql)
+    {
+        await using var connection = (await RewindStoryTests.ConnectAsAgentAsync(node.MysqlDirectory)).Connection;
+        await connection.ExecuteAsync($"SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; {sql}; SET GLOBAL super_read_only = ON");
     }
 
     private static async Task DoAsync(AgentNode node, params string[] statements)
