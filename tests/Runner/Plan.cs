@@ -31,7 +31,7 @@ internal static class Plan
     public static bool IsStoryStep(TestCase test) => test.Project == "Machines";
 
     private static bool RunsOnNewestMysql(TestCase test, bool isSoak) =>
-        isSoak ? test.Project is "Servers" or "Clusters" : test.Class.EndsWith(".MainJobTests", StringComparison.Ordinal);
+        isSoak ? test.Project is "Servers" or "Clusters" : test.Class.Split('.')[^1] is "MainJobTests" or "CascadeTests";
 
     private static string? LaneOf(TestCase test) => test.Trait(Lane.Name) ?? test.Project switch
     {
