@@ -15,6 +15,11 @@ internal static class BackupCommand
 
     private static readonly Option<bool> NoWait = new("--no-wait") { Description = "Return when the copy has begun" };
 
+    private static readonly Option<bool> Queue = new("--queue")
+    {
+        Description = "If the member is making a base copy or a proof, wait for its end instead of exiting with 4",
+    };
+
     private delegate Command Asking(Command command, Func<ParseResult, ClusterClient, CancellationToken, Task<int>> run);
 
     public static Command Build()
@@ -36,24 +41,21 @@ internal static class BackupCommand
     private static Command Build(Asking asking) => new("backup", "Backups of the cluster")
     {
         asking(
-            new Command("now", "Makes a base copy now, and waits until it is complete") { Node, NoWait, ClientOptions.Json },
-            async (parse, client, cancellation) =>
-            {
-                var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
-                return await OperatorCall.PrintAsync(parse, await (parse.GetValue(NoWait)
+            new Command("now", "Makes a base copy now, and waits until it is complete") { Node, NoWait, Queue, ClientOptions.Json },
+            (parse, client, cancellation) => RunOnMemberAsync(
+                parse,
+                client,
+                member => parse.GetValue(NoWait)
                     ? client.AskAsync(new BackupRequest(0, member.Id), cancellation)
-                    : AwaitedCopy.MakeAsync(client, member, parse.InvocationConfiguration.Error, cancellation)));
-            }),
+                    : AwaitedCopy.MakeAsync(client, member, parse.InvocationConfiguration.Error, cancellation),
+                cancellation)),
         asking(
             new Command("verify", "Restores the newest backup beside a follower and compares all tables; returns when it has begun")
             {
-                Node, ClientOptions.Json,
+                Node, Queue, ClientOptions.Json,
             },
-            async (parse, client, cancellation) =>
-            {
-                var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
-                return await OperatorCall.PrintAsync(parse, await client.AskAsync(new VerifyBackupsRequest(0, member.Id), cancellation));
-            }),
+            (parse, client, cancellation) => RunOnMemberAsync(
+                parse, client, member => client.AskAsync(new VerifyBackupsRequest(0, member.Id), cancellation), cancellation)),
         asking(
             new Command("list", "Lists the base copies, and the moments that can be restored") { ClientOptions.Json },
             async (parse, client, cancellation) =>
@@ -70,6 +72,16 @@ internal static class BackupCommand
                 return ExitCodes.Ok;
             }),
     };
+
+    private static async Task<int> RunOnMemberAsync(
+        ParseResult parse, ClusterClient client, Func<MemberView, Task<OperatorAnswer>> work, CancellationToken cancellation)
+    {
+        var member = ChooseSource(await client.ViewAsync(cancellation), parse.GetValue(Node));
+        var answer = parse.GetValue(Queue)
+            ? await QueuedWork.RunAsync(client, member, () => work(member), parse.InvocationConfiguration.Error, cancellation)
+            : await work(member);
+        return await OperatorCall.PrintAsync(parse, answer);
+    }
 
     /// <summary>
     /// Chooses the healthy follower with the highest number, because the first ones are more likely to lead next. Without a healthy

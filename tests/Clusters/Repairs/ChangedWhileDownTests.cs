@@ -33,8 +33,8 @@ public sealed class ChangedWhileDownTests(ITestOutputHelper output) : IAsyncLife
             + " INSERT a VALUES (1, 1), (2, 2); CREATE TABLE b LIKE a");
         var contents = await _cluster.ContentsAsync(l, "shop");
         await _cluster.AllHaveAsync(contents, "shop");
-        _ = await MysqlhaProgram.RunAsync("backup", "now"); // refused if the first copy has begun by itself
-        await _cluster.UntilAsync("there is a base copy", async () => (await BackupsAsync()).GetProperty("copies").GetArrayLength() > 0);
+        var copied = await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(5), "backup", "now", "--queue");
+        Assert.True(copied.Exit == 0, copied.Errors);
 
         // The backups are right, and another node's proof says so. The changed node's own pass finds its tables.
         await ChangeAsync(changed);
