@@ -270,6 +270,9 @@ public sealed record ClusterView
     /// <summary>The rolling restart under way, or the last one; null: there was none, or an older agent answers.</summary>
     public RollingView? Rolling { get; init; }
 
+    /// <summary>The node that answers leads the open epoch. It may not serve yet.</summary>
+    public bool SelfLeads() => EpochOpen && Leader == Self;
+
     public MemberView? Member(NodeId id) => Members.FirstOrDefault(m => m.Id == id);
 
     /// <summary>The member's name, or the beginning of its id if it is unknown.</summary>

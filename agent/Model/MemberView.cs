@@ -129,6 +129,9 @@ public sealed record MemberView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Rebooting { get; init; }
 
+    /// <summary>It belongs to the cluster, and not only to the ring.</summary>
+    public bool IsMember() => Standing is MemberStanding.Voter or MemberStanding.Learner or MemberStanding.Leaving;
+
     /// <summary>Since when all its data is verified: the pages, and on a follower also the rows. Null: it is not.</summary>
     public DateTimeOffset? VerifiedAt() => Defect is not null || Checks is not { PagesAt: { } pages } ? null
         : Role == MemberRole.Leader || Checks.RowsAt > pages ? pages

@@ -117,8 +117,7 @@ internal sealed class SandboxActions(SandboxPlace place, SandboxCensus census, T
     public async Task RemoveAsync(SandboxNode node, CancellationToken cancellation)
     {
         var view = await ViewAsync(NodeProcesses.Of(place.Nodes), cancellation);
-        foreach (var member in (view?.Members ?? []).Where(m => m.Address.Host == node.Ip
-            && m.Standing is MemberStanding.Voter or MemberStanding.Learner or MemberStanding.Leaving))
+        foreach (var member in (view?.Members ?? []).Where(m => m.Address.Host == node.Ip && m.IsMember()))
         {
             _ = await RequestAsync(_ => new RemoveRequest(0, member.Id), cancellation, not: node, timeout: TransientTimeout);
         }

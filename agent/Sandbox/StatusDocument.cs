@@ -40,7 +40,7 @@ public sealed record StatusDocument(string? Leader, IReadOnlyList<NodeDocument> 
     /// returns the living one.
     /// </summary>
     public static MemberView? MemberAt(ClusterView? view, SandboxNode node) => view?.Members.Where(m => m.Address.Host == node.Ip)
-        .OrderBy(m => m.Liveness).ThenBy(m => m.Standing is MemberStanding.Stranger or MemberStanding.Removed).FirstOrDefault();
+        .OrderBy(m => m.Liveness).ThenBy(m => !m.IsMember()).FirstOrDefault();
 
     public string ToJson() => JsonSerializer.Serialize(this, StatusJson.Default.StatusDocument);
 }

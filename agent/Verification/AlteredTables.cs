@@ -38,8 +38,7 @@ internal sealed class AlteredTables(IVerifiedNode node, CheckLedger ledger)
 
             var statements = leader == view.Self ? _log.ReadNew(cancellation) : [];
             _definedAt = statements.Count > 0 ? Stopwatch.GetTimestamp() : _definedAt;
-            var others =
-                view.Members.Where(m => m.Id != view.Self && m.Standing is not (MemberStanding.Stranger or MemberStanding.Removed));
+            var others = view.Members.Where(m => m.Id != view.Self && m.IsMember());
             var listed = statements.Aggregate(ledger.Record.Checks.Altered, With)
                 .RemoveAll(a => leader != view.Self || others.All(m => m.Checks?.Confirmed.Contains(a.Id) == true));
             ledger.UpdateChecks(checks => listed.SequenceEqual(checks.Altered) ? checks : checks with { Altered = listed });

@@ -51,11 +51,11 @@ internal static class HealthChecks
 
     /// <summary>Empty: clients may read from this node. It leads, or it follows with a lag within the limit.</summary>
     public static ImmutableArray<Reason> ReaderCheckFailures(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
-        Leads(view) ? LeaderCheckFailures(view, leaseLeft) : FollowerCheckFailures(view, maxLag);
+        view.SelfLeads() ? LeaderCheckFailures(view, leaseLeft) : FollowerCheckFailures(view, maxLag);
 
     /// <summary>Empty: this node leads, or it receives from a leader and clients may read from it.</summary>
     public static ImmutableArray<Reason> ReadinessFailures(ClusterView view, TimeSpan leaseLeft, TimeSpan? maxLag) =>
-        Leads(view) ? LeaderCheckFailures(view, leaseLeft) : FollowerCheckFailures(view, maxLag, receives: true);
+        view.SelfLeads() ? LeaderCheckFailures(view, leaseLeft) : FollowerCheckFailures(view, maxLag, receives: true);
 
     /// <summary>
     /// Empty: the agent's loop makes progress. On a leader it may hang for one lease, because after that its mysqld is killed. On other
@@ -63,7 +63,7 @@ internal static class HealthChecks
     /// </summary>
     public static ImmutableArray<Reason> LivenessFailures(ClusterView view, TimeSpan sinceStep, TimeSpan lease)
     {
-        var allowed = Leads(view) ? lease : lease * 2;
+        var allowed = view.SelfLeads() ? lease : lease * 2;
         return sinceStep <= allowed ? [] :
         [
             new Reason("loop-held-up", string.Create(
@@ -82,8 +82,6 @@ internal static class HealthChecks
 
     public static string Named(ClusterView view, NodeId id) =>
         view.Member(id) is { } member ? $"{member.Name} at {member.Address.Host}" : id.Short;
-
-    private static bool Leads(ClusterView view) => view.EpochOpen && view.Leader == view.Self;
 
     /// <summary>
     /// Whether the node follows. While the next leader is being elected, the followers of the closed epoch count too: nobody writes then,

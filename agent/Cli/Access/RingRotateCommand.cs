@@ -134,7 +134,7 @@ internal static class RingRotateCommand
                 .. Missing(view, next.Fingerprint, step),
                 .. await MissingElsewhereAsync(client, file, view.ServiceGroup, next.Fingerprint, step, cancellation),
             ];
-            if (missing.Count == 0 && view.Members.Any(Counts))
+            if (missing.Count == 0 && view.Members.Any(m => m.IsMember()))
             {
                 return;
             }
@@ -156,7 +156,7 @@ internal static class RingRotateCommand
     internal static IReadOnlyList<string> Missing(ClusterView view, string fingerprint, RotationStep step) =>
     [
         .. from m in view.Members
-           where Counts(m)
+           where m.IsMember()
            let problem = m.RingKeys.IsEmpty ? "cannot be reached, or does not report its keys"
                : step == RotationStep.Use && !m.RingKeys.Contains(fingerprint) ? $"does not accept the new key {fingerprint} yet"
                : step == RotationStep.Finish && m.RingKeys[0] != fingerprint ? $"does not use the new key {fingerprint} yet"
@@ -200,6 +200,4 @@ internal static class RingRotateCommand
 
         return missing;
     }
-
-    private static bool Counts(MemberView member) => member.Standing is not (MemberStanding.Stranger or MemberStanding.Removed);
 }

@@ -60,7 +60,7 @@ internal static class MembersStep
     private static int Target(ClusterView view) => view.VotersTarget == 0 ? view.VotersExpected : view.VotersTarget;
 
     private static IEnumerable<MemberView> Members(ClusterView view) => view.Members
-        .Where(member => member.Standing is MemberStanding.Voter or MemberStanding.Learner or MemberStanding.Leaving)
+        .Where(member => member.IsMember())
         .OrderBy(member => member.Name, StringComparer.Ordinal);
 
     /// <summary>The cluster refuses while another change is under way. A request whose answer was lost may have been carried out.</summary>

@@ -69,22 +69,20 @@ internal static class RolloutStep
         var me = view.Member(view.Self);
         var agent = me is { AgentVersion.Length: > 0 } ? $" (agent {me.AgentVersion})" : "";
         var role = ViewText.Leader(view) is null ? "; the cluster has no leader yet"
-            : Leads(view) ? " as leader"
+            : view.SelfLeads() ? " as leader"
             : Follows(view) ? " as follower"
             : "; it does not follow yet";
         step.Say($"running release {release}{agent}{role}");
         return ExitCodes.Ok;
     }
 
-    private static bool Leads(ClusterView view) => view.EpochOpen && view.Leader == view.Self;
-
-    private static bool Follows(ClusterView view) => !Leads(view) && view.Member(view.Self)?.Role == MemberRole.Follower;
+    private static bool Follows(ClusterView view) => !view.SelfLeads() && view.Member(view.Self)?.Role == MemberRole.Follower;
 
     private static async Task<bool> MustHandOverAsync(StackStep step)
     {
         if (await step.OwnViewAsync() is { } own)
         {
-            return Leads(own) && !own.Standalone;
+            return own.SelfLeads() && !own.Standalone;
         }
 
         // An agent that is slow to answer may still lead.
@@ -104,7 +102,7 @@ internal static class RolloutStep
             {
                 var answer = await step.AskAsync(new SwitchoverRequest(view.Epoch, next.Id));
                 var isRefused = answer.Outcome == OperatorOutcome.Refused;
-                view = await step.AwaitViewAsync(seen => Follows(seen) || (isRefused && Leads(seen)), FollowTimeout);
+                view = await step.AwaitViewAsync(seen => Follows(seen) || (isRefused && seen.SelfLeads()), FollowTimeout);
                 if (Follows(view))
                 {
                     return;

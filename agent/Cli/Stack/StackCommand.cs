@@ -132,7 +132,7 @@ internal static class StackCommand
         async (parse, client, cancellation) =>
         {
             var view = await client.ViewAsync(cancellation);
-            var handsOver = view is { EpochOpen: true, Standalone: false } && view.Leader == view.Self;
+            var handsOver = view is { Standalone: false } && view.SelfLeads();
             return handsOver
                 ? await OperatorCall.PrintAsync(parse, await client.AskAsync(new StepDownRequest(view.Epoch), cancellation))
                 : ExitCodes.Ok;

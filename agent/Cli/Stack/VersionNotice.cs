@@ -15,7 +15,7 @@ internal sealed partial record VersionNotice(string? Wanted, string Node, string
     /// <param name="view">Null: no agent answers.</param>
     public IEnumerable<string> Lines(ClusterView? view)
     {
-        var nodes = (view?.Members ?? []).Where(member => member.Standing is not (MemberStanding.Stranger or MemberStanding.Removed))
+        var nodes = (view?.Members ?? []).Where(member => member.IsMember())
             .OrderBy(member => member.Name, StringComparer.Ordinal)
             .Select(member => (member.Name, Version: VersionOf(member))).ToList();
         var running = nodes.Select(node => node.Version).OfType<string>().ToList();

@@ -53,8 +53,7 @@ internal static partial class CompareCommand
     {
         var view = await client.ViewAsync(cancellation);
         var leader = ViewText.Leader(view) ?? throw new ClientException(ExitCodes.NoLeader, ViewText.Headline(view));
-        var followers =
-            view.Members.Where(m => m.Id != leader.Id && m.Standing is not (MemberStanding.Stranger or MemberStanding.Removed)).ToList();
+        var followers = view.Members.Where(m => m.Id != leader.Id && m.IsMember()).ToList();
         if (followers.Count == 0)
         {
             throw new ClientException(ExitCodes.Refused, $"{leader.Name} is the only node; add followers to have something to compare");

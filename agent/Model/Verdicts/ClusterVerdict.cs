@@ -24,7 +24,7 @@ public sealed record ClusterVerdict(VerdictLevel Level, string Summary, Immutabl
 {
     public static ClusterVerdict Of(ClusterView view)
     {
-        var members = view.Members.Where(IsOfCluster).OrderBy(m => m.Number).ToList();
+        var members = view.Members.Where(IsWatched).OrderBy(m => m.Number).ToList();
         var planned = members.Select(m => PlannedWork.On(view, m)).OfType<PlannedWork>().ToImmutableArray();
         var ofMembers = members.SelectMany(m => MemberAlarms.Of(view, m)).ToList();
         var hasUnplannedLoss = ofMembers.Exists(a => a.Code is Alarm.MemberGone or Alarm.NotFollowing);
@@ -50,7 +50,8 @@ public sealed record ClusterVerdict(VerdictLevel Level, string Summary, Immutabl
 
     private static bool StopsCommits(Alarm alarm) => alarm.Code is Alarm.NoLeader or Alarm.WritesWait;
 
-    private static bool IsOfCluster(MemberView member) => member.Voter || member.Standing == MemberStanding.Learner;
+    /// <summary>A leaving member that has lost its vote may stop without an alarm.</summary>
+    private static bool IsWatched(MemberView member) => member.Voter || member.Standing == MemberStanding.Learner;
 
     /// <summary>The most important reason why not all is well; null: there is none.</summary>
     private static string? Caveat(ClusterView view, ImmutableArray<Alarm> alarms, ImmutableArray<PlannedWork> planned)

@@ -53,7 +53,7 @@ internal sealed class DeferredLoop
 
     /// <summary>Names and addresses of the cluster's members, as far as this node knows them.</summary>
     public IEnumerable<string> MembersNames() => from member in _loop?.View.Members ?? []
-                                                 where member.Standing is not (MemberStanding.Stranger or MemberStanding.Removed)
+                                                 where member.IsMember()
                                                  from name in (string[])[member.Address.Host, member.Name]
                                                  select name;
 

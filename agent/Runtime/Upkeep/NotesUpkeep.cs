@@ -73,7 +73,7 @@ internal sealed class NotesUpkeep(string clientFile, MysqldSetup setup, Deferred
     {
         await UntilAllAsync(loop, m => m.PasswordRotation == answer.Rotation, FollowersTimeout * 1.5, life);
         var late = string.Join(", ", from member in loop.View?.Members ?? []
-                                     where member.Standing is not (MemberStanding.Stranger or MemberStanding.Removed)
+                                     where member.IsMember()
                                      where member.PasswordRotation != answer.Rotation
                                      select member.Name);
         var text = $"{answer.Reason.Text}. This holds on {late} only after catching up; see 'mysqlha status'";
