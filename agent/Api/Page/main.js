@@ -23,6 +23,8 @@ async function refresh() {
     try {
       const answer = await fetch("/view", { headers: credentials(), cache: "no-store", signal: AbortSignal.timeout(3000) });
       if (answer.status === 401 || answer.status === 403) {
+        // What a forgotten or revoked token has shown must not stay on the screen.
+        if (lastView && !byId("dialog").open) return void location.reload();
         const said = await answer.json().catch(() => null);
         drawClosed(said?.detail ?? "");
       } else if (!answer.ok) {

@@ -215,6 +215,18 @@ public sealed class HealthEndpointTests
         Assert.Contains($"\"status\":\"{word}\"", body, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, false, 200)]
+    [InlineData(true, true, 503)]
+    [InlineData(false, false, 503)]
+    public async Task The_check_for_sessions_needs_a_proxy_and_no_reboot_but_no_server(bool hasProxy, bool reboots, int status)
+    {
+        var view = Leaderless(m => m with { Mysqld = MysqldState.Stopped, Rebooting = reboots });
+        await using var api = await RunningApi.StartAsync(hasProxy ? SampleCluster.WithSessions(view) : view with { Proxy = null });
+
+        Assert.Equal(status, (await api.SendAsync(HttpMethod.Get, "/sessions")).Status);
+    }
+
     private static ClusterView Leader(Func<MemberView, MemberView> change) => SampleCluster.SeenByLeader.With(SampleCluster.Id1, change);
 
     private static ClusterView Follower(Func<MemberView, MemberView> change) =>

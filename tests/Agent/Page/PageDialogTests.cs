@@ -1,3 +1,4 @@
+using MySqlHa.Api;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Page;
@@ -241,16 +242,23 @@ public sealed class PageDialogTests(Chromium browser)
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]
     public async Task The_page_prompts_for_a_token_if_reading_needs_one()
     {
-        await using var door = await PageProxy.StartAsync(PageViews.Of(3, 3));
-        door.ReadsNeedToken = true;
+        var censusOnly = new AccessOptions { RingTokens = [RunningApi.Token], CensusOnly = true };
+        await using var api = await RunningApi.StartAsync(PageViews.Of(3, 3), censusOnly);
         await using var tab = await browser.OpenAsync();
-        await tab.NavigateAsync(door.Address);
+        await tab.NavigateAsync(api.Address);
 
         await tab.ShowsAsync("#verdict", "This node requires a token");
         await tab.ClickAsync("#actions button");
-        await tab.TypeAsync(PageProxy.Token);
+        await tab.TypeAsync(RunningApi.Token);
         await tab.PressAsync("Enter");
         await tab.ShowsAsync("#verdict", "database-1 leads and takes writes");
+        await tab.ShowsAsync("#events-state", "as they happen");
+        await tab.ShowsAsync("#trends-state", "No measurements yet");
+
+        await tab.PressAsync("Escape");
+        await tab.ReloadsAfterAsync(() => tab.ClickAsync("#forget"));
+        await tab.ShowsAsync("#verdict", "This node requires a token");
+        Assert.DoesNotContain("database-1", await tab.TextAsync("main"), StringComparison.Ordinal);
     }
 
     [Fact(Skip = "needs chromium, or CHROMIUM", SkipUnless = nameof(Has.Chromium), SkipType = typeof(Has))]

@@ -59,9 +59,6 @@ internal sealed class PageProxy : IAsyncDisposable
     /// <summary>If true, connections are accepted and then aborted without a response.</summary>
     public bool Silent { get; set; }
 
-    /// <summary>If true, reading the view also needs the token.</summary>
-    public bool ReadsNeedToken { get; set; }
-
     public List<PageRequest> Requests { get; } = [];
 
     /// <summary>The requests that had the token and were not dry runs.</summary>
@@ -124,11 +121,7 @@ internal sealed class PageProxy : IAsyncDisposable
         }
 
         var path = context.Request.Path.Value!;
-        if (ReadsNeedToken && path == "/view" && context.Request.Headers.Authorization != $"Bearer {Token}")
-        {
-            await ProblemAsync(context, 401, "token-missing", "this node asks for a token");
-        }
-        else if (path == "/v1/events" && Events == EventDelivery.None)
+        if (path == "/v1/events" && Events == EventDelivery.None)
         {
             await ProblemAsync(context, 404, "no-such-resource", "there is no /v1/events here");
         }

@@ -18,6 +18,8 @@ public sealed class FullDiskTests : IAsyncLifetime
     private readonly List<AgentNode> _nodes = [];
     private readonly List<SmallDisk> _disks = [];
 
+    private StackAlarms Alarms => new(_nodes.Select(node => node.Host));
+
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
@@ -60,6 +62,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         await WriteAsync(next, "INSERT INTO t.t VALUES (2, '')");
         await leader.UntilPrintedAsync($"the disk of {leader.Data} is full", within: 30);
         Assert.True(leader.IsRunning, leader.Printed);
+        await Alarms.UntilAsync(ExpectedAlarm.Member.Name, ExpectedAlarm.Member.Fits);
 
         disk.MakeRoom();
         await leader.UntilAsync(
@@ -69,6 +72,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         await leader.UntilAsync(
             "it follows", async () => (await leader.ReadAsync("SELECT id FROM t.t ORDER BY id")).SequenceEqual(["1", "2", "3"]),
             within: 30);
+        await Alarms.AllEndAsync();
     }
 
     [Fact(Skip = "needs root", SkipUnless = nameof(Has.Root), SkipType = typeof(Has))]
@@ -88,6 +92,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         await node.UntilPrintedAsync($"The disk of {node.Data} is full: this node is offline until space is freed", within: 60);
         Assert.True(node.IsRunning, node.Printed);
         Assert.DoesNotContain("is founded with", node.Printed, StringComparison.Ordinal);
+        await Alarms.RaisesAsync("no-leader");
         _disks[0].MakeRoom();
         await node.UntilPrintedAsync("has free space again: this node rejoins", within: 30);
         await node.UntilPrintedAsync("is founded with", within: 60);
@@ -123,6 +128,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         _nodes.ForEach(n => n.Start());
         await Task.WhenAll(_nodes.Select(n => n.UntilPrintedAsync("cannot determine which logs are archived", within: 90)));
         Assert.All(_nodes, n => Assert.DoesNotContain(Purged, n.Printed, StringComparison.Ordinal));
+        await Alarms.RaisesAsync("no-leader");
         Directory.Move(folder + ".away", folder);
         await Task.WhenAll(_nodes.Zip(needed, async (node, log) =>
         {

@@ -77,7 +77,7 @@ internal sealed class StackAlarms(IEnumerable<string> hosts)
             planned.UnionWith(views.SelectMany(view => view?.Verdict.Planned ?? []).Select(one => one.Text));
             since = holding.ToDictionary(alarm => alarm, alarm => since.GetValueOrDefault(alarm, Stopwatch.GetTimestamp()));
             failure = since.Where(alarm => Stopwatch.GetElapsedTime(alarm.Value).TotalSeconds >= SecondsToFire(alarm.Key))
-                .Select(alarm => $"planned work raised the alarm {alarm.Key}\n{Describe(views)}").FirstOrDefault();
+                .Select(alarm => $"expected no alarm, but {alarm.Key} would fire\n{Describe(views)}").FirstOrDefault();
             await Task.Delay(Every);
         }
 

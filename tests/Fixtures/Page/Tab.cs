@@ -116,6 +116,8 @@ internal sealed class Tab : IAsyncDisposable
 
     public Task ClickAsync(string selector, int times = 1) => _page.ClickAsync(selector, new ClickOptions { Count = times });
 
+    public Task ReloadsAfterAsync(Func<Task> action) => Task.WhenAll(_page.WaitForNavigationAsync(), action());
+
     public Task HoverAsync(string selector) => _page.HoverAsync(selector);
 
     /// <summary>Saves a screenshot in the folder that MYSQLHA_PAGE_SHOTS names, if it is set.</summary>

@@ -16,6 +16,8 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
 {
     private const string UpdateKernel = "echo linux-image-aws | sudo tee /run/reboot-required /run/reboot-required.pkgs";
     private const string UpdateOpenSsl = "cd /usr/lib/*-linux-gnu && sudo cp libssl.so.3 new && sudo mv new libssl.so.3";
+    private const string UpdateZones =
+        "cd /usr/share/zoneinfo && sudo cp Asia/Tokyo Europe/Berlin && sudo sed -i '1s/.*/# version 2099a/' tzdata.zi";
 
     private MachineFixture _room = null!;
     private PackagedMachines _cluster = null!;
@@ -66,6 +68,9 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
         const string Replaced = "replaced libraries in mysqld and the agent and the session proxy: libssl.so.3";
         string[] causes = [Replaced, "updates of linux-image-aws", "updates of linux-image-aws"];
         await UntilAsync(order[0], view => order.Select(machine => Member(view, machine).NeedsReboot?.Why).SequenceEqual(causes));
+        await AssertBerlinIsAheadAsync(hours: 1);
+        _ = await Task.WhenAll(order.Select(machine => _room.ExecAsync(machine, UpdateZones)));
+        await UntilAsync(order[0], view => view.Members.All(m => m.NeedsReboot!.Why.Contains("time zones", StringComparison.Ordinal)));
 
         await using var pool = new Shop("pool", Login(ApplicationHost.Balancer, 6450, pooling: true));
         await using var held = new Shop("held", Login(ApplicationHost.Balancer, 6450));
@@ -84,6 +89,17 @@ public sealed class RollingRebootOnMachinesTests(ITestOutputHelper output) : IAs
         Assert.Empty(pool.Failures);
         Assert.NotEmpty(held.Failures);
         Assert.All(held.Failures, failure => Assert.Equal("BEGIN", failure.Step));
+        await AssertBerlinIsAheadAsync(hours: 9);
+    }
+
+    private async Task AssertBerlinIsAheadAsync(int hours)
+    {
+        foreach (var machine in _machines)
+        {
+            await using var connection = await OpenAsync(machine, 3306);
+            await using var command = new MySqlCommand("SELECT HOUR(CONVERT_TZ('2020-01-01', 'UTC', 'Europe/Berlin'))", connection);
+            Assert.Equal($"{hours}", $"{await command.ExecuteScalarAsync()}");
+        }
     }
 
     /// <summary>An open transaction keeps the old proxy running, and a new one has to serve beside it.</summary>

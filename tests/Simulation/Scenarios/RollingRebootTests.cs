@@ -1,3 +1,4 @@
+using MySqlHa.Core;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Tests.Simulator;
@@ -60,6 +61,28 @@ public sealed class RollingRebootTests
         s.For(5);
         Assert.Equal([0, reboots, 0], Reboots(s));
         Assert.Equal(reboots == 0 ? "clients-in-the-way" : null, Known(s)!.End?.Reason.Code);
+    }
+
+    [Fact]
+    public void No_node_leaves_before_the_copy_of_a_link_has_ended()
+    {
+        var s = Outdated();
+        var link = SimLink.Start(s.World, hasGtids: true);
+        s.World.Wire = frame => frame is LinkProposal { Next.Phase: LinkPhase.Following } ? null : frame;
+        s.For(0.5);
+        link.Source.IsIdle = true;
+        s.Ask(s[1], new LinkRequest(0, LinkAction.Start));
+        s.Until("the link copies", () => link.Checkers.Record?.Phase == LinkPhase.Copying);
+
+        Assert.Equal("rolling-restart", Ask(s, Hurried));
+        s.For(5);
+        Assert.Equal("a step of the link", Known(s)!.Reboot!.Awaits);
+        Assert.Empty(Known(s)!.Steps);
+
+        s.World.Wire = frame => frame;
+        DemandAllRebooted(s);
+        s.DemandRest();
+        _ = Assert.Single(link.Checkers.Drops);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace MySqlHa.Tests.Clusters.Acceptance;
 
 /// <summary>
 /// A healthy cluster on a bad host: all cores are busy, packets are lost, and processes or nodes pause briefly in turn. With the preset
-/// <c>balanced</c>, none of this may change the leader.
+/// <c>balanced</c>, none of this may change the leader or raise an alarm.
 /// </summary>
 [Collection(FaultCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]
@@ -29,8 +29,11 @@ public sealed class BadHostTests(FaultCluster cluster, ITestOutputHelper output)
         await cluster.Packets.LoseAsync(LossPercent, clientsToo: true);
         var began = Stopwatch.GetTimestamp();
         var pauses = 0;
-        using (BusyMachine.Spinning(processesPerCore: 1))
+        await StackAlarms.OfSandbox.QuietDuringAsync(PauseInTurnAsync());
+
+        async Task PauseInTurnAsync()
         {
+            using var load = BusyMachine.Spinning(processesPerCore: 1);
             while (Stopwatch.GetElapsedTime(began) < Scale.Minutes(nightly: 1, soak: 60))
             {
                 await Task.Delay(random.Next(200, 3_000));

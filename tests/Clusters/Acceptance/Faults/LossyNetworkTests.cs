@@ -36,13 +36,8 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
         await using var probe = await WritersProbe.StartAsync(cluster, leader);
         var (began, busy, seconds) = (Stopwatch.GetTimestamp(), 0, 0);
         await _packets.LoseAsync(percent, clientsToo: false);
-        for (var last = began; Stopwatch.GetElapsedTime(began) < duration; seconds++)
-        {
-            await Task.Delay(TimeSpan.FromSeconds(1)); // one sample per second
-            var now = Stopwatch.GetTimestamp();
-            busy += probe.Between(last, now) > 0 ? 1 : 0;
-            last = now;
-        }
+        var sampling = SampleAsync();
+        await (mayChange ? sampling : StackAlarms.OfSandbox.QuietDuringAsync(sampling));
 
         var led = probe.Leaders(began);
         var gap = probe.LargestGap(began);
@@ -58,6 +53,18 @@ public sealed class LossyNetworkTests(ShortLeaseCluster cluster, ITestOutputHelp
         Assert.True(busy >= seconds * written, summary);
         Assert.True(mayChange || epochs == 0, summary);
         Repository.None(killed.Needless());
+        await StackAlarms.OfSandbox.AllEndAsync();
+
+        async Task SampleAsync()
+        {
+            for (var last = began; Stopwatch.GetElapsedTime(began) < duration; seconds++)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1)); // one sample per second
+                var now = Stopwatch.GetTimestamp();
+                busy += probe.Between(last, now) > 0 ? 1 : 0;
+                last = now;
+            }
+        }
     }
 }
 

@@ -42,10 +42,12 @@ public sealed class OverloadTests(FaultCluster cluster)
         await fault.Inject(cluster, leader, followers);
         // A frozen or silent leader keeps its lease for some seconds.
         await probe.ProgressAsync(Stopwatch.GetTimestamp() + (4 * Stopwatch.Frequency), Within);
+        await fault.Alarm.CheckAsync();
 
         _ = await cluster.ReadyAsync(Within);
         await probe.EveryRowIsEverywhereAsync(cluster, Within);
         var needless = killed.Needless(UnhealthyLeader.Contains(name) ? followers : null);
         await cluster.AssertAsync(needless.Count == 0, string.Join('\n', needless));
+        await StackAlarms.OfSandbox.AllEndAsync();
     }
 }
