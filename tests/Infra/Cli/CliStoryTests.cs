@@ -45,6 +45,27 @@ public sealed class CliStoryTests
 
     [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
+    public async Task The_answers_to_pulumi_new_reach_the_stack_of_a_project_with_another_name()
+    {
+        using var template = new TemporaryDirectory();
+        Array.ForEach(Directory.GetFiles(Repository.Root, "Pulumi*.yaml"), file => File.Copy(file, template.File(Path.GetFileName(file))));
+        _ = Directory.CreateDirectory(template.File("infra"));
+        await using var pulumi = await StackAsync();
+        var archive = await pulumi.RunAsync("config get agentArchive");
+
+        const string Answers = "-c sshFrom=203.0.113.7/32 -c instanceType=t4g.medium -c dataGb=20";
+        _ = await pulumi.RunAsync($"new --yes --offline --name shop --dir shop {Answers}", template.Path);
+        _ = await pulumi.RunAsync("config --cwd shop set agentArchive", archive);
+        _ = await pulumi.RunAsync("up --cwd shop --yes");
+
+        Assert.StartsWith("about 99 USD", await pulumi.RunAsync("stack --cwd shop output monthlyCost"), StringComparison.Ordinal);
+        var state = await pulumi.RunAsync("stack --cwd shop export --show-secrets");
+        string[] effects = ["203.0.113.7/32", "sun:03:00-sun:04:00", @"without-token\W+census"];
+        Assert.All(effects, effect => Assert.Matches(effect, state));
+    }
+
+    [Fact(Skip = "needs tools/fetch-conda pulumi", SkipUnless = nameof(Has.PulumiCli), SkipType = typeof(Has))]
+    [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_failed_first_up_leaves_the_key_and_another_key_takes_one_up_and_another_region_is_refused()
     {
         await using var pulumi = await StackAsync();

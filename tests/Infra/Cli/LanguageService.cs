@@ -11,6 +11,9 @@ internal sealed class LanguageService(Func<Task<int>> program) : LanguageRuntime
 
     public override Task<None> GetRequiredPlugins(None request, ServerCallContext context) => Task.FromResult(new None());
 
+    public override Task InstallDependencies(None request, IServerStreamWriter<None> responseStream, ServerCallContext context) =>
+        Task.CompletedTask;
+
     public override async Task<Ending> Run(Start request, ServerCallContext context)
     {
         (string Name, string Value)[] variables =

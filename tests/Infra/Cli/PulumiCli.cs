@@ -39,10 +39,12 @@ internal sealed class PulumiCli : IAsyncDisposable
         project ??= Repository.Root;
         Array.ForEach(["Pulumi.yaml", "Pulumi.dev.yaml"], name => File.Copy(Path.Combine(project, name), cli._home.File(name)));
         var plugins = new Uri(cli._plugins.Urls.Single());
+        cli.AddProgram("pulumi-language-dotnet", $"echo {plugins.Port}; exec sleep 600");
         cli.AddProgram("pulumi", $"""
             cd '{cli._home.File("")}' || exit
             export PULUMI_HOME="$PWD/home" PULUMI_BACKEND_URL="file://$PWD" PULUMI_CONFIG_PASSPHRASE=test PULUMI_SKIP_UPDATE_CHECK=true
             export PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION=true PULUMI_DEBUG_PROVIDERS=aws:{plugins.Port},command:{plugins.Port}
+            export PATH='{cli.Bin}':"$PATH"
             case $1 in up | preview) set -- "$@" --client {plugins.Authority} ;; esac
             exec '{Programs.Pulumi}' --non-interactive --color=never "$@"
             """);
