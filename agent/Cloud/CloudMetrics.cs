@@ -14,9 +14,9 @@ internal static class CloudMetrics
     private static readonly (string Name, string[] Alarms)[] Problems =
     [
         ("FailoverProblem", [Alarm.NoFailover]),
-        ("MemberProblem", [Alarm.MemberGone, Alarm.NotFollowing, Alarm.DiskFull]),
+        ("MemberProblem", [Alarm.MemberGone, Alarm.NotFollowing, Alarm.Lagging, Alarm.Unguarded, Alarm.DiskFull]),
         ("SessionProblem", [Alarm.Sessions]),
-        ("MachineProblem", [Alarm.RootDisk, Alarm.Memory]),
+        ("MachineProblem", [Alarm.SlowDisk, Alarm.RootDisk, Alarm.Memory]),
         ("LinkProblem", [Alarm.Link]),
         ("RebootStopped", [Alarm.RebootStopped]),
         ("Defect", [Alarm.Defect]),

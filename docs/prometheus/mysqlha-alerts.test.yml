@@ -84,6 +84,8 @@ tests:
     input_series:
       - series: 'mysqlha_member_lag_seconds{instance="a",cluster="p",member="n2"}'
         values: '40x20 1x20'
+      - series: 'mysqlha_member_alarm{instance="a",cluster="p",member="n2",code="lagging"}'
+        values: '1x20 0x20'
       - series: 'mysqlha_member_lag_seconds{instance="a",cluster="p",member="n3"}'
         values: '2x40'
     promql_expr_test:
@@ -172,7 +174,7 @@ tests:
   - name: 'MysqlhaUnguarded: a guard that is not there'
     interval: 5s
     input_series:
-      - series: 'mysqlha_member_problem{instance="a",cluster="p",member="n2",code="unguarded"}'
+      - series: 'mysqlha_member_alarm{instance="a",cluster="p",member="n2",code="unguarded"}'
         values: '1x30'
     promql_expr_test:
       - expr: 'count by (cluster,member) (ALERTS{alertname="MysqlhaUnguarded",alertstate="firing"})'
@@ -325,6 +327,8 @@ tests:
     input_series:
       - series: 'mysqlha_member_lag_seconds{instance="a",cluster="p",member="n2"}'
         values: '90x40'
+      - series: 'mysqlha_member_alarm{instance="a",cluster="p",member="n2",code="lagging"}'
+        values: '1x40'
     alert_rule_test:
       - alertname: MysqlhaFollowerLagging
         eval_time: 2m
@@ -379,6 +383,8 @@ tests:
     input_series:
       - series: 'mysqlha_member_sync_seconds{instance="a",cluster="p",member="n2"}'
         values: '0.2x9'
+      - series: 'mysqlha_member_alarm{instance="a",cluster="p",member="n2",code="slow-disk"}'
+        values: '1x9'
     promql_expr_test:
       - expr: 'count by (cluster) (ALERTS{alertname="MysqlhaSlowDisk",alertstate="firing"})'
         eval_time: 1m

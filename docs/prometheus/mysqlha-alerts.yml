@@ -47,7 +47,7 @@ groups:
           runbook: docs/operations.md#mysqlhafailoverimpossible
 
       - alert: MysqlhaFollowerLagging
-        expr: max by (cluster, member) (mysqlha_member_lag_seconds) > 30 unless on (cluster, member) mysqlha_member_planned_work == 1
+        expr: max by (cluster, member) (mysqlha_member_lag_seconds) and on (cluster, member) mysqlha_member_alarm{code="lagging"} == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -113,7 +113,7 @@ groups:
           runbook: docs/operations.md#mysqlhadiskfull
 
       - alert: MysqlhaUnguarded
-        expr: max by (cluster, member) (mysqlha_member_problem{code="unguarded"}) == 1
+        expr: max by (cluster, member) (mysqlha_member_alarm{code="unguarded"}) == 1
         for: 10s
         labels: { severity: critical }
         annotations:
@@ -139,7 +139,7 @@ groups:
           runbook: docs/operations.md#mysqlhanotverified
 
       - alert: MysqlhaSlowDisk
-        expr: max by (cluster, member) (mysqlha_member_sync_seconds) > 0.05
+        expr: max by (cluster, member) (mysqlha_member_sync_seconds) and on (cluster, member) mysqlha_member_alarm{code="slow-disk"} == 1
         for: 2m
         labels: { severity: warning }
         annotations:

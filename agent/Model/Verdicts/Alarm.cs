@@ -14,15 +14,18 @@ public sealed record Alarm(string Code, string Text, NodeId? Member = null)
     public const string RebootStopped = "reboot-stopped";
     public const string MemberGone = "member-gone";
     public const string NotFollowing = "not-following";
+    public const string Lagging = "lagging";
+    public const string Unguarded = "unguarded";
     public const string Sessions = "sessions";
     public const string Defect = "defect";
     public const string Backups = "backups";
     public const string DiskFull = "disk-full";
+    public const string SlowDisk = "slow-disk";
     public const string RootDisk = "root-disk";
     public const string Memory = "memory";
 
     public static ImmutableArray<string> OfCluster { get; } = [NoLeader, WritesWait, NoFailover, Link, RebootStopped];
 
     public static ImmutableArray<string> OfMembers { get; } =
-        [MemberGone, NotFollowing, Sessions, Defect, Backups, DiskFull, RootDisk, Memory];
+        [MemberGone, NotFollowing, Lagging, Unguarded, Sessions, Defect, Backups, DiskFull, SlowDisk, RootDisk, Memory];
 }

@@ -9,6 +9,8 @@ internal static class MemberAlarms
     private const long MiB = 1024 * 1024;
     private const long EnoughRootDisk = 2048 * MiB;
     private const long EnoughMemory = 256 * MiB;
+    private const int MostLagSeconds = 30;
+    private const int MostSyncMilliseconds = 50;
 
     public static IEnumerable<Alarm> Of(ClusterView view, MemberView member)
     {
@@ -16,10 +18,13 @@ internal static class MemberAlarms
         [
             (Alarm.MemberGone, IsGone(member) && !member.Rebooting ? "does not report; check its machine, agent and network" : null),
             (Alarm.NotFollowing, FailsToFollow(view, member) ? "does not follow the leader; see 'mysqlha explain'" : null),
+            (Alarm.Lagging, PlannedWork.On(view, member) is null ? Lag(member) : null),
+            (Alarm.Unguarded, Problem(member, "unguarded")),
             (Alarm.Sessions, member.Rebooting ? null : Problem(member, SessionProxy)),
             (Alarm.Defect, member.Defect?.What),
             (Alarm.Backups, Problem(member, "backups") ?? Problem(member, "backup-gap")),
             (Alarm.DiskFull, Problem(member, "disk-full")),
+            (Alarm.SlowDisk, SlowSync(member)),
             (Alarm.RootDisk, RootDiskShortage(member.Usage)),
             (Alarm.Memory, MemoryShortage(member.Usage)),
         ];
@@ -39,6 +44,14 @@ internal static class MemberAlarms
     }
 
     private static string? Problem(MemberView member, string code) => member.Problems.FirstOrDefault(p => p.Code == code)?.Text;
+
+    private static string? Lag(MemberView member) => member is { Role: MemberRole.Follower, LagSeconds: > MostLagSeconds }
+        ? $"is {member.LagSeconds:0} s behind; look for long transactions, a slow disk and tables without a primary key"
+        : null;
+
+    private static string? SlowSync(MemberView member) => member.SyncMilliseconds > MostSyncMilliseconds
+        ? $"a sync of its disk takes {member.SyncMilliseconds} ms; check the volume's limits"
+        : null;
 
     private static string? RootDiskShortage(NodeUsage? usage) =>
         usage is { RootFree: { } free, RootSize: { } size } && free < Math.Min(size / 10, EnoughRootDisk)

@@ -35,7 +35,7 @@ internal sealed record CloudAlarm(string Name, string Metric, int Minutes, strin
             {
                 Statistic = "Minimum",
             };
-            yield return new("member", "MemberProblem", 10, "A node is lost, or does not follow the leader");
+            yield return new("member", "MemberProblem", 10, "A node is lost, has no guard, or does not keep up with the leader");
         }
 
         if (hasBackups)
@@ -46,7 +46,7 @@ internal sealed record CloudAlarm(string Name, string Metric, int Minutes, strin
         yield return new("sessions", "SessionProblem", 3, $"Port {Ports.Sessions} of a node does not answer");
         yield return new("link", "LinkProblem", 5, "The link to the old server has a problem");
         yield return new("reboot-stopped", "RebootStopped", 1, "A node has not returned from a rolling reboot");
-        yield return new("machine", "MachineProblem", 5, "A machine has little memory left, or little space on its root disk");
+        yield return new("machine", "MachineProblem", 5, "A machine has a slow data disk, or is short of memory or of root disk space");
         yield return new("defect", "Defect", 1, "A node's data differs from the leader's, or is damaged");
         yield return new("disk", "DiskPercent", 2, "A data volume is 80 % full: raise dataGb or dataGbMax") { Limit = 80 };
         yield return new("silent", "Leader", 5, "No machine reports to CloudWatch: check the machines, their network and their role")

@@ -104,7 +104,8 @@ internal sealed class StackAlarms(IEnumerable<string> hosts)
     {
         try
         {
-            return ViewReader.View(await Http.GetByteArrayAsync(new Uri($"http://{host}:9631/view")));
+            var view = ViewReader.View(await Http.GetByteArrayAsync(new Uri($"http://{host}:9631/view")));
+            return view with { Members = [.. view.Members.Select(WithoutTheHost)] };
         }
         catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
         {
@@ -112,11 +113,16 @@ internal sealed class StackAlarms(IEnumerable<string> hosts)
         }
     }
 
+    /// <summary>Memory, root disk and a slowness of all disks are those of the host that runs the tests.</summary>
+    private static MemberView WithoutTheHost(MemberView member)
+    {
+        var isSlowerThanOthers = member.Problems.Any(problem => problem.Code == "slow-disk");
+        return member with { Usage = null, SyncMilliseconds = isSlowerThanOthers ? member.SyncMilliseconds : null };
+    }
+
     private async Task<(SortedSet<string> Holding, ClusterView?[] Views)> LookAsync()
     {
         var views = await Task.WhenAll(hosts.Select(ViewAsync));
-        var holding = Holding(views);
-        _ = holding.Remove("machine"); // memory and root disk are those of the host that runs the tests
-        return (holding, views);
+        return (Holding(views), views);
     }
 }

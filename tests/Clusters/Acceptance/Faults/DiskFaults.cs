@@ -60,8 +60,8 @@ internal static class DiskFaults
 
     private static IEnumerable<InjectedFault> Slow =>
     [
-        new("the leader's disk is slow", None, (cluster, leader, _) => SlowAsync(cluster, leader)),
-        new("the leader's disk is so slow that it hands over", None, async (cluster, leader, followers) =>
+        new("the leader's disk is slow", SlowDisk, (cluster, leader, _) => SlowAsync(cluster, leader)),
+        new("the leader's disk is so slow that it hands over", SlowDisk, async (cluster, leader, followers) =>
         {
             // A cluster does that once an hour at most.
             cluster.Disk(leader).Slow(Writes / 5);
@@ -72,8 +72,8 @@ internal static class DiskFaults
                     "far slower", StringComparison.Ordinal);
             }, seconds: 120);
         }) { NeedsRepair = true },
-        new("a follower's disk is slow", None, (cluster, _, followers) => SlowAsync(cluster, followers[0])),
-        new("the leader is killed while a follower's disk is slow", None, async (cluster, leader, followers) =>
+        new("a follower's disk is slow", SlowDisk, (cluster, _, followers) => SlowAsync(cluster, followers[0])),
+        new("the leader is killed while a follower's disk is slow", SlowDisk, async (cluster, leader, followers) =>
         {
             await SlowAsync(cluster, followers[0]);
             cluster.SendSignal(leader, Signal.Kill, mysqld: true);

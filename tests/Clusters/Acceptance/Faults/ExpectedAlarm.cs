@@ -12,6 +12,10 @@ public sealed record ExpectedAlarm(string Name, Func<IReadOnlySet<string>, bool>
     public static ExpectedAlarm Member { get; } = new(
         "the alarm member", holding => holding.Contains("member") && holding.IsSubsetOf(["member", "no-failover"]));
 
+    /// <summary>The node may also fall behind, or need minutes for a start. Clients can write.</summary>
+    public static ExpectedAlarm SlowDisk { get; } = new(
+        "the alarm machine", holding => holding.Contains("machine") && holding.IsSubsetOf(["machine", "member", "no-failover"]));
+
     public static ExpectedAlarm Outage { get; } = new("the alarm no-leader", holding => holding.Contains("no-leader"));
 
     public static ExpectedAlarm Sessions { get; } = new("the alarm sessions", holding => holding.SetEquals(["sessions"]));
