@@ -88,11 +88,10 @@ public sealed class PageOwnerTests(Chromium browser)
     {
         await using var door = await PageProxy.StartAsync(
             Healthy().With(PageViews.Id(1), m => m with { Writable = false }) with { LeaderWritable = false });
-        void Link(string? problem, bool serves) => door.EditView = json =>
+        void Link(string? problem, bool serves) => door.Api.View = door.Api.View with
         {
-            json["leaderServes"] = serves;
-            json["link"] = JsonSerializer.SerializeToNode(
-                new { phase = "following", source = "old:3306", readOnly = true, summary = "0.2 s behind", problem });
+            LeaderServes = serves,
+            Link = new LinkView(LinkPhase.Following, "old:3306", ReadOnly: true, "0.2 s behind", []) { Problem = problem },
         };
         Link(null, serves: true);
         await using var tab = await OpenAsync(door);
