@@ -42,9 +42,13 @@ internal static class RemoteScript
 
     /// <summary>A script that changes the machine ends only when its files are on the disk.</summary>
     private static string Changing(IEnumerable<string> scripts, params (string Name, string Value)[] variables) =>
-        Of(scripts, variables) + "flush\n";
+        Compose(scripts, variables, "main; flush");
 
-    private static string Of(IEnumerable<string> scripts, params (string Name, string Value)[] variables)
+    private static string Of(IEnumerable<string> scripts, params (string Name, string Value)[] variables) =>
+        Compose(scripts, variables, "main");
+
+    /// <param name="lastLine">Bash reads the script from standard input, so all that follows this line is the input of main.</param>
+    private static string Compose(IEnumerable<string> scripts, (string Name, string Value)[] variables, string lastLine)
     {
         var text = new StringBuilder();
         foreach (var (name, value) in variables)
@@ -52,7 +56,7 @@ internal static class RemoteScript
             _ = text.Append(name).Append('=').Append(ShellWords.Of(value)).Append('\n');
         }
 
-        return text.Append(Text("common.sh")).AppendJoin("", scripts.Select(s => Text($"{s}.sh"))).Append("main\n").ToString();
+        return text.Append(Text("common.sh")).AppendJoin("", scripts.Select(s => Text($"{s}.sh"))).Append(lastLine).Append('\n').ToString();
     }
 
     private static string Text(string name)

@@ -1,0 +1,28 @@
+using System.Diagnostics;
+using MySqlHa.Installation;
+using Xunit;
+
+namespace MySqlHa.Tests.Agent.Installation;
+
+/// <summary>A script and its input reach bash in one stream.</summary>
+public sealed class RemoteScriptTests
+{
+    [Fact]
+    public Task The_package_arrives_unchanged_and_is_synced() => AssertInputAsync(RemoteScript.Packages(null, lacksMysql: false, []));
+
+    [Fact]
+    public Task The_ring_key_arrives_unchanged_and_is_synced() => AssertInputAsync(RemoteScript.Node("name: db1\n"));
+
+    private static async Task AssertInputAsync(string script)
+    {
+        const string Main = "\nmain() {";
+        const string Harmless = "\nmain() { cat; }\nflush() { echo synced; }\nunused() {";
+        Assert.Contains(Main, script, StringComparison.Ordinal);
+
+        using var bash = Process.Start(new ProcessStartInfo("bash", "-s") { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        await bash.StandardInput.WriteAsync(script.Replace(Main, Harmless, StringComparison.Ordinal) + "the input\n");
+        bash.StandardInput.Close();
+
+        Assert.Equal("the input\nsynced\n", await bash.StandardOutput.ReadToEndAsync());
+    }
+}
