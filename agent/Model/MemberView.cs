@@ -80,6 +80,9 @@ public sealed record MemberView
     /// <summary><see cref="Certificate"/>: provided by the owner.</summary>
     public const string OfOwner = "own";
 
+    /// <summary><see cref="SyncMilliseconds"/>: a faster sync is no problem, whatever the other disks do.</summary>
+    public const int SlowSyncMilliseconds = 50;
+
     /// <summary>Its maintenance; null: none.</summary>
     public MaintenanceView? Maintenance { get; init; }
 

@@ -21,10 +21,8 @@ internal static class RoleCommand
         });
     }
 
-    private static string Of(ClusterView view) => view switch
-    {
-        { EpochOpen: true } when view.Leader == view.Self => "leader",
-        _ when view.Member(view.Self)?.Role == MemberRole.Follower => "follower",
-        _ => "none",
-    };
+    private static string Of(ClusterView view) =>
+        view.SelfLeads() ? "leader"
+        : view.Member(view.Self)?.Role == MemberRole.Follower ? "follower"
+        : "none";
 }

@@ -8,9 +8,6 @@ internal static class Soundness
     private const string SlowDisk = "its disk is far slower than the others";
     private const string Unreadable = "too few followers can receive from the leader";
 
-    /// <summary>A faster sync is no problem, whatever the other disks do.</summary>
-    private const int SlowMilliseconds = 50;
-
     private const int SlowFactor = 10;
 
     /// <summary>Why the node should not lead; null: nothing is known.</summary>
@@ -24,8 +21,8 @@ internal static class Soundness
 
     /// <summary>Null: the node's disk is fast, or no other one is much faster.</summary>
     public static Reason? DiskProblem(MemberReport node, IReadOnlyDictionary<NodeId, MemberReport> reports) =>
-        node.SyncMilliseconds is >= SlowMilliseconds and var own && reports.Values.Min(r => r.SyncMilliseconds) is { } best
-        && own / SlowFactor >= best
+        node.SyncMilliseconds is >= MemberView.SlowSyncMilliseconds and var own
+        && reports.Values.Min(r => r.SyncMilliseconds) is { } best && own / SlowFactor >= best
             ? new Reason("slow-disk", $"{SlowDisk}: a sync takes {own} ms instead of {best} ms")
             : null;
 

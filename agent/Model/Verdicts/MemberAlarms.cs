@@ -10,15 +10,16 @@ internal static class MemberAlarms
     private const long EnoughRootDisk = 2048 * MiB;
     private const long EnoughMemory = 256 * MiB;
     private const int MostLagSeconds = 30;
-    private const int MostSyncMilliseconds = 50;
 
     public static IEnumerable<Alarm> Of(ClusterView view, MemberView member)
     {
+        var isInPlannedWork = PlannedWork.On(view, member) is not null;
+        var failsToFollow = !isInPlannedWork && FailsToFollow(view, member);
         (string Code, string? Text)[] checks =
         [
             (Alarm.MemberGone, IsGone(member) && !member.Rebooting ? "does not report; check its machine, agent and network" : null),
-            (Alarm.NotFollowing, FailsToFollow(view, member) ? "does not follow the leader; see 'mysqlha explain'" : null),
-            (Alarm.Lagging, PlannedWork.On(view, member) is null ? Lag(member) : null),
+            (Alarm.NotFollowing, failsToFollow ? "does not follow the leader; see 'mysqlha explain'" : null),
+            (Alarm.Lagging, isInPlannedWork ? null : Lag(member)),
             (Alarm.Unguarded, Problem(member, "unguarded")),
             (Alarm.Sessions, member.Rebooting ? null : Problem(member, SessionProxy)),
             (Alarm.Defect, member.Defect?.What),
@@ -38,9 +39,8 @@ internal static class MemberAlarms
     private static bool FailsToFollow(ClusterView view, MemberView member)
     {
         var hasOtherLeader = ClusterAlarms.WhyNobodyServes(view) is null && view.Leader != member.Id;
-        var isExcused = member.Maintenance is not null || PlannedWork.On(view, member) is not null;
         var follows = member is { Role: MemberRole.Follower, ReceiverRunning: true, ApplierRunning: true };
-        return hasOtherLeader && !IsGone(member) && !isExcused && !follows;
+        return hasOtherLeader && !IsGone(member) && member.Maintenance is null && !follows;
     }
 
     private static string? Problem(MemberView member, string code) => member.Problems.FirstOrDefault(p => p.Code == code)?.Text;
@@ -49,7 +49,7 @@ internal static class MemberAlarms
         ? $"is {member.LagSeconds:0} s behind; look for long transactions, a slow disk and tables without a primary key"
         : null;
 
-    private static string? SlowSync(MemberView member) => member.SyncMilliseconds > MostSyncMilliseconds
+    private static string? SlowSync(MemberView member) => member.SyncMilliseconds > MemberView.SlowSyncMilliseconds
         ? $"a sync of its disk takes {member.SyncMilliseconds} ms; check the volume's limits"
         : null;
 

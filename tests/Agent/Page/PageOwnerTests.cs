@@ -1,4 +1,3 @@
-using System.Text.Json;
 using MySqlHa.Model;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Fixtures.Page;
@@ -77,7 +76,7 @@ public sealed class PageOwnerTests(Chromium browser)
             await tab.ShowsAsync(selector, words);
         }
 
-        door.EditView = json => json["members"]![0]!["tlsRefusals"] = JsonSerializer.SerializeToNode(new { count = 3, lastAt = Now });
+        door.Api.View = view.With(PageViews.Id(1), m => m with { TlsRefusals = new TlsRefusals(3, Now) });
         await tab.ShowsAsync("#connect", "3 logins were refused because the client used no TLS");
         PageMeasures.AssertClean(tab, door.Address);
     }

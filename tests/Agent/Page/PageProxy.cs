@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -52,9 +51,6 @@ internal sealed class PageProxy : IAsyncDisposable
 
     /// <summary>The response of <c>/v1/trends</c> for each range.</summary>
     public Dictionary<string, ImmutableArray<Trend>> Trends { get; } = [];
-
-    /// <summary>Changes the response of <c>/view</c>.</summary>
-    public Action<JsonNode>? EditView { get; set; }
 
     /// <summary>If true, connections are accepted and then aborted without a response.</summary>
     public bool Silent { get; set; }
@@ -137,12 +133,6 @@ internal sealed class PageProxy : IAsyncDisposable
         else if (path == "/v1/connect")
         {
             await WriteAsync(context, 200, "application/json", """{"user":"shop","authority":"a certificate"}""");
-        }
-        else if (path == "/view" && EditView is { } edit)
-        {
-            var view = JsonSerializer.SerializeToNode(Api.View, ViewJson.Default.ClusterView)!;
-            edit(view);
-            await WriteAsync(context, 200, "application/json", view.ToJsonString());
         }
         else if (path.StartsWith("/v1/", StringComparison.Ordinal))
         {
