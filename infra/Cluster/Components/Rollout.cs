@@ -18,7 +18,11 @@ public sealed class Rollout : ComponentResource
         ComponentResourceOptions? options = null)
         : base("mysqlha:infra:Rollout", plan.Resource(name), options)
     {
-        Resource[] before = [.. installations.SelectMany(i => i.Done)];
+        var first = installations[0];
+        var members = Steps.Members(plan, first.Release.Version);
+        // Recorded before a new node joins, so that a revert removes the member before its machine.
+        var membersChange = Change.Of(plan.Resource("members"), this, Release.Hash(members));
+        Resource[] before = [membersChange, .. installations.SelectMany(i => i.Done)];
         foreach (var node in installations)
         {
             var step = Steps.ActivateOnFollower(plan, node.Machine.Node, node.Release);
@@ -31,9 +35,7 @@ public sealed class Rollout : ComponentResource
             before = [node.Machine.Step("second-round", step, this, before, node.Change)];
         }
 
-        var first = installations[0];
-        var members = Steps.Members(plan, first.Release.Version);
-        Members = first.Machine.Step("members", members, this, before, Change.Of(plan.Resource("members"), this, Release.Hash(members)).Id);
+        Members = first.Machine.Step("members", members, this, before, membersChange.Id);
         Password = first.Machine.Secret(
             "password", Shell.Runner, Steps.ReadPassword(plan), this, [Members], of: installations.Select(node => node.Machine.VolumeId));
         before = [Members];

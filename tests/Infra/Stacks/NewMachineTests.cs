@@ -25,6 +25,14 @@ public sealed class NewMachineTests
         Assert.Equal(waitsFor, string.Join(',', before));
     }
 
+    [Fact]
+    public async Task No_node_starts_before_the_change_of_members_is_recorded()
+    {
+        var run = await StackRun.OfAsync(new Dictionary<string, string> { ["nodes"] = "5" });
+        var before = await OutputUtilities.GetValueAsync(run.Named("node1-first-round").Options.DependsOn.ToOutput());
+        Assert.Contains("members-change", before.Select(r => r.GetResourceName()));
+    }
+
     [Theory]
     [InlineData("t3.nano", "it has 0.5 GiB of memory, and a node needs 2: use a larger type, like t3.medium")]
     [InlineData("t3.micro", "it has 1 GiB")]
