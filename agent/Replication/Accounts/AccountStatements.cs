@@ -113,9 +113,5 @@ internal static class AccountStatements
         "SELECT COUNT(*) AS n FROM information_schema.USER_PRIVILEGES"
         + $" WHERE PRIVILEGE_TYPE = 'SYSTEM_USER' AND IS_GRANTABLE = 'YES' AND {Mine}";
 
-    /// <summary>Whether information_schema shows all tables and events to this account.</summary>
-    public const string SeesAll =
-        $"SELECT COUNT(*) = 2 AS sees FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE IN ('SELECT', 'EVENT') AND {Mine}";
-
     public static string Account(string user, string host) => $"{Sql.Quoted(user)}@{Sql.Quoted(host)}";
 }

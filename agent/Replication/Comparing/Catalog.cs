@@ -9,6 +9,7 @@ namespace MySqlHa.Replication;
 internal static class Catalog
 {
     private const string BaseTables = "TABLE_TYPE = 'BASE TABLE'";
+    private const int SchemaDenied = 1044, TableDenied = 1142, UnknownSchema = 1049;
 
     /// <summary>
     /// The schemas of the system and of the cluster have rows that each server keeps for itself, or that a restore changes.
@@ -42,6 +43,14 @@ internal static class Catalog
     ];
 
     public static bool IsUsers(string schema) => !OwnSchemas.Contains(schema);
+
+    /// <summary>
+    /// Whether this session sees all tables and events. It has the global privileges that its account had at the login, so the account's
+    /// grants do not tell. Only global privileges apply to a schema that does not exist.
+    /// </summary>
+    public static async Task<bool> SeesAllAsync(DbConnection connection) =>
+        await IsAllowedAsync(connection, "SHOW EVENTS FROM mysqlha_no_such_schema")
+        && await IsAllowedAsync(connection, "SELECT 1 FROM mysqlha_no_such_schema.t");
 
     /// <param name="schema">Null: all schemas.</param>
     /// <param name="name">Null: all objects.</param>
@@ -113,6 +122,19 @@ internal static class Catalog
     public static TableColumn ColumnOf(Row row) => new(
         row.Text("COLUMN_NAME"), row.Text("DATA_TYPE"), row.Text("COLUMN_TYPE"), row["CHARACTER_SET_NAME"],
         row.Text("GENERATION_EXPRESSION").Length > 0);
+
+    private static async Task<bool> IsAllowedAsync(DbConnection connection, string query)
+    {
+        try
+        {
+            _ = await connection.QueryAsync(query);
+            return true;
+        }
+        catch (DbException e) when (MysqlDriver.ErrorNumber(e) is SchemaDenied or TableDenied or UnknownSchema)
+        {
+            return MysqlDriver.ErrorNumber(e) == UnknownSchema;
+        }
+    }
 
     private static TableShape ShapeOf(TableName name, IEnumerable<Row> stored, IEnumerable<Row> indexed)
     {

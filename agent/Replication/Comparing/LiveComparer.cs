@@ -48,6 +48,7 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     private readonly TableReader _follower = new(follower, cancellation) { LimitsScans = !acrossLink };
     private readonly Stopwatch _work = Stopwatch.StartNew();
     private bool? _sameVersion;
+    private bool _hasRights;
 
     /// <summary>A table is compared until this many of its keys are known to differ.</summary>
     public int MaxKeys { get; set; } = 1;
@@ -67,14 +68,7 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     /// <summary>The objects of both servers.</summary>
     public async Task<ImmutableArray<SchemaObject>> ObjectsAsync(string? schema, string? name)
     {
-        foreach (var server in (TableReader[])[_leader, _follower])
-        {
-            if (!(await server.RunAsync(AccountStatements.SeesAll))[0].Flag("sees"))
-            {
-                throw new RefusedException(RefusalReason.NotInForce, "The leader's agent has not allowed comparisons yet; upgrade it.");
-            }
-        }
-
+        await RequireRightsAsync();
         var theirs = await _leader.UseAsync(c => Catalog.ObjectsAsync(c, schema, name));
         return [.. theirs.Union(await _follower.UseAsync(c => Catalog.ObjectsAsync(c, schema, name))).Order(SchemaObject.Order)];
     }
@@ -82,6 +76,7 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     /// <summary>Throws if nothing can be compared now, for example because the follower lags.</summary>
     public async Task<Verdict> CompareAsync(SchemaObject what)
     {
+        await RequireRightsAsync();
         Verdict? verdict = null;
         for (var attempt = 1; verdict is null; attempt++)
         {
@@ -118,6 +113,16 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
         _ when TableReader.IsAltered(e) => "it was locked or altered at each attempt",
         var number => $"reading it ends with MySQL's error {number}",
     };
+
+    /// <summary>An object that a session may not see would count as missing.</summary>
+    private async Task RequireRightsAsync()
+    {
+        _hasRights = _hasRights || (await _leader.UseAsync(Catalog.SeesAllAsync) && await _follower.UseAsync(Catalog.SeesAllAsync));
+        if (!_hasRights)
+        {
+            throw new RefusedException(RefusalReason.NotInForce, "The leader's agent has not allowed comparisons yet; upgrade it.");
+        }
+    }
 
     private async Task<Verdict> CompareOnceAsync(SchemaObject what)
     {

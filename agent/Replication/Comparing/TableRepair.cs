@@ -107,12 +107,12 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
     /// <summary>Returns a GTID set at which the tables are as in the snapshot.</summary>
     private async Task<GtidSet> SnapshotAsync(TableReader source)
     {
-        var existing = (await source.UseAsync(c => Catalog.ObjectsAsync(c, null, null))).Select(o => o.AsTable()).ToHashSet();
-        if (!(await source.RunAsync(AccountStatements.SeesAll))[0].Flag("sees"))
+        if (!await source.UseAsync(Catalog.SeesAllAsync))
         {
             throw new RefusedException(RefusalReason.NotInForce, "The leader's agent has not allowed repairs yet.");
         }
 
+        var existing = (await source.UseAsync(c => Catalog.ObjectsAsync(c, null, null))).Select(o => o.AsTable()).ToHashSet();
         var tables = _tables.Where(existing.Contains).ToList();
         for (var attempt = 0; ; attempt++)
         {

@@ -45,6 +45,28 @@ public sealed class ComparerTests(MysqldTemplate template) : IClassFixture<Mysql
         Assert.Contains("REPLACE INTO `changed`.`t` (`id`, `v`) VALUES (2,9)", _saved);
     }
 
+    /// <summary>The agent grants these privileges when it first leads with the data of an earlier release.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_session_that_began_without_the_privileges_compares_nothing()
+    {
+        var account = AccountStatements.Account(MysqldTemplate.Accounts.Cloning.User, "%");
+        await _nodes[0].ClientDoesAsync("CREATE SCHEMA s; CREATE EVENT s.e ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1");
+        foreach (var privileges in (string[])["SELECT, LOCK TABLES, SHOW VIEW, TRIGGER, EVENT", "SELECT", "EVENT"])
+        {
+            await _nodes[0].AgentDoesAsync($"REVOKE {privileges} ON *.* FROM {account}");
+            await using var comparer = new LiveComparer(Leader, TestNode.Access(_nodes[1].Options), TestNode.Within(600));
+            var resumed = await Outcomes.OfAsync(() => comparer.CompareAsync(new SchemaObject("event", "s", "e")), () => "");
+            Assert.Contains("has not allowed comparisons", ServerCalls.Sentence(resumed), StringComparison.Ordinal);
+
+            await _nodes[0].AgentDoesAsync($"GRANT {privileges} ON *.* TO {account}");
+            var listed = await Outcomes.OfAsync(() => comparer.ObjectsAsync(null, null), () => "");
+            Assert.Contains("has not allowed comparisons", ServerCalls.Sentence(listed), StringComparison.Ordinal);
+        }
+
+        Assert.Empty(await CompareAsync("s"));
+    }
+
     [Fact]
     public async Task An_applier_that_stopped_at_tables_goes_on_after_their_repair()
     {
