@@ -81,8 +81,9 @@ internal sealed class EventsEndpoint(
         while (true)
         {
             var learned = await NextAsync(after, end);
-            // Checked after the wait, because a client whose token was removed meanwhile must not get the new events.
-            if (!access.MayStillRead(context))
+            // Checked after the wait: a client whose token was removed meanwhile must not get the new events, and a write to a stream
+            // that was replaced meanwhile would reset its connection.
+            if (end.IsCancellationRequested || !access.MayStillRead(context))
             {
                 return;
             }
