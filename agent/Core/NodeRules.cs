@@ -152,6 +152,9 @@ public sealed record NodeRules
     /// <summary>R20: a leader stops only when the session proxies hold their clients.</summary>
     public bool WaitForProxies { get; init; } = true;
 
+    /// <summary>R20: the last hold gives up on long transactions, but still waits until the other sessions are saved.</summary>
+    public bool SaveInLastHold { get; init; } = true;
+
     /// <summary>R21: a new leader, or a new run of its agent, logs a revision of the link before its first step.</summary>
     public bool ClaimLink { get; init; } = true;
 

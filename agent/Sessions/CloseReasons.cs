@@ -5,6 +5,8 @@ internal static class CloseReasons
 {
     public const string TemporaryTable = "temporary-table";
     public const string UserLock = "user-lock";
+    public const string JobLock = "job-lost-lock";
+    public const string LostValue = "lost-value";
     public const string TableLock = "table-lock";
     public const string UserVariable = "user-variable";
     public const string SystemVariable = "system-variable";

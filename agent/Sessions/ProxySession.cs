@@ -16,7 +16,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     private const string IdAttribute = "mysqlha_session";
     private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
-    private readonly ClientLogin _login = new(client);
+    private readonly ClientLogin _login = new(proxy, client);
     private readonly PacketWriter _message = new();
     private volatile Attachment? _attachment;
 
@@ -53,7 +53,10 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         }
         catch (InvalidDataException e)
         {
-            await (_attachment is null ? CloseAsync(null, SqlError.Of(1043, "08S01", $"Bad handshake: {e.Message}")) : Task.CompletedTask);
+            if (_attachment is null)
+            {
+                await CloseAsync(null, SqlError.Of(1043, "08S01", $"Bad handshake: {e.Message}; try the read-write port (6446)"));
+            }
         }
         catch (Exception e) when (e is IOException or AuthenticationException)
         {
@@ -88,11 +91,12 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     {
         var changesUser = _attachment is not null;
         Interlocked.Exchange(ref _attachment, null)?.Dispose();
-        var password = await InTimeAsync(_login.ReadPasswordAsync(request, changesUser));
+        var password = await InTimeAsync(_login.ReadCredentialAsync(request, changesUser));
         var login = new SessionLogin(proxy, client, request.With("mysqlha_client", Address).With(IdAttribute, $"{id}"), password);
         var attachment = new Attachment(proxy, client, login);
         _ = Interlocked.Exchange(ref _attachment, attachment); // a drain sees this session, or the session sees the drain
         _ = await attachment.ReadyAsync(null, Clock.Now + proxy.Options.Wait);
+        _login.Accepted(request, password);
         return attachment;
     }
 
@@ -105,11 +109,13 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         {
             await client.FlushAsync();
             _message.Clear();
+            await attachment.ConfirmAsync();
             while (!client.Has(1) && !client.HasEnded && !MustLeave(attachment))
             {
                 if (!await attachment.TendAsync(commandWaits: false))
                 {
                     await client.Wakeup.WaitAsync();
+                    await attachment.ConfirmAsync();
                 }
             }
 
@@ -125,14 +131,14 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
 
             var code = (CommandCode)new PacketReader(_message.Written.Span).Byte();
             var isPoolCheck = code is CommandCode.Ping or CommandCode.ResetConnection;
-            if (isPoolCheck && proxy.IsLeaving && !attachment.State.InTransaction)
+            if (isPoolCheck && proxy.IsLeaving && CanLeave(attachment.State))
             {
                 throw new SessionClosedException(CloseReasons.ProxyStops);
             }
 
             if (code is CommandCode.Quit or CommandCode.ChangeUser)
             {
-                await (attachment.Link?.QuitAsync() ?? Task.CompletedTask);
+                await attachment.LogOutAsync();
                 return code == CommandCode.Quit ? null : attachment.Login.Request.ChangeUser(_message.Written.Span);
             }
 
@@ -145,21 +151,25 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         }
     }
 
-    private bool MustLeave(Attachment attachment) => proxy.IsStopping && !attachment.State.InTransaction;
+    /// <summary>The holder of a lock stays to the end, so that its job's other sessions do not outlast it.</summary>
+    private static bool CanLeave(SessionState state) => !state.InTransaction && !state.Hidden.MayHoldLock;
+
+    private bool MustLeave(Attachment attachment) => proxy.IsStopping && CanLeave(attachment.State);
 
     /// <summary>Null: the command is answered already.</summary>
     private ClientCommand? Parse(CommandCode code, Memory<byte> payload, SessionState state)
     {
+        var chains = state.Context.Settings.Chains;
         ClientCommand Of(SqlFacts facts, PreparedStatement? statement = null) => new(code, payload, facts, statement)
         {
-            Kind = state.Chains && facts.Kind is CommandKind.Commit or CommandKind.Rollback ? CommandKind.Compound : facts.Kind,
+            Kind = chains && facts.Kind is CommandKind.Commit or CommandKind.Rollback ? CommandKind.Compound : facts.Kind,
         };
 
         var argument = new PacketReader(payload.Span[1..]);
         switch (code)
         {
             case CommandCode.Query:
-                return Of(SqlFacts.Of(argument.Rest, state.Dialect, state.Settings.Schema));
+                return Of(SqlFacts.Of(argument.Rest, state.Dialect, state.Context.Schema));
             case CommandCode.ProcessKill:
                 return Query($"KILL {argument.Fixed(4)}");
             case CommandCode.Execute or CommandCode.LongData or CommandCode.CloseStatement or CommandCode.ResetStatement
@@ -197,6 +207,11 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     {
         statement.IsClosed = true;
         attachment.State.SetMidway(statement, false);
+        if (statement.Pin is { } pin)
+        {
+            attachment.State.Unpin(pin);
+        }
+
         if (attachment.Link is { } link && statement.IsOn(link))
         {
             statement.CloseOn(link);
@@ -209,13 +224,24 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     {
         var (target, onlyQuery) = command.Facts.Kill!.Value;
         var link = await attachment.ReadyAsync(command, Clock.Now + proxy.Options.Wait);
-        var onServer = proxy.Find(target)?.Attachment?.Link is { } other && other.Server == link.Server && other.Epoch == link.Epoch
+        var local = proxy.Find(target)?.Attachment;
+        if (local is not null && local != attachment)
+        {
+            await local.AttachSoonAsync();
+        }
+
+        var onServer = local?.Link is { } other && other.Server == link.Server && other.Epoch == link.Epoch
             ? $"{other.Greeting.Connection}"
-            : await link.Add("SELECT CAST(PROCESSLIST_ID AS BINARY) FROM performance_schema.session_account_connect_attrs"
-                + $" WHERE ATTR_NAME = '{IdAttribute}' AND ATTR_VALUE = '{target}' LIMIT 2").RunAsync() is { Rows.Count: 1 } found
-                ? found.Text(0)
-                : $"{target}";
+            : await FindOnServerAsync(link, attachment.State, target);
         await runner.RunAsync(Query($"KILL {(onlyQuery ? "QUERY " : "")}{onServer}") with { OnlyOn = link });
+    }
+
+    private static async Task<string> FindOnServerAsync(ServerLink link, SessionState state, uint target)
+    {
+        _ = await StateReader.ReadAsync(link, state); // saves FOUND_ROWS()
+        var found = await link.Add("SELECT CAST(PROCESSLIST_ID AS BINARY) FROM performance_schema.session_account_connect_attrs"
+            + $" WHERE ATTR_NAME = '{IdAttribute}' AND ATTR_VALUE = '{target}' LIMIT 2").RunAsync();
+        return found.Rows.Count == 1 ? found.Text(0) : $"{target}";
     }
 
     private async Task CloseAsync(string? reason, SqlError? error, string detail = "")
@@ -223,6 +249,11 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
         if (reason is not null)
         {
             proxy.Counters.Closed(reason);
+        }
+
+        if (reason is not (null or CloseReasons.EndedByServer))
+        {
+            _attachment?.LoseLocks();
         }
 
         if (reason is not (null or CloseReasons.EndedByServer or CloseReasons.ProxyStops or CloseReasons.NoLeader))

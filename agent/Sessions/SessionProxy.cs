@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using MySqlHa.Model;
@@ -10,6 +11,8 @@ internal sealed class SessionProxy : IDisposable
 {
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(1);
     private const int MostNamed = 5;
+    private const int IdleAtOnce = 2;
+    private static readonly TimeSpan FollowersEvery = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan DrainCheck = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LibrariesEvery = TimeSpan.FromSeconds(15);
 
@@ -17,16 +20,21 @@ internal sealed class SessionProxy : IDisposable
     private static readonly TimeSpan PoolTime = TimeSpan.FromSeconds(10);
     private readonly ConcurrentDictionary<uint, ProxySession> _sessions = new();
     private readonly CancellationTokenSource _ends = new();
+    private readonly Lock _reporting = new();
     private readonly Guid _run = Guid.NewGuid();
     private volatile ProxyReport _report;
     private volatile bool _wasActive;
     private int _clients;
+    private Instant _followersDue = Instant.Zero;
     private Instant _stopAt = Instant.Never;
     private (Instant NextLook, string? Names) _replaced = (Instant.Zero, null);
 
     public SessionProxy(SessionProxyOptions options)
     {
-        (Options, Cluster) = (options, new ClusterWatch(options, GateChanged, _ends.Token));
+        Options = options;
+        Jobs = new JobLocks(_run, SendReports, lost => Attachments.ToList().ForEach(attachment => attachment.LockLost(lost)));
+        Cluster = new ClusterWatch(options, Jobs, GateChanged, _ends.Token);
+        Agents = new AgentQuestions(Cluster);
         _report = Report();
         Cluster.Start();
     }
@@ -35,6 +43,17 @@ internal sealed class SessionProxy : IDisposable
 
     public ClusterWatch Cluster { get; }
 
+    public AgentQuestions Agents { get; }
+
+    public JobLocks Jobs { get; }
+
+    /// <summary>See <see cref="ClientLogin.Accepted"/>.</summary>
+    public Recent<(string User, IPAddress? From), byte[]> Passwords { get; } = new(TimeSpan.FromSeconds(10));
+
+    public FreeLinks FreeLinks { get; } = new();
+
+    public SessionDefaults Defaults { get; } = new();
+
     public SessionCounters Counters { get; } = new();
 
     /// <summary>Limits the logins of moving sessions. Thousands at once would starve running commands, and all time out.</summary>
@@ -42,6 +61,9 @@ internal sealed class SessionProxy : IDisposable
 
     /// <summary>The same for new clients, apart so that they do not delay a change of leader.</summary>
     public SemaphoreSlim FirstLogins { get; } = new(32);
+
+    /// <summary>The same for idle sessions, which must not delay busy ones.</summary>
+    public SemaphoreSlim IdleLogins { get; } = new(IdleAtOnce);
 
     /// <summary>Limits the TLS handshakes with clients, for the same reason.</summary>
     public SemaphoreSlim Handshakes { get; } = new(32);
@@ -121,12 +143,21 @@ internal sealed class SessionProxy : IDisposable
     {
         WatchMachine();
         _report = Report() with { Replaced = _replaced.Names };
-        Cluster.Links.ToList().ForEach(link => link.Report(_report));
-        Wake(Attachments.Where(a => a.Link is null || !Cluster.Gate.IsOpen));
+        SendReports();
+        Wake(Attachments.Where(a => a.NeedsTending || !Cluster.Gate.IsOpen));
+        Passwords.RemoveExpired();
+        Defaults.Beat();
+        FreeLinks.Beat();
+        Agents.Accounts.RemoveExpired();
+        if (Cluster.Gate is { IsOpen: true } gate)
+        {
+            Jobs.Expire(gate.Epoch, Cluster.HeardAt);
+        }
+
         if (_wasActive)
         {
             _wasActive = false;
-            _ = Task.Run(async () => _wasActive = !await Cluster.ListHiddenAsync() || _wasActive);
+            _ = Task.Run(UpdateAsync);
         }
     }
 
@@ -152,6 +183,28 @@ internal sealed class SessionProxy : IDisposable
         }
     }
 
+    private void SendReports()
+    {
+        // With the lock, no agent gets an older round or older claims after newer ones.
+        lock (_reporting)
+        {
+            Cluster.Links.ToList().ForEach(link => link.Report(_report with { Locks = Jobs.Own }));
+        }
+    }
+
+    private async Task UpdateAsync()
+    {
+        if (!await Agents.UpdateAsync())
+        {
+            _wasActive = true;
+        }
+        else if (Clock.Now >= _followersDue)
+        {
+            _followersDue = Clock.Now + FollowersEvery;
+            Agents.PrepareFollowers();
+        }
+    }
+
     private void WatchMachine()
     {
         if (!IsLeaving && Cluster.Links.Any(link => link.Notice is { Route.Reboots: true } notice && notice.Node.Hex == Options.Node))
@@ -174,8 +227,14 @@ internal sealed class SessionProxy : IDisposable
     private ProxyReport Report()
     {
         var pinned = _sessions.Select(s => (Session: s.Value, s.Value.Attachment?.Obstacle)).Where(s => s.Obstacle is not null).ToList();
+        var open = _sessions.Values.Where(session => session.Attachment is { Obstacle: null, State: { RisksTransaction: true } state }
+            && Clock.Now - state.TransactionSince >= SessionRoute.ShortHold).ToList();
         var view = Counters.View(Options.Name, Options.Listen.Port, Clients, pinned.Count);
-        return new ProxyReport(_run, Options.Node, 0, view, [.. pinned.Take(MostNamed).Select(s => $"{s.Session} ({s.Obstacle})")]);
+        return new ProxyReport(_run, Options.Node, 0, view, [.. pinned.Take(MostNamed).Select(s => $"{s.Session} ({s.Obstacle})")])
+        {
+            Open = [.. open.Take(MostNamed).Select(session => $"{session}")],
+            OpenCount = open.Count,
+        };
     }
 
     private async Task ServeAsync(Socket socket, bool isTooMany)
@@ -224,40 +283,42 @@ internal sealed class SessionProxy : IDisposable
             return;
         }
 
-        _ = Task.Run(() =>
+        _ = Task.Run(async () =>
         {
             Wake(Attachments);
             if (gate.Epoch != before.Epoch && gate.Leader is { } leader)
             {
                 Options.Log($"{leader.Name} leads epoch {gate.Epoch}");
+
+                // Idle sessions follow too, so that they keep one of the server's connections, and KILL finds them.
+                var limit = new ParallelOptions { MaxDegreeOfParallelism = IdleAtOnce };
+                await Parallel.ForEachAsync(Attachments, limit, (attachment, _) => new ValueTask(attachment.AttachSoonAsync()));
             }
         });
     }
 
     private async Task DrainAsync(Drain drain, Wakeup settled)
     {
-        // Before the hold, the list tells sessions which variables to save. After it, the list is final.
-        _ = drain.Step == DrainStep.Prepare && Clients > 0 && await Cluster.ListHiddenAsync();
         await using var timer = new Timer(
             _ =>
             {
-                Wake(Attachments.Where(a => !a.HasDone(drain)));
+                Wake(Attachments.Where(a => !a.Drain.HasDone(drain)));
                 settled.Set();
             },
             null, TimeSpan.Zero, DrainCheck);
         foreach (var (id, session) in _sessions.ToArray())
         {
-            while (Cluster.Gate.Drain == drain && _sessions.ContainsKey(id) && session.Attachment?.HasDone(drain) == false)
+            while (Cluster.Gate.Drain == drain && _sessions.ContainsKey(id) && session.Attachment?.Drain.HasDone(drain) == false)
             {
                 await settled.WaitAsync();
             }
         }
 
-        _ = drain.Step == DrainStep.Hold && Clients > 0 && await Cluster.ListHiddenAsync();
         foreach (var link in Cluster.Links.Where(l => Cluster.Gate.Drain == drain && l.Notice?.Node == drain.Agent.Notice?.Node))
         {
             link.Round = drain.Round;
-            link.Report(_report);
         }
+
+        SendReports();
     }
 }

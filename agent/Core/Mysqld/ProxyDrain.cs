@@ -9,7 +9,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class ProxyDrain(NodeContext node)
 {
-    private static readonly TimeSpan FirstHold = TimeSpan.FromSeconds(0.25);
+    private static readonly TimeSpan ForcedHold = TimeSpan.FromSeconds(0.75);
     private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BetweenHolds = TimeSpan.FromSeconds(0.5);
 
@@ -34,6 +34,8 @@ internal sealed class ProxyDrain(NodeContext node)
     }
 
     public long Round { get; private set; }
+
+    public DrainWait Wait { get; private set; }
 
     public DrainStep Step => _phase switch
     {
@@ -77,7 +79,8 @@ internal sealed class ProxyDrain(NodeContext node)
         var giveUp = node.Switchover.Since + switchover.Clients.Timeout;
         if (_switchover != node.Switchover.Index && _proxies.Round is not null)
         {
-            (_switchover, _hold) = (node.Switchover.Index, FirstHold);
+            (_switchover, _hold) = (node.Switchover.Index, SessionRoute.ShortHold);
+            Wait = switchover.Clients.WaitMilliseconds is null ? DrainWait.Usual : DrainWait.All;
             Enter(Phase.Preparing, giveUp);
         }
 
@@ -99,10 +102,18 @@ internal sealed class ProxyDrain(NodeContext node)
                 Enter(Phase.Prepared, Instant.Never);
                 break;
             case Phase.Prepared when !node.Clients.InTheWay && (switchover.Behind.IsEmpty || node.Now >= HoldAt):
+                if (late)
+                {
+                    Wait = DrainWait.Last;
+                    var saving = switchover.Clients.Force ? ForcedHold : LongestHold;
+                    _hold = node.Options.Rules.SaveInLastHold ? saving : _hold;
+                }
+
                 Enter(Phase.Holding, node.Now + _hold);
                 break;
-            case Phase.Holding when IsStepDone || (due && late):
-                if (!IsStepDone)
+            case Phase.Holding when IsStepDone || (due && Wait == DrainWait.Last):
+                var heldFor = _hold - (_until - node.Now);
+                if (Wait == DrainWait.Last && heldFor >= SessionRoute.ShortHold)
                 {
                     node.Out.Event("drain-incomplete", "the switchover no longer waits for the transactions of proxies' clients");
                 }
@@ -111,7 +122,7 @@ internal sealed class ProxyDrain(NodeContext node)
                 break;
             case Phase.Holding or Phase.Drained when due:
                 _hold = _hold < LongestHold ? _hold * 2 : _hold;
-                Enter(late ? Phase.GivenUp : Phase.Released, node.Now + BetweenHolds);
+                Enter(Wait == DrainWait.Last ? Phase.GivenUp : Phase.Released, node.Now + BetweenHolds);
                 break;
             case Phase.Released when due:
                 Enter(Phase.Preparing, giveUp);

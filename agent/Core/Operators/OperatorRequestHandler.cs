@@ -81,7 +81,8 @@ internal sealed class OperatorRequestHandler(NodeRules rules)
                 {
                     var able = ControllerPolicy.SwitchoverTargets(seen).Where(n => target is null || n == target);
                     var names = string.Join(" or ", able.Select(n => Name(seen.State, n)));
-                    return (Done("can-switch-over", $"nothing is in the way: {names} would lead epoch {epoch + 1}. Nothing was changed"
+                    var verdict = leading?.Pinned is null ? "nothing is in the way" : "possible, but clients would get errors";
+                    return (Done("can-switch-over", $"{verdict}: {names} would lead epoch {epoch + 1}. Nothing was changed"
                         + Readers.DescribeImpact(clients) + (leading?.Pinned is { } pinned ? $". {pinned}" : "")), null);
                 }
 

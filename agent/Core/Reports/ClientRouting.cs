@@ -52,10 +52,18 @@ internal sealed class ClientRouting(NodeContext node)
         : new SessionRoute(node.State.ClusterId, epoch.Number, epoch.Closed, epoch.Established, IsLinked ? null : Routes.Writer)
         {
             Step = node.Drain.Step,
+            Wait = node.Drain.Wait,
             Reboots = node.Reboot.ClosesSessions,
             Round = node.Drain.Round,
-            Next = node.Switchover.Current?.Target is { } next ? Target(next) : null,
+            Next = NextLeader(),
         };
+
+    private RouteTarget? NextLeader() => node.Switchover.Current switch
+    {
+        { Target: { } next } => Target(next),
+        not null when Routes.Readers is [var onlyFollower] => onlyFollower,
+        _ => null,
+    };
 
     /// <summary>R21: clients use the source, whatever happens to the cluster's epochs, and wait while the direction changes.</summary>
     private static ClientRoutes RoutesOf(LinkRecord link) => LinkPolicy.IsChanging(link) ? ClientRoutes.None

@@ -170,7 +170,8 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
         await using var abort = limit.Token.Register(_link.Wire.Abort);
         _ = await _link.LoginAsync(
             new LoginRequest(Capabilities.OfProxy, Utf8mb4, Encoding.UTF8.GetBytes(access.User), [], [], [], []),
-            Encoding.UTF8.GetBytes(access.Password), Authorities.Verifying(host, _ => true)); // as MysqlDriver.Remote
+            new Credential(Encoding.UTF8.GetBytes(access.Password)),
+            Authorities.Verifying(host, _ => true)); // as MysqlDriver.Remote
         _ = await OwnAsync("SET NAMES utf8mb4, autocommit = ON, completion_type = 0, sql_notes = OFF, max_execution_time = 0,"
             + " wait_timeout = 86400, transaction_isolation = 'READ-COMMITTED', default_tmp_storage_engine = InnoDB");
 

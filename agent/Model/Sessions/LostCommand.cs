@@ -55,7 +55,7 @@ public sealed record LostCommand
 
     /// <summary>Whether the mark has to be read from the server after this command.</summary>
     public bool OutdatesMark(CommandKind kind, bool inTransaction, bool failed) =>
-        ReadMarkAfterUnreportedCommits && (kind == CommandKind.Compound || (failed && MayCommit(kind, inTransaction)));
+        ReadMarkAfterUnreportedCommits && failed && MayCommit(kind, inTransaction);
 
     /// <param name="markIsCurrent">The mark includes all earlier commits of this session.</param>
     public LostVerdict Judge(CommandKind kind, bool inTransaction, bool markIsCurrent, CommitOutcome outcome) => outcome switch

@@ -18,6 +18,17 @@ public sealed record ProxyMessage
 
     /// <summary>Asks for <see cref="AgentMessage.Hidden"/>.</summary>
     public bool Hidden { get; init; }
+
+    /// <summary>Asks for <see cref="AgentMessage.Code"/>, and names the version that the proxy has.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>R19: asks for <see cref="AgentMessage.Executed"/>.</summary>
+    public bool Executed { get; init; }
+
+    /// <summary>Asks whether each of these generates an AUTO_INCREMENT value.</summary>
+    public IReadOnlyList<InsertTarget>? Inserts { get; init; }
+
+    public AccountQuestion? Account { get; init; }
 }
 
 /// <summary>A message from an agent to a session proxy: a notice, or an answer. An empty answer means that the agent cannot tell.</summary>
@@ -32,6 +43,14 @@ public sealed record AgentMessage
     public CommitOutcome? Outcome { get; init; }
 
     public HiddenState? Hidden { get; init; }
+
+    public StoredCode? Code { get; init; }
+
+    public GtidSet? Executed { get; init; }
+
+    public bool? GenerateIds { get; init; }
+
+    public AccountFacts? Account { get; init; }
 }
 
 /// <summary>Sent at each change of the route, and every second.</summary>
@@ -40,7 +59,10 @@ public sealed record AgentMessage
 /// <param name="Newest">The number of the newest transaction that was committed with <paramref name="ServerUuid"/>.</param>
 public sealed record AgentNotice(
     NodeId Node, SessionRoute Route, IReadOnlyList<NodeAddress> Members, string Authority, string OwnersCertificate, string ServerUuid,
-    long Newest);
+    long Newest)
+{
+    public IReadOnlyList<LockClaims>? Locks { get; init; }
+}
 
 /// <summary>Sent when a step of a drain is done, and every second.</summary>
 /// <param name="Node">The id of the proxy's node; empty: it runs beside an application.</param>
@@ -50,6 +72,13 @@ public sealed record ProxyReport(Guid Run, string Node, long Round, SessionProxy
 {
     /// <summary>Names the replaced libraries that it uses. The agent cannot inspect a proxy, which protects its memory.</summary>
     public string? Replaced { get; init; }
+
+    public LockClaims? Locks { get; init; }
+
+    /// <summary>Describes the first of the sessions whose transaction is longer than a hold.</summary>
+    public IReadOnlyList<string>? Open { get; init; }
+
+    public long OpenCount { get; init; }
 }
 
 /// <param name="Name">The node's name, or the host name and address of a proxy beside an application.</param>
@@ -67,6 +96,19 @@ public sealed record AdmissionQuestion(string User, string Client, string Proxy,
 /// <param name="SameAccount">The server would choose the same account for both addresses.</param>
 public sealed record Admission(bool SameAccount, bool NeedsTls);
 
+/// <param name="Nonce">With <paramref name="Proof"/>: a client's login by mysql_native_password.</param>
+public sealed record AccountQuestion(string User, byte[]? Nonce = null, byte[]? Proof = null);
+
+/// <summary>Describes the accounts of one name.</summary>
+/// <param name="AreNative">All use mysql_native_password.</param>
+/// <param name="LimitQueries">One has MAX_QUERIES_PER_HOUR.</param>
+/// <param name="NativeSecret">The SHA-1 of the password, if the question's proof is right.</param>
+/// <param name="MayReuseLinks">No limit of connections and no init_connect applies to them.</param>
+public sealed record AccountFacts(bool AreNative, bool LimitQueries, bool MayReuseLinks, byte[]? NativeSecret = null)
+{
+    public static readonly AccountFacts Unknown = new(AreNative: false, LimitQueries: false, MayReuseLinks: false);
+}
+
 /// <summary>R19: whether a lost connection has committed anything after its mark.</summary>
 /// <param name="Epoch">The epoch that the proxy knew when it read <paramref name="Executed"/>. The server's may have been later.</param>
 /// <param name="Executed">The server's transactions, read on this connection.</param>
@@ -82,14 +124,21 @@ public enum CommitOutcome
 }
 
 /// <summary>The session state that a server does not report to its clients, by connection id.</summary>
-/// <param name="Objects">Sessions that have had a temporary table, or have a statement prepared as text.</param>
-public sealed record HiddenState(string ServerUuid, HashSet<uint> Locks, HashSet<uint> Objects, Dictionary<uint, string[]> Variables);
+/// <param name="Objects">Sessions with a temporary table, a statement prepared as text, or a lock on the whole server.</param>
+public sealed record HiddenState(string ServerUuid, HashSet<uint> Locks, HashSet<uint> Objects, Dictionary<uint, string[]> Variables)
+{
+    /// <summary>The names of the locks that GET_LOCK took.</summary>
+    public Dictionary<uint, string[]>? LockNames { get; init; }
+
+    /// <summary>The names of the locks that a session waits for.</summary>
+    public HashSet<string>? AwaitedLocks { get; init; }
+}
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,
-    Converters = [typeof(CamelCaseEnum<DrainStep>), typeof(CamelCaseEnum<CommitOutcome>)])]
+    Converters = [typeof(CamelCaseEnum<DrainStep>), typeof(CamelCaseEnum<DrainWait>), typeof(CamelCaseEnum<CommitOutcome>)])]
 [JsonSerializable(typeof(ProxyMessage))]
 [JsonSerializable(typeof(AgentMessage))]
 public sealed partial class ProxyJson : JsonSerializerContext;

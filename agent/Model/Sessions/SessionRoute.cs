@@ -12,6 +12,19 @@ public enum DrainStep
     Hold,
 }
 
+/// <summary>R20: which sessions a step waits for.</summary>
+public enum DrainWait
+{
+    /// <summary>Running commands, and transactions that cannot be read again.</summary>
+    Usual,
+
+    /// <summary>All that the switchover could cost an error, because an operator gave --wait.</summary>
+    All,
+
+    /// <summary>The last hold. After <see cref="SessionRoute.ShortHold"/> it waits only until the sessions' state is saved.</summary>
+    Last,
+}
+
 /// <summary>What one agent knows of the leader, for session proxies.</summary>
 /// <param name="Epoch">The newest epoch, open or closed.</param>
 /// <param name="Writer">Its leader, while that is known to be writable.</param>
@@ -19,8 +32,12 @@ public sealed record SessionRoute(string Cluster, long Epoch, bool Closed, bool 
 {
     public static readonly SessionRoute None = new("", 0, false, false, null);
 
+    public static readonly TimeSpan ShortHold = TimeSpan.FromSeconds(0.25);
+
     /// <summary>Only the leader's agent asks for a step.</summary>
     public DrainStep Step { get; init; }
+
+    public DrainWait Wait { get; init; }
 
     /// <summary>Numbers the steps, so that a late report does not count for a later one.</summary>
     public long Round { get; init; }

@@ -3,6 +3,7 @@ using MySqlHa.Configuration;
 using MySqlHa.Failover;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Sessions;
 using MySqlHa.Supervision;
 
 namespace MySqlHa.Runtime;
@@ -13,12 +14,17 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
 {
     private const long MicrosPerTick = 10_000;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CatalogTimeout = TimeSpan.FromSeconds(30);
     private readonly Lock _lock = new();
     private readonly Lazy<MysqlSession> _admissions = new(() => new MysqlSession(setup.Agent));
     private readonly Lazy<MysqlSession> _listings = new(() => new MysqlSession(setup.Agent));
+    private readonly Lazy<MysqlSession> _catalog = new(() => new MysqlSession(setup.Agent));
+    private readonly SharedQuery<HiddenState?> _hidden = new();
+    private readonly SharedQuery<GtidSet?> _executed = new();
+    private readonly SharedQuery<StoredCode?> _code = new();
+    private readonly StoredDefinitions _definitions = new();
     private (long Epoch, string Uuid, Task<Dictionary<long, uint>> Connections)? _read;
-    private Task _listing = Task.CompletedTask;
-    private Task<HiddenState?>? _nextListing;
+    private StoredCode? _lastCode;
 
     public CommitEvidence Evidence { get; } = new(options.MysqldDirectory);
 
@@ -28,17 +34,29 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
         { Admission: { } login } => new() { Admission = await AdmitAsync(login, state.Current.Leader == self) },
         { Outcome: { } lost } when route.Writer?.Node == self && route.Epoch == state.Current.Number =>
             new() { Outcome = await OutcomeAsync(lost, state) },
-        { Hidden: true } => new() { Hidden = await ListAsync() },
+        { Hidden: true } => new() { Hidden = await _hidden.NextAsync(() => QueryAsync(_listings, ProxyQueries.HiddenAsync)) },
+        { Executed: true } => new() { Executed = await _executed.NextAsync(() => QueryAsync(_admissions, ProxyQueries.ExecutedAsync)) },
+        { Code: { } known } => new() { Code = await CodeAsync(known) },
+        { Inserts: { } inserts } => new() { GenerateIds = await QueryAsync(_catalog, c => ProxyQueries.GenerateIdsAsync(c, inserts)) },
+        { Account: { } account } => new() { Account = await QueryAsync(_admissions, c => DescribeAsync(c, account)) },
         _ => new(),
     };
 
     public async ValueTask DisposeAsync()
     {
         Evidence.Dispose();
-        foreach (var session in new[] { _admissions, _listings }.Where(s => s.IsValueCreated))
+        foreach (var session in new[] { _admissions, _listings, _catalog }.Where(s => s.IsValueCreated))
         {
             await session.Value.DisposeAsync();
         }
+    }
+
+    /// <summary>The stored hashes stay here. A proxy gets a secret only for a client that has proved to know it.</summary>
+    private static async Task<AccountFacts?> DescribeAsync(DbConnection connection, AccountQuestion question)
+    {
+        var (facts, hashes) = await ProxyQueries.AccountsAsync(connection, question.User);
+        var secrets = hashes.Select(hash => PasswordProof.NativeSecret(hash, question.Nonce ?? [], question.Proof ?? []));
+        return facts with { NativeSecret = secrets.FirstOrDefault(secret => secret is not null) };
     }
 
     private async Task<Admission?> AdmitAsync(AdmissionQuestion login, bool leads)
@@ -75,32 +93,28 @@ internal sealed class ProxyAnswers(AgentOptions options, NodeId self, MysqldSetu
             connections.TryGetValue(n, out var id) ? id : null);
     }
 
-    /// <summary>A list has to be newer than its question. All who ask during one query share the next.</summary>
-    private Task<HiddenState?> ListAsync()
+    private async Task<StoredCode?> CodeAsync(string known)
     {
-        lock (_lock)
-        {
-            var before = _listing;
-            _listing = _nextListing ??= Task.Run(async () =>
-            {
-                await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                lock (_lock)
-                {
-                    _nextListing = null;
-                }
+        var code = await _code.NextAsync(() => QueryAsync(_catalog, ReadCodeAsync, CatalogTimeout));
+        return code?.Version == known ? code with { Objects = null } : code;
+    }
 
-                return await QueryAsync(_listings, ProxyQueries.HiddenAsync);
-            });
-            return _nextListing;
+    private async Task<StoredCode?> ReadCodeAsync(DbConnection connection)
+    {
+        if (await _definitions.ReadIfChangedAsync(connection) is { } definitions)
+        {
+            _lastCode = CodeIndex.Summarize(definitions);
         }
+
+        return _lastCode;
     }
 
     /// <summary>Tries twice, because the connection may be one to an earlier mysqld.</summary>
-    private async Task<T?> QueryAsync<T>(Lazy<MysqlSession> session, Func<DbConnection, Task<T?>> query)
-        where T : class
+    private async Task<T?> QueryAsync<T>(Lazy<MysqlSession> session, Func<DbConnection, Task<T?>> query, TimeSpan? timeout = null)
     {
-        var limit = ServerCalls.Within(Timeout, host.Life);
-        return (await LocalServer.RunAsync(session.Value, query, limit) as Outcome<T?>.Done
-            ?? await LocalServer.RunAsync(session.Value, query, limit) as Outcome<T?>.Done)?.Value;
+        var limit = ServerCalls.Within(timeout ?? Timeout, host.Life);
+        var done = await LocalServer.RunAsync(session.Value, query, limit) as Outcome<T?>.Done
+            ?? await LocalServer.RunAsync(session.Value, query, limit) as Outcome<T?>.Done;
+        return done is null ? default : done.Value;
     }
 }

@@ -106,6 +106,21 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
             Sum(a.Interrupted.Concat(b.Interrupted)))));
     }
 
+    /// <summary>Names the sessions that a switchover could cost an error; null: there are none.</summary>
+    private static string? DescribeLosses(List<ProxyReport> reports)
+    {
+        var text = Sentence("Proxies would close these, whose state cannot move", r => r.Pinned, r => r.View.Pinned)
+            + Sentence("These transactions may get error 1213", r => r.Open ?? [], r => r.OpenCount);
+        return text.Length == 0 ? null : PlainText.OneLine($"{text}Use --wait to give them time");
+
+        string Sentence(string subject, Func<ProxyReport, IEnumerable<string>> sessions, Func<ProxyReport, double> count)
+        {
+            var named = reports.SelectMany(sessions).Where(session => session?.Length <= LongestText).Take(MostNamed).ToList();
+            var more = reports.Sum(count) - named.Count;
+            return named.Count == 0 ? "" : $"{subject}: {string.Join("; ", named)}{(more > 0 ? $"; {more} more" : "")}. ";
+        }
+    }
+
     private void Receive(Peer peer, ProxyMessage message)
     {
         if (message.Report is not { } report)
@@ -116,7 +131,12 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
 
         lock (_lock)
         {
+            var claimsChanged = _proxies[peer]?.Locks?.Version != report.Locks?.Version;
             _proxies[peer] = report;
+            if (claimsChanged)
+            {
+                Notify(_proxies.Keys);
+            }
         }
 
         Tell();
@@ -136,7 +156,10 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
         var (uuid, executed) = _status is { Writable: true } status ? (status.ServerUuid, status.Executed) : ("", GtidSet.Empty);
         var notice = new AgentNotice(
             self, _route, [.. _state.Members.Values.Select(m => m.Address)], certificate.Keys.AuthorityPem, certificate.Owners?.Hash ?? "",
-            uuid, executed.UnbrokenEnd(uuid) ?? 0);
+            uuid, executed.UnbrokenEnd(uuid) ?? 0)
+        {
+            Locks = [.. _proxies.Values.Select(report => report?.Locks).OfType<LockClaims>()],
+        };
         foreach (var peer in peers)
         {
             peer.Send(new AgentMessage { Notice = notice });
@@ -154,11 +177,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
                 round = _mayReconnect ? 0 : _proxies.Values.Min(r => (long?)(r?.Round ?? 0));
             }
 
-            var reports = Reports().FindAll(r => r.Pinned.Count > 0);
-            var named = reports.SelectMany(r => r.Pinned).Where(text => text?.Length <= LongestText).Take(MostNamed).ToList();
-            var more = reports.Sum(r => (double)r.View.Pinned) - named.Count;
-            var noted = new ProxiesNoted(round, named.Count == 0 ? null : PlainText.OneLine(
-                $"Proxies would close these, whose state cannot move: {string.Join("; ", named)}{(more > 0 ? $"; {more} more" : "")}"));
+            var noted = new ProxiesNoted(round, DescribeLosses(Reports()));
             if (noted != _noted)
             {
                 post(_noted = noted);

@@ -36,7 +36,7 @@ internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options
     public void Report(ProxyReport report) => _socket?.Send(new ProxyMessage { Report = report with { Round = Round } });
 
     /// <summary>Null: no answer came.</summary>
-    public async Task<AgentMessage?> AskAsync(ProxyMessage question)
+    public async Task<AgentMessage?> AskAsync(ProxyMessage question, TimeSpan? timeout = null, CancellationToken cancellation = default)
     {
         var call = Interlocked.Increment(ref _lastCall);
         var answer = _calls[call] = new TaskCompletionSource<AgentMessage?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -44,9 +44,9 @@ internal sealed class AgentLink(DnsEndPoint address, SessionProxyOptions options
         {
             var socket = _socket;
             socket?.Send(question with { Call = call });
-            return socket is null ? null : await answer.Task.WaitAsync(AnswerTimeout);
+            return socket is null ? null : await answer.Task.WaitAsync(timeout ?? AnswerTimeout, cancellation);
         }
-        catch (TimeoutException)
+        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
             return null;
         }

@@ -7,9 +7,10 @@ using MySqlHa.Transport;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>Listens to all agents, joins their notices into one <see cref="Gate"/>, and asks them questions. Thread-safe.</summary>
+/// <summary>Listens to all agents, and joins their notices into one <see cref="Gate"/>. Thread-safe.</summary>
 /// <param name="changed">Gets the gate before and after a change.</param>
-internal sealed class ClusterWatch(SessionProxyOptions options, Action<Gate, Gate> changed, CancellationToken stopping) : IDisposable
+internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, Action<Gate, Gate> changed, CancellationToken stopping)
+    : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<DnsEndPoint, AgentLink> _links = new();
@@ -27,6 +28,8 @@ internal sealed class ClusterWatch(SessionProxyOptions options, Action<Gate, Gat
     /// <summary>When an agent was last heard.</summary>
     public Instant HeardAt { get; private set; } = Instant.Zero;
 
+    public Instant DrainSince { get; private set; }
+
     /// <summary>Completes at the next notice.</summary>
     public Task News => _news.Task;
 
@@ -40,58 +43,9 @@ internal sealed class ClusterWatch(SessionProxyOptions options, Action<Gate, Gat
         shown => _authorities.Issued(shown, MysqldCertificate.Subject)
             || shown.GetCertHashString(HashAlgorithmName.SHA256) == _ownersCertificates.GetValueOrDefault(target.Node));
 
-    /// <summary>While the leader's agent is away, a follower's answers. Null: none can tell now.</summary>
-    public async Task<Admission?> AdmitAsync(AdmissionQuestion question)
-    {
-        var gate = Gate;
-        foreach (var link in Links.Where(l => l.Notice?.Route.Epoch == gate.Epoch).OrderBy(l => l.Notice?.Node != gate.Leader?.Node))
-        {
-            if (await link.AskAsync(new ProxyMessage { Admission = question }) is { Admission: { } admission })
-            {
-                return admission;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>R19: waits for the leader of a later, established epoch, and asks it about a lost connection.</summary>
-    public async Task<CommitOutcome> OutcomeAsync(ServerLink lost, long mark, Instant deadline)
-    {
-        while (Clock.Now < deadline)
-        {
-            var news = News;
-            var question = new OutcomeQuestion(
-                lost.Epoch, lost.Server.Uuid, lost.Executed, lost.Greeting.Connection, mark, Clock.Now - lost.OpenedAt);
-            if (LinkOf(Gate.Leader) is { Notice.Route: { Established: true } route } leader && route.Epoch > lost.Epoch
-                && await leader.AskAsync(new ProxyMessage { Outcome = question }) is { Outcome: { } outcome })
-            {
-                return outcome;
-            }
-
-            await news.WaitAsync(SessionProxy.Heartbeat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        return CommitOutcome.Unknown;
-    }
-
-    /// <summary>False: the leader's agent did not answer.</summary>
-    public async Task<bool> ListHiddenAsync()
-    {
-        var asked = Clock.Now;
-        if (LinkOf(Gate.Leader) is not { } leader
-            || await leader.AskAsync(new ProxyMessage { Hidden = true }) is not { Hidden: { } hidden })
-        {
-            return false;
-        }
-
-        Server(hidden.ServerUuid).Listed(hidden, asked);
-        return true;
-    }
-
     public void Dispose() => _closing.Dispose();
 
-    private AgentLink? LinkOf(RouteTarget? node) => node is null ? null
+    public AgentLink? LinkOf(RouteTarget? node) => node is null ? null
         : _gate.Drain?.Agent is { } draining && draining.Notice?.Node == node.Node ? draining
         : Links.FirstOrDefault(link => link.Notice?.Node == node.Node);
 
@@ -122,8 +76,9 @@ internal sealed class ClusterWatch(SessionProxyOptions options, Action<Gate, Gat
 
             // A hold ends with the connection to the agent that asked for it.
             var drain = LinkOf(gate.Leader) is { Notice.Route: { Step: not DrainStep.None } route } leader && route.Epoch == gate.Epoch
-                ? new Drain(leader, route.Round, route.Step, route.Next)
+                ? new Drain(leader, route.Round, route.Step, route.Wait, route.Next)
                 : null;
+            DrainSince = drain == gate.Drain ? DrainSince : Clock.Now;
             _gate = gate = drain == gate.Drain ? gate : gate with { Drain = drain };
             if (gate != before || gate.IsOpen != wasOpen)
             {
@@ -136,6 +91,7 @@ internal sealed class ClusterWatch(SessionProxyOptions options, Action<Gate, Gat
 
     private Gate Follow(Gate gate, AgentNotice notice)
     {
+        jobs.Heard(notice.Locks ?? []);
         var route = notice.Route;
         if (route.Epoch > gate.Epoch && route.Writer is not null)
         {

@@ -11,4 +11,4 @@ internal sealed record Gate(string Cluster, long Epoch, RouteTarget? Leader, Dra
 }
 
 /// <summary>A step of R20 that the leader's agent has asked for.</summary>
-internal sealed record Drain(AgentLink Agent, long Round, DrainStep Step, RouteTarget? Next);
+internal sealed record Drain(AgentLink Agent, long Round, DrainStep Step, DrainWait Wait, RouteTarget? Next);

@@ -1,14 +1,16 @@
 using System.Net.Security;
 using System.Security.Cryptography;
+using MySqlHa.Model;
 
 namespace MySqlHa.Sessions;
 
 /// <summary>
-/// The server's side of a login. It always asks for the password itself, because the hash that clients send first is of no use at a server
-/// that has not cached the account.
+/// The server's side of a login. It needs the password itself, because the proof that clients send first is of no use at a server that has
+/// not cached the account.
 /// </summary>
-internal sealed class ClientLogin(Wire client)
+internal sealed class ClientLogin(SessionProxy proxy, Wire client)
 {
+    public const byte FastAuthentication = 3;
     public const byte FullAuthentication = 4;
 
     /// <summary>MySQL allows 64 KiB of connection attributes.</summary>
@@ -20,6 +22,8 @@ internal sealed class ClientLogin(Wire client)
 
     // Printable, because some clients read it as text.
     private readonly byte[] _nonce = [.. RandomNumberGenerator.GetBytes(Greeting.NonceLength).Select(b => (byte)('0' + (b % 64)))];
+
+    private bool _skippedPassword;
 
     /// <summary>The first call generates the key, which can take seconds on a busy machine.</summary>
     public static Task<string> PublicKeyAsync() => PublicKey.Value;
@@ -41,16 +45,53 @@ internal sealed class ClientLogin(Wire client)
     }
 
     /// <param name="changesUser">Clients expect the server to name its plugin again after COM_CHANGE_USER.</param>
-    public async Task<byte[]> ReadPasswordAsync(LoginRequest request, bool changesUser)
+    public async Task<Credential> ReadCredentialAsync(LoginRequest request, bool changesUser)
     {
-        var proof = changesUser || !Greeting.Plugin.SequenceEqual(request.Plugin)
-            ? await AskAsync([Packet.AuthSwitch, .. Greeting.Plugin, 0, .. _nonce, 0])
+        _skippedPassword = false;
+        var knowsPlugins = request.Capabilities.HasFlag(Capabilities.PluginAuth);
+        var mayWithholdPassword = !knowsPlugins || !client.IsSecure || PasswordProof.NativePlugin.SequenceEqual(request.Plugin);
+        var isNative = mayWithholdPassword && (await proxy.Agents.AccountAsync(request.UserName)).AreNative;
+        byte[] plugin = [.. isNative ? PasswordProof.NativePlugin : Greeting.Plugin];
+        var proof = knowsPlugins && (changesUser || !plugin.SequenceEqual(request.Plugin))
+            ? await AskAsync([Packet.AuthSwitch, .. plugin, 0, .. _nonce, 0])
             : request.Proof;
         if (proof is [] or [0])
         {
-            return [];
+            return new Credential([]);
         }
 
+        if (isNative && await proxy.Agents.VerifyAsync(new AccountQuestion(request.UserName, _nonce, proof)) is { } account)
+        {
+            // A wrong proof goes to the server too, which refuses it and counts the failure.
+            return new Credential(account.NativeSecret ?? RandomNumberGenerator.GetBytes(proof.Length), IsNativeSecret: true);
+        }
+
+        if (isNative || !knowsPlugins)
+        {
+            throw new RefusedException(SqlError.UnsupportedLogin);
+        }
+
+        var recent = proxy.Passwords.Find((request.UserName, client.Remote));
+        _skippedPassword = recent is not null && CryptographicOperations.FixedTimeEquals(proof, PasswordProof.Of(plugin, _nonce, recent));
+        return new Credential(_skippedPassword ? recent! : await ReadPasswordAsync());
+    }
+
+    /// <summary>The server has accepted the login. Like a server, the proxy then takes the first proof of the client's next one.</summary>
+    public void Accepted(LoginRequest request, Credential credential)
+    {
+        if (!credential.IsNativeSecret)
+        {
+            proxy.Passwords.Keep((request.UserName, client.Remote), credential.Password);
+        }
+
+        if (_skippedPassword)
+        {
+            client.Output.Whole([Packet.MoreAuthData, FastAuthentication]);
+        }
+    }
+
+    private async Task<byte[]> ReadPasswordAsync()
+    {
         var password = await AskAsync([Packet.MoreAuthData, FullAuthentication]);
         if (password is [AsksForKey])
         {

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Text;
 using MySqlHa.Model;
 
@@ -10,9 +9,11 @@ namespace MySqlHa.Sessions;
 /// <summary>A connection to a server: its login, and the proxy's own commands.</summary>
 internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greeting) : IDisposable
 {
-    private const byte FastAuthentication = 3;
+    /// <summary>A hint that frees a SELECT from the client's time limit.</summary>
+    public const string Unlimited = "MAX_EXECUTION_TIME(60000)";
+
     private const int UnsignedFlag = 32;
-    private int _unanswered;
+    private readonly List<(CommandCode Code, byte[] Argument, bool IsPrepared)> _commands = [];
 
     public Wire Wire => wire;
 
@@ -25,7 +26,10 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
     /// <summary>See <see cref="OutcomeQuestion.Epoch"/>.</summary>
     public long Epoch { get; set; }
 
-    public Capabilities Capabilities { get; private set; }
+    public bool AllowsSeveralStatements { get; set; }
+
+    /// <summary>The proxy's statements are prepared, because MySQL does not count those for MAX_QUERIES_PER_HOUR.</summary>
+    public bool SparesQuota { get; set; }
 
     public GtidSet Executed { get; set; } = GtidSet.Empty;
 
@@ -50,16 +54,27 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
 
     /// <summary>A query for one row that no setting of the session changes.</summary>
     public static string Select(params IEnumerable<string> values) =>
-        $"SELECT {string.Join(", ", values.Select(v => $"CAST({v} AS BINARY)"))} LIMIT 1";
+        $"SELECT /*+ {Unlimited} */ {string.Join(", ", values.Select(v => $"CAST({v} AS BINARY) v"))} LIMIT 1";
 
-    /// <summary>Returns the OK packet.</summary>
-    public async Task<byte[]> LoginAsync(LoginRequest request, byte[] password, SslClientAuthenticationOptions options)
+    /// <summary>Returns the OK packet. A second login begins a new session on the connection.</summary>
+    public async Task<byte[]> LoginAsync(LoginRequest request, Credential password, SslClientAuthenticationOptions options)
     {
-        Capabilities = request.Capabilities;
-        request.WriteTlsRequest(wire.Output);
-        await wire.FlushAsync();
-        await wire.StartTlsAsync(tls => tls.AuthenticateAsClientAsync(options));
-        (request with { Plugin = [.. Greeting.Plugin], Proof = Proof(Greeting.Plugin, greeting.Nonce, password) }).Write(wire.Output);
+        AllowsSeveralStatements = request.Capabilities.HasFlag(Capabilities.MultiStatements);
+        var plugin = password.IsNativeSecret ? PasswordProof.NativePlugin : Greeting.Plugin;
+        var proved = request with { Plugin = [.. plugin], Proof = Proof(plugin, greeting.Nonce, password) };
+        if (wire.IsSecure)
+        {
+            wire.Output.Sequence = 0;
+            proved.WriteChangeUser(wire.Output);
+        }
+        else
+        {
+            request.WriteTlsRequest(wire.Output);
+            await wire.FlushAsync();
+            await wire.StartTlsAsync(tls => tls.AuthenticateAsClientAsync(options));
+            proved.Write(wire.Output);
+        }
+
         while (true)
         {
             await wire.FlushAsync();
@@ -67,10 +82,10 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
             {
                 case [Packet.Ok, ..] ok:
                     return ok;
-                case [Packet.MoreAuthData, FastAuthentication]:
+                case [Packet.MoreAuthData, ClientLogin.FastAuthentication]:
                     break;
                 case [Packet.MoreAuthData, ClientLogin.FullAuthentication]:
-                    wire.Output.Begin().Terminated(password).End();
+                    wire.Output.Begin().Terminated(password.Password).End();
                     break;
                 case [Packet.AuthSwitch, .. var rest]:
                     var reader = new PacketReader(rest);
@@ -85,34 +100,29 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
     /// <summary>Adds a command to the next <see cref="RunAsync"/>.</summary>
     public ServerLink Add(CommandCode code, ReadOnlySpan<byte> argument = default)
     {
-        wire.Output.Sequence = 0;
-        wire.Output.Begin().Byte((byte)code).Bytes(argument).End();
-        _unanswered++;
+        _commands.Add((code, argument.ToArray(), IsPrepared: false));
         return this;
     }
 
-    public ServerLink Add(string sql) => Add(CommandCode.Query, Encoding.UTF8.GetBytes(sql));
+    /// <summary>With <see cref="SparesQuota"/>, all columns of its result have to be strings.</summary>
+    public ServerLink Add(string sql)
+    {
+        _commands.Add((CommandCode.Query, Encoding.UTF8.GetBytes(sql), SparesQuota));
+        return this;
+    }
+
+    public ServerLink AddSet(List<string> assignments) => assignments.Count == 0 ? this : Add($"SET {string.Join(", ", assignments)}");
+
+    /// <summary>Adds COM_SET_OPTION. Like an error, it leaves ROW_COUNT() at -1. It keeps warnings, and gets the trackers.</summary>
+    public ServerLink AddOption() => Add(CommandCode.SetOption, [AllowsSeveralStatements ? (byte)0 : (byte)1, 0]);
 
     /// <summary>Runs the added commands in one round trip. Returns the last result, or throws the first error.</summary>
-    public async Task<Result> RunAsync()
-    {
-        await wire.FlushAsync();
-        RefusedException? refused = null;
-        Result? result = null;
-        for (; _unanswered > 0; _unanswered--)
-        {
-            try
-            {
-                result = await ReadResultAsync();
-            }
-            catch (RefusedException e)
-            {
-                refused ??= e;
-            }
-        }
+    public async Task<Result> RunAsync() => (await RunCommandsAsync(tolerated: 0))[^1];
 
-        return refused is null ? result! : throw refused;
-    }
+    /// <summary>The same, but it returns all results with columns.</summary>
+    /// <param name="tolerated">The number of an error that is ignored.</param>
+    public async Task<List<Result>> RunAllAsync(int tolerated = 0) =>
+        (await RunCommandsAsync(tolerated)).FindAll(result => result.Columns.Count > 0);
 
     /// <summary>Runs one statement of any length and in any encoding.</summary>
     public async Task<Result> QueryAsync(ReadOnlyMemory<byte> sql)
@@ -124,13 +134,7 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
     /// <summary>Prepares a statement, and closes it without running it.</summary>
     public async Task<Result> ParseAsync(ReadOnlyMemory<byte> sql)
     {
-        await SendAsync(CommandCode.Prepare, sql);
-        var ok = await ReadAsync(wire); // 0, id 4, columns 2, parameters 2
-        for (var left = new PacketReader(ok.AsSpan(5)).Fixed(2) + new PacketReader(ok.AsSpan(7)).Fixed(2); left > 0; left--)
-        {
-            _ = await ReadAsync(wire);
-        }
-
+        var ok = await PrepareAsync(sql);
         await SendAsync(CommandCode.CloseStatement, ok.AsMemory(1, 4));
         return new Result([], [], ok);
     }
@@ -140,7 +144,7 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
     {
         try
         {
-            await Add(CommandCode.Quit).Wire.FlushAsync();
+            await SendAsync(CommandCode.Quit, default);
             while (!wire.Has(1) && !wire.HasEnded)
             {
                 await wire.Wakeup.WaitAsync();
@@ -160,24 +164,14 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
         return packet is [Packet.Error, ..] ? throw new RefusedException(new SqlError(packet)) : packet;
     }
 
-    private static RefusedException Unsupported() => new(SqlError.Of(
-        1251, "08004", "The session proxy supports only accounts with one password; connect to the read-write port"));
+    private static RefusedException Unsupported() => new(SqlError.UnsupportedLogin);
 
-    private static byte[] Proof(ReadOnlySpan<byte> plugin, ReadOnlySpan<byte> nonce, byte[] password)
+    private static byte[] Proof(ReadOnlySpan<byte> plugin, ReadOnlySpan<byte> nonce, Credential credential) => credential switch
     {
-        static byte[] Mix(byte[] one, byte[] other) => [.. one.Zip(other, (a, b) => (byte)(a ^ b))];
-#pragma warning disable CA5350 // mysql_native_password is defined with SHA-1
-        return Encoding.ASCII.GetString(plugin) switch
-        {
-            "sha256_password" or "mysql_clear_password" => [.. password, 0],
-            "caching_sha2_password" or "mysql_native_password" when password.Length == 0 => [],
-            "caching_sha2_password" =>
-                Mix(SHA256.HashData(password), SHA256.HashData([.. SHA256.HashData(SHA256.HashData(password)), .. nonce])),
-            "mysql_native_password" => Mix(SHA1.HashData(password), SHA1.HashData([.. nonce, .. SHA1.HashData(SHA1.HashData(password))])),
-            _ => throw Unsupported(),
-        };
-#pragma warning restore CA5350
-    }
+        { IsNativeSecret: false } => PasswordProof.Of(plugin, nonce, credential.Password) ?? throw Unsupported(),
+        _ when plugin.SequenceEqual(PasswordProof.NativePlugin) => PasswordProof.Native(nonce, credential.Password),
+        _ => throw Unsupported(),
+    };
 
     private static Column ColumnIn(byte[] definition)
     {
@@ -205,6 +199,87 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
         return cells;
     }
 
+    /// <summary>A prepared statement's row begins with a zero and a bit for each NULL, after two unused bits.</summary>
+    private static byte[]?[] BinaryCellsIn(byte[] row, int count)
+    {
+        var reader = new PacketReader(row);
+        var nulls = reader.Bytes((ulong)(1 + ((count + 2 + 7) / 8)))[1..];
+        var cells = new byte[]?[count];
+        for (var i = 0; i < count; i++)
+        {
+            var isNull = (nulls[(i + 2) / 8] & (1 << ((i + 2) % 8))) != 0;
+            cells[i] = isNull ? null : reader.Counted().ToArray();
+        }
+
+        return cells;
+    }
+
+    private async Task<List<Result>> RunCommandsAsync(int tolerated)
+    {
+        var commands = _commands.ToArray();
+        _commands.Clear();
+        if (!SparesQuota)
+        {
+            foreach (var (code, argument, _) in commands)
+            {
+                wire.Output.Sequence = 0;
+                wire.Output.Begin().Byte((byte)code).Bytes(argument).End();
+            }
+
+            await wire.FlushAsync();
+        }
+
+        RefusedException? refused = null;
+        var results = new List<Result>();
+        foreach (var (code, argument, isPrepared) in commands)
+        {
+            try
+            {
+                if (SparesQuota && !isPrepared)
+                {
+                    await SendAsync(code, argument);
+                }
+
+                results.Add(await (isPrepared ? RunPreparedAsync(argument) : ReadResultAsync()));
+            }
+            catch (RefusedException e)
+            {
+                refused ??= e.Error.Number == tolerated ? null : e;
+            }
+        }
+
+        return refused is null ? results : throw refused;
+    }
+
+    private async Task<byte[]> PrepareAsync(ReadOnlyMemory<byte> sql)
+    {
+        await SendAsync(CommandCode.Prepare, sql);
+        var ok = await ReadAsync(wire); // 0, id 4, columns 2, parameters 2
+        for (var left = new PacketReader(ok.AsSpan(5)).Fixed(2) + new PacketReader(ok.AsSpan(7)).Fixed(2); left > 0; left--)
+        {
+            _ = await ReadAsync(wire);
+        }
+
+        return ok;
+    }
+
+    private async Task<Result> RunPreparedAsync(byte[] sql)
+    {
+        byte[] id;
+        try
+        {
+            id = (await PrepareAsync(sql))[1..5];
+        }
+        catch (RefusedException)
+        {
+            return await QueryAsync(sql); // not every statement can be prepared, and their number is limited
+        }
+
+        await SendAsync(CommandCode.Execute, (byte[])[.. id, 0, 1, 0, 0, 0]);
+        await SendAsync(CommandCode.CloseStatement, id);
+        return await ReadResultAsync(isBinary: true);
+    }
+
     private async Task SendAsync(CommandCode code, ReadOnlyMemory<byte> argument)
     {
         var message = ArrayPool<byte>.Shared.Rent(argument.Length + 1);
@@ -214,7 +289,7 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
         ArrayPool<byte>.Shared.Return(message);
     }
 
-    private async Task<Result> ReadResultAsync()
+    private async Task<Result> ReadResultAsync(bool isBinary = false)
     {
         var (columns, rows, packet) = (new List<Column>(), new List<byte[]?[]>(), await ReadAsync(wire));
         if (packet is not [Packet.Ok or Packet.End, ..])
@@ -226,7 +301,7 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
 
             while ((packet = await ReadAsync(wire)) is not [Packet.End, ..])
             {
-                rows.Add(CellsIn(packet, columns.Count));
+                rows.Add(isBinary ? BinaryCellsIn(packet, columns.Count) : CellsIn(packet, columns.Count));
             }
         }
 

@@ -3,31 +3,39 @@ using MySqlHa.Model;
 namespace MySqlHa.Sessions;
 
 /// <summary>
-/// Keeps one logged-in session attached to the leader: holds it during a drain, notices a lost server, and moves it or closes it. Other
-/// threads may use only the members that say so.
+/// Keeps one logged-in session attached to the leader: notices a lost server, and moves the session or closes it. Other threads may use
+/// only the members that say so.
 /// </summary>
-internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin login) : IDisposable
+internal sealed class Attachment : IDisposable
 {
-    /// <summary>How long a drain waits for an idle transaction that only read, or for state that is usually given up soon.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-
-    /// <summary>How long a hold waits for a question about the last statement.</summary>
-    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(50);
+    /// <summary>How long others wait for a session, or for its locks, to arrive on a new leader.</summary>
+    public static readonly TimeSpan Arrival = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(50);
+    private readonly SessionProxy _proxy;
+    private readonly Wire _client;
     private volatile ServerLink? _link;
-    private volatile Drain? _settled;
+    private TaskCompletionSource? _wanted;
     private Instant _activeAt = Clock.Now;
-    private Instant _cleanAt;
-    private Instant _lockedAt = Instant.Zero;
-    private Instant? _pinnedAt;
-    private bool _mayHoldLock;
-    private bool _isHeld;
+    private long _epoch;
     private long _brokeIn;
 
-    public SessionLogin Login => login;
+    public Attachment(SessionProxy proxy, Wire client, SessionLogin login)
+    {
+        _proxy = proxy;
+        _client = client;
+        Login = login;
+        Locks = new NamedLocks(proxy.Jobs, login);
+        Drain = new SessionDrain(proxy, this);
+    }
 
-    public SessionState State { get; private set; } = new();
+    public SessionLogin Login { get; }
+
+    public NamedLocks Locks { get; }
+
+    public SessionDrain Drain { get; }
+
+    public SessionState State { get; set; } = new();
 
     /// <summary>Null: the session has no server at the moment.</summary>
     public ServerLink? Link => _link;
@@ -35,100 +43,149 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
     /// <summary>See <see cref="LostCommand.Judge"/>.</summary>
     public bool MarkIsCurrent { get; set; } = true;
 
-    /// <summary>Why a planned change of leader would close the session; null: it would not. Any thread may read it.</summary>
-    public string? Obstacle => _link is { } link ? ObstacleOn(link) : null;
+    /// <summary>The open transaction began on another server, and its reads are not repeated yet.</summary>
+    public bool OwesReads { get; set; }
 
-    /// <summary>Any thread may ask.</summary>
-    public bool HasDone(Drain drain) => _settled == drain && (drain.Step == DrainStep.Hold || login.Prepared.IsCompleted);
+    /// <summary>A command of the client is at the server.</summary>
+    public bool IsRunning { get; set; }
+
+    public TimeSpan IdleFor => Clock.Now - _activeAt;
+
+    /// <summary>Why a planned change of leader would close the session; null: it would not. Any thread may read it.</summary>
+    public string? Obstacle => _link is null ? null : State.Obstacle ?? State.Hidden switch
+    {
+        { MayHoldLock: true } when Locks.AreStuck || _proxy.Agents.CannotList => CloseReasons.UserLock,
+        { MayHaveObjects: true } hidden when hidden.HasListedObjects || _proxy.Agents.CannotList => CloseReasons.UnknownState,
+        _ => null,
+    };
+
+    /// <summary>Time alone may give it something to do. Any thread may read it.</summary>
+    public bool NeedsTending => _link is null || HasTimedOut || State.Context.AssumedSince is not null || State.Obstacle is not null
+        || Locks.AreClaimed != State.Hidden.MayHoldLock;
+
+    /// <summary>A move or a statement of the proxy restarts the server's own timer, which otherwise comes first.</summary>
+    private bool HasTimedOut => IdleFor.TotalSeconds > State.Context.Settings.WaitTimeout + (_link is null ? 0 : 1);
 
     /// <summary>Called by any thread when the gate has changed, or time has passed.</summary>
     public void Wake()
     {
-        if (_link is { } link && link.Target.Node != proxy.Cluster.Gate.Leader?.Node)
+        if (_link is { } link && (Locks.JobLostOne || (link.Target.Node != _proxy.Cluster.Gate.Leader?.Node && Locks.Copy is null)))
         {
             link.Wire.Abort(); // a frozen machine closes nothing
         }
 
-        client.Wakeup.SetSoon();
+        _client.Wakeup.SetSoon();
+    }
+
+    /// <summary>Called by any thread.</summary>
+    public void LockLost(LockClaim claim)
+    {
+        if (Login.FirstEpoch <= claim.Epoch && Login.Job.IsRelatedTo(claim.Job))
+        {
+            Locks.JobLostOne = true;
+            Wake();
+        }
+    }
+
+    /// <summary>Called by any thread. Lets an idle session log in at the present leader, and waits for that.</summary>
+    public async Task AttachSoonAsync()
+    {
+        var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var wanted = Interlocked.CompareExchange(ref _wanted, own, null) ?? own;
+        if (_link?.Epoch != _proxy.Cluster.Gate.Epoch)
+        {
+            Wake();
+            await wanted.Task.WaitAsync(Arrival).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        _ = Interlocked.CompareExchange(ref _wanted, null, wanted);
     }
 
     public void CommandEnded(ClientCommand command)
     {
         _activeAt = Clock.Now;
-        _lockedAt = command.Facts.Has(SqlTraits.TakesLock) ? _activeAt : _lockedAt;
-        _mayHoldLock = command.Facts.Has(SqlTraits.TakesLock) || (_mayHoldLock && !command.Facts.Has(SqlTraits.ReleasesLock));
-        _pinnedAt = _mayHoldLock || State.Obstacle is not null ? _pinnedAt ?? _activeAt : null;
-        proxy.NoteActivity();
-    }
-
-    /// <summary>After COM_RESET_CONNECTION.</summary>
-    public void Reset(ServerStatus status)
-    {
-        using var before = State;
-        var settings = SessionSettings.Defaults with { Schema = before.Settings.Schema };
-        State = new()
-        {
-            Settings = settings, Role = before.Role, Chains = before.Chains, IsUntracked = before.IsUntracked, Status = status,
-        };
-        (_cleanAt, _lockedAt, _mayHoldLock) = (Clock.Now, Instant.Zero, false);
+        Drain.CommandEnded(command);
+        Locks.Claim(State.Hidden.MayHoldLock, _epoch);
+        _proxy.NoteActivity();
     }
 
     /// <summary>Waits until a command may be sent, and returns its connection.</summary>
     /// <param name="command">Null: the first login.</param>
     public ValueTask<ServerLink> ReadyAsync(ClientCommand? command, Instant deadline) =>
-        _link is { } link && proxy.Cluster.Gate is { Drain: null, IsOpen: true } gate && gate.Epoch == link.Epoch && !_isHeld
-        && !IsLost(link, gate)
+        _link is { } link && _proxy.Cluster.Gate is { Drain: null, IsOpen: true } gate && gate.Epoch == link.Epoch && !Drain.IsHeld
+        && !Locks.AwaitsJob(_epoch) && !IsLost(link, gate)
             ? new(link)
             : new(WaitAsync(command, deadline));
+
+    /// <summary>Reads state that is not certain, if the client cannot notice that. Otherwise a later call does.</summary>
+    public async ValueTask ConfirmAsync()
+    {
+        var isDue = State.Context.IsUnconfirmed || Clock.Now - State.Context.AssumedSince > SessionProxy.Heartbeat;
+        if (isDue && State.Last.CanBeRestored && State.CanBeRead && _link is { } link && !IsLost(link, _proxy.Cluster.Gate))
+        {
+            await OrLoseAsync(StateReader.ReadAsync(link, State));
+        }
+    }
 
     /// <summary>Does what is due between commands. False: nothing was.</summary>
     public async ValueTask<bool> TendAsync(bool commandWaits)
     {
-        var (gate, link) = (proxy.Cluster.Gate, _link);
-        _isHeld &= !gate.IsOpen;
+        var (gate, link) = (_proxy.Cluster.Gate, _link);
+        Locks.ThrowIfJobLostOne();
         if (link is not null && IsLost(link, gate))
         {
             await LoseAsync();
             return true;
         }
 
-        if (gate.Drain is { } drain && _settled != drain && !IsBusy(drain, commandWaits))
+        if (gate.IsOpen)
         {
-            await SettleAsync(drain, link);
+            Drain.IsHeld = false;
+            Locks.AreStuck &= gate.Drain is not null;
+        }
+
+        if (link is not null)
+        {
+            UpdateHidden(gate);
+        }
+
+        if (gate.Drain is { } drain && Drain.IsDue(drain, commandWaits) && (link is not null || Locks.Copy is null))
+        {
+            await OrLoseAsync(Drain.SettleAsync(drain));
             return true;
         }
 
-        if (link is not null && gate.IsOpen && link.Epoch != gate.Epoch)
+        var isWanted = !commandWaits && (Locks.Copy is not null || Volatile.Read(ref _wanted) is not null);
+        if (gate.IsOpen && (link is null ? isWanted : link.Epoch != gate.Epoch))
         {
-            await AttachAsync(gate, null);
+            await OrLoseAsync(AttachAsync(gate));
             return true;
         }
 
         if (gate is { Drain: null, IsOpen: true })
         {
-            login.KeepSpareFor(link is null && (commandWaits || Clock.Now - _activeAt < 10 * Patience) ? gate.Leader!.Node : null);
+            Login.KeepSpareFor(link is null ? gate.Leader!.Node : Locks.Copy?.Target.Node);
         }
 
-        return link is null && !commandWaits && (Clock.Now - _activeAt).TotalSeconds > (State.Settings.WaitTimeout ?? login.WaitTimeout)
-            ? throw new SessionClosedException(CloseReasons.EndedByServer)
-            : false;
+        return !commandWaits && HasTimedOut ? throw new SessionClosedException(CloseReasons.EndedByServer) : false;
     }
 
     /// <summary>The connection has ended. Throws <see cref="SessionClosedException"/> unless the session can move.</summary>
     /// <param name="lastWord">The error with which the server ended the connection.</param>
     public async Task LoseAsync(SqlError? lastWord = null)
     {
-        var (link, gate) = (_link!, proxy.Cluster.Gate);
+        var (link, gate) = (_link!, _proxy.Cluster.Gate);
+        Locks.ThrowIfJobLostOne();
         if (link.Wire.Buffered is [_, _, _, _, Packet.Error, _, _, ..] unasked
             && new SqlError(unasked[Packet.Header..].ToArray()) is { Number: SqlError.IdleTooLong } timeout)
         {
-            client.Output.Sequence = unasked[3];
+            _client.Output.Sequence = unasked[3];
             throw new SessionClosedException(CloseReasons.EndedByServer, timeout);
         }
 
         // If the same leader still serves, the session was ended on purpose, and must not come back.
         _brokeIn = link.Epoch;
-        using var probe = gate.Epoch == link.Epoch && !gate.Closing.IsCancellationRequested ? await login.AttachAsync(gate, null) : null;
+        using var probe = gate.Epoch == link.Epoch && !gate.Closing.IsCancellationRequested ? await Login.AttachAsync(gate, null) : null;
         Detach(probe is null ? link : throw new SessionClosedException(CloseReasons.EndedByServer, lastWord));
     }
 
@@ -137,12 +194,12 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
     {
         try
         {
-            if (await login.IdentifyAsync(link, link.Epoch))
+            await Drain.SaveAsync(link);
+            State.Last.Replace();
+            if (await Login.IdentifyAsync(link, link.Epoch))
             {
                 return false;
             }
-
-            await SaveAsync(link);
         }
         catch (WireEndedException)
         {
@@ -153,193 +210,188 @@ internal sealed class Attachment(SessionProxy proxy, Wire client, SessionLogin l
         return true;
     }
 
-    /// <summary>Sends a kept read again, and discards its answer. False: it has failed.</summary>
-    public async Task<bool> RepeatAsync(ServerLink link, ClientCommand read, RepeatableReads? reads)
+    /// <summary>The proxy closes the session, so its job must not rely on its locks.</summary>
+    public void LoseLocks()
     {
-        if (read.Statement is { } statement && !statement.IsOn(link) && await statement.PrepareAsync(link, State) is not null)
+        if (State.Hidden.MayHoldLock)
         {
-            return false;
+            _proxy.Jobs.Lose(Login.Job, _epoch);
         }
+    }
 
-        var answer = new Answer(read.Code, State, Capabilities.Offered, new PacketWriter());
-        link.Wire.Output.Sequence = 0;
-        await link.Wire.SendAsync(read.Statement?.ForServer(read, isRepeated: true) ?? read.Payload);
-        await AnswerRelay.RunAsync(link.Wire, answer, client: null, reads);
-        if (read.Statement is { IsClosed: true } closed)
+    public async Task LogOutAsync()
+    {
+        if (_link is { } link && await Login.LogOutAsync(link))
         {
-            closed.CloseOn(link);
+            _link = null;
         }
-
-        return answer.Error is null && !State.HasWritten;
     }
 
     public void Dispose()
     {
+        var ended = new TaskCompletionSource();
+        ended.SetResult();
+        _ = Interlocked.Exchange(ref _wanted, ended)?.TrySetResult();
+        Locks.Claim(mayHold: false, _epoch);
         _link?.Dispose();
-        login.Dispose();
+        Login.Dispose();
         State.Dispose();
     }
 
     /// <summary>A server sends nothing between commands, unless it is closing the connection.</summary>
-    private static bool IsLost(ServerLink link, Gate gate) =>
-        link.Wire.Has(1) || link.Wire.HasEnded || link.Target.Node != gate.Leader?.Node;
+    private bool IsLost(ServerLink link, Gate gate) =>
+        link.Wire.Has(1) || link.Wire.HasEnded || link.Target.Node != gate.Leader?.Node || Locks.JobLostOne;
 
-    private async Task<ServerLink> WaitAsync(ClientCommand? command, Instant deadline)
+    private void UpdateHidden(Gate gate)
     {
-        while (true)
+        if (gate.IsOpen)
         {
-            var (gate, link) = (proxy.Cluster.Gate, _link);
-            if (link is not null && !_isHeld && !IsLost(link, gate)
-                && (State.InTransaction || IsBrieflyPinned() || command?.Facts.Has(SqlTraits.ReadsDiagnostics | SqlTraits.Kills) == true))
-            {
-                return link;
-            }
-
-            if (await TendAsync(commandWaits: true) || gate != proxy.Cluster.Gate)
-            {
-                continue;
-            }
-
-            if (gate.IsOpen && !_isHeld && link?.Epoch == gate.Epoch)
-            {
-                return link;
-            }
-
-            if (!client.Has(1) && client.HasEnded)
-            {
-                throw new WireEndedException(client);
-            }
-
-            await (Clock.Now >= deadline ? throw proxy.NoLeader(login.Problem)
-                : gate.IsOpen ? new ValueTask(AttachAsync(gate, command))
-                : client.Wakeup.WaitAsync());
+            Locks.DropCopy();
         }
+
+        State.Review(_proxy.Agents.Code);
+        Locks.Claim(State.Hidden.MayHoldLock, _epoch);
     }
 
-    private async Task AttachAsync(Gate gate, ClientCommand? command)
+    private async Task OrLoseAsync(Task work)
     {
         try
         {
-            if (_link is { } kept)
-            {
-                // The same server leads a new epoch.
-                State.Last.Lose();
-                kept.Epoch = State.IsUntracked ? gate.Epoch : kept.Epoch;
-                _ = State.IsUntracked || await login.IdentifyAsync(kept, gate.Epoch);
-                return;
-            }
-
-            if (State.InTransaction
-                && command is { Kind: CommandKind.Commit or CommandKind.Rollback } or { Code: CommandCode.ResetConnection })
-            {
-                State.EndTransaction(); // it has only read, so its end changes nothing
-            }
-
-            var (moves, news) = (login.Account is not null, proxy.Cluster.News);
-            if (await login.AttachAsync(gate, State) is not { } link)
-            {
-                await news.WaitAsync(Retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                return;
-            }
-
-            (link.Wire.Wakeup, _link, _cleanAt, MarkIsCurrent) = (client.Wakeup, link, Clock.Now, true);
-            if (gate.Epoch == _brokeIn)
-            {
-                throw new SessionClosedException(CloseReasons.EndedByServer);
-            }
-
-            proxy.Counters.Moved(moves ? 1 : 0);
-            await RepeatReadsAsync(link);
+            await work;
         }
-        catch (WireEndedException e) when (e.Wire != client)
+        catch (WireEndedException e) when (e.Wire != _client)
         {
             await LoseAsync();
         }
     }
 
-    private async Task RepeatReadsAsync(ServerLink link)
+    private async Task<ServerLink> WaitAsync(ClientCommand? command, Instant deadline)
     {
-        foreach (var (read, digest) in State.Reads.All)
+        while (true)
         {
-            if (!await RepeatAsync(link, read, State.Reads) || State.Reads.TakeDigest()?.SequenceEqual(digest) != true)
+            while (Locks.AwaitsJob(_epoch))
             {
-                State.EndTransaction();
-                State.Lost = new LostTransaction();
-                _ = await link.Add("ROLLBACK AND NO CHAIN NO RELEASE").RunAsync();
-                return;
+                await _proxy.Cluster.News.WaitAsync(Retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
+
+            var (gate, link) = (_proxy.Cluster.Gate, _link);
+            if (link is not null && !IsLost(link, gate) && Drain.LetsPass(command))
+            {
+                return link;
+            }
+
+            if (await TendAsync(commandWaits: true) || gate != _proxy.Cluster.Gate)
+            {
+                continue;
+            }
+
+            if (gate.IsOpen && !Drain.IsHeld && link?.Epoch == gate.Epoch)
+            {
+                return link;
+            }
+
+            if (!_client.Has(1) && _client.HasEnded)
+            {
+                throw new WireEndedException(_client);
+            }
+
+            if (Clock.Now >= deadline)
+            {
+                throw Login.NoRoom is { } full ? new SessionClosedException(CloseReasons.Refused, full) : _proxy.NoLeader(Login.Problem);
+            }
+
+            await (gate.IsOpen ? new ValueTask(OrLoseAsync(AttachAsync(gate))) : _client.Wakeup.WaitAsync());
         }
     }
 
-    private bool IsBrieflyPinned() => Clock.Now - _pinnedAt < Patience;
-
-    private bool IsBusy(Drain drain, bool commandWaits) => _link is not null
-        && ((State.InTransaction && (!State.Reads.IsRepeatable || Clock.Now - _activeAt < Patience)) || IsBrieflyPinned()
-            || (drain.Step == DrainStep.Hold && !commandWaits && State.Last.MayBeAskedFor && Clock.Now - _activeAt < Linger));
-
-    private async Task SettleAsync(Drain drain, ServerLink? link)
+    private async Task AttachAsync(Gate gate)
     {
-        if (link is not null && State.Obstacle is null)
+        if (_link is { } kept)
         {
-            try
+            // The same server leads a new epoch.
+            kept.Epoch = gate.Epoch;
+            if (State.CanBeRead)
             {
-                // Idle sessions are saved before the hold, and log in at their next command.
-                if (drain.Step == DrainStep.Hold || Clock.Now - _activeAt >= 2 * Patience)
-                {
-                    await SaveAsync(link);
-                }
-                else if (drain.Next is { } next && next.Node != link.Target.Node)
-                {
-                    login.Prepare(next, proxy.Cluster.Gate.Closing);
-                }
+                _ = await StateReader.ReadAsync(kept, State);
+                _ = await Login.IdentifyAsync(kept, gate.Epoch);
             }
-            catch (WireEndedException)
-            {
-                await LoseAsync();
-            }
+
+            Arrived(gate);
+            return;
         }
 
-        (_settled, _isHeld) = (drain, drain.Step == DrainStep.Hold);
-        proxy.Settled.Set();
+        var (moves, copy, news) = (Login.Account is not null, Locks.Copy, _proxy.Cluster.News);
+        var link = !moves || await VerifyAsync() ? await Login.AttachAsync(gate, State, holdsLocks: copy is not null) : null;
+        if (link is null)
+        {
+            await news.WaitAsync(Retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return;
+        }
+
+        link.Wire.Wakeup = _client.Wakeup;
+        _link = link;
+        var lostLocks = copy is not null && copy != link;
+        if (lostLocks || gate.Epoch == _brokeIn)
+        {
+            throw new SessionClosedException(lostLocks ? CloseReasons.UserLock : CloseReasons.EndedByServer);
+        }
+
+        State.Hidden.Begin(link, copy is null ? 0 : State.Hidden.LockCalls);
+        Locks.Moved();
+        Drain.Changed();
+        MarkIsCurrent = true;
+        OwesReads = State.InTransaction;
+        _proxy.Counters.Moved(moves ? 1 : 0);
+        Arrived(gate);
     }
 
-    private async Task SaveAsync(ServerLink link)
+    private void Arrived(Gate gate)
     {
-        if (State.UnexplainedAt > Instant.Zero && link.Server.HiddenSince(State.UnexplainedAt) is null)
-        {
-            _ = await proxy.Cluster.ListHiddenAsync();
-        }
-
-        AddHiddenVariables(link);
-        if (State.Values.NeedReading)
-        {
-            State.Last.Lose();
-            await State.Values.ReadAsync(link);
-        }
+        _epoch = gate.Epoch;
+        Login.FirstEpoch = Math.Min(Login.FirstEpoch, _epoch);
+        Locks.Claim(State.Hidden.MayHoldLock, _epoch);
+        _ = Interlocked.Exchange(ref _wanted, null)?.TrySetResult();
     }
 
-    private void AddHiddenVariables(ServerLink link) =>
-        State.Values.Add(link.Server.HiddenSince(_cleanAt)?.Variables.GetValueOrDefault(link.Greeting.Connection) ?? []);
-
-    /// <summary>Only a list that is newer than the last GET_LOCK shows that the lock is released.</summary>
-    private string? ObstacleOn(ServerLink link)
+    /// <summary>The new leader has all stored code that the session can have run. False: its agent does not answer yet.</summary>
+    private async Task<bool> VerifyAsync()
     {
-        var (server, id, changed) = (link.Server, link.Greeting.Connection, State.UnexplainedAt);
-        var locks = server.HiddenSince(Instant.Later(_cleanAt, _lockedAt))?.Locks.Contains(id) ?? _lockedAt > Instant.Zero;
-        var hides = changed > Instant.Zero && server.HiddenSince(changed)?.Objects.Contains(id) != false;
-        return State.Obstacle ?? (locks ? CloseReasons.UserLock : hides ? CloseReasons.UnknownState : null);
+        var agents = _proxy.Agents;
+        bool IsVerified() => agents.CodeAt >= State.Hidden.RanAt || (Drain.IsSaved && State.Hidden.CurrentList is not null);
+        if (!IsVerified() && !await agents.UpdateCodeAsync())
+        {
+            return false;
+        }
+
+        var isListed = IsVerified() || State.Hidden.CurrentList is not null;
+        RequireKnownState();
+        return isListed ? true : throw new SessionClosedException(CloseReasons.UnknownState);
+    }
+
+    private void RequireKnownState()
+    {
+        State.Review(_proxy.Agents.Code);
+        if (State.ReasonToClose(locksAreCopied: Locks.Copy is not null) is { } reason)
+        {
+            throw new SessionClosedException(reason);
+        }
+
+        State.ServerLost();
     }
 
     private void Detach(ServerLink link)
     {
-        AddHiddenVariables(link);
-        if ((ObstacleOn(link) ?? (State.Values.VariablesChanged ? CloseReasons.UserVariable : null)) is { } closes)
+        RequireKnownState();
+        _link = null;
+        if (Locks.Copy is null)
         {
-            throw new SessionClosedException(closes);
+            link.Dispose();
+            Locks.Claim(mayHold: false, _epoch);
         }
-
-        (_link, _lockedAt, _mayHoldLock, _pinnedAt) = (null, Instant.Zero, false, null);
-        link.Dispose();
-        State.ServerLost();
+        else
+        {
+            // A client that waits for one of the locks on the old leader must not get it.
+            _ = Task.Delay(Arrival).ContinueWith(_ => link.Dispose(), TaskScheduler.Default);
+        }
     }
 }

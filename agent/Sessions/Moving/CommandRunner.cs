@@ -8,6 +8,7 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment attachment)
 {
+    private readonly LostValues _lostValues = new(proxy.Agents, attachment);
     private uint _lastStatement;
 
     private SessionState State => attachment.State;
@@ -20,18 +21,25 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         var sequence = client.Output.Sequence;
         for (var deadline = Clock.Now + proxy.Options.Wait; ;)
         {
+            var index = proxy.Agents.Code;
+            command.Reached = index.ReachedBy(command.Facts.Effects);
             var link = await attachment.ReadyAsync(command, deadline);
             var (mark, enclosed, answer, delivered) = (0L, State.Encloses(command), (Answer?)null, false);
             try
             {
-                if (!await PrepareAsync(link, command))
+                if (!await PrepareAsync(link, command, index))
                 {
                     break;
                 }
 
                 var (wasInTransaction, recorded) = (State.InTransaction, State.Records(command));
                 (mark, link.Wire.Output.Sequence) = (link.Server.Newest, 0);
-                answer = new Answer(command.Code, State, Capabilities, client.Output) { StatementId = _lastStatement + 1 };
+                answer = new Answer(command.Code, State, Capabilities, client.Output)
+                {
+                    StatementId = _lastStatement + 1, IsForClient = true,
+                };
+                attachment.IsRunning = true;
+                attachment.Drain.Changed();
                 State.BeginCommand();
                 await link.Wire.SendAsync(command.Statement?.ForServer(command, isRepeated: false) ?? command.Payload);
                 await AnswerRelay.RunAsync(link.Wire, answer, client, recorded ? State.Reads : null);
@@ -39,7 +47,11 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 {
                     Finish(link, command, answer, wasInTransaction, recorded);
                     delivered = true;
-                    await (State.TrackersChanged && !State.IsUntracked ? RestoreTrackersAsync(link, command.Facts) : Task.CompletedTask);
+                    if (State.Context.TrackersChanged && !State.IsUntracked)
+                    {
+                        await RestoreTrackersAsync(link, command.Facts);
+                    }
+
                     break;
                 }
 
@@ -61,6 +73,10 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                     break;
                 }
             }
+            finally
+            {
+                attachment.IsRunning = false;
+            }
         }
 
         attachment.CommandEnded(command);
@@ -75,7 +91,8 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     }
 
     /// <summary>Does what a command needs on this connection beforehand. False: that has settled the command.</summary>
-    private async ValueTask<bool> PrepareAsync(ServerLink link, ClientCommand command)
+    /// <param name="index">The stored code that was known before the command waited.</param>
+    private async ValueTask<bool> PrepareAsync(ServerLink link, ClientCommand command, CodeIndex index)
     {
         if (command.OnlyOn is { } meant && meant != link)
         {
@@ -83,10 +100,21 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             return false;
         }
 
-        var error = State.Lost is { } lost ? RefuseRest(lost, command) : null;
-        if (error is null && command.Facts.Has(SqlTraits.ReadsDiagnostics | SqlTraits.ReadsInsertId))
+        if (index != proxy.Agents.Code)
         {
-            error = await KnowsAskedValuesAsync(link, command.Facts) ? null : SqlError.ValueLost;
+            command.Reached = proxy.Agents.Code.ReachedBy(command.Facts.Effects);
+        }
+
+        var error = State.Context.LacksSchema ? await SelectSchemaAsync(link, command) : null;
+        if (attachment.OwesReads)
+        {
+            await ContinueTransactionAsync(link, command);
+        }
+
+        error = State.Lost is { } lost ? RefuseRest(lost, command) : error;
+        if (error is null && command.RunsSql && _lostValues.AreAny)
+        {
+            error = await _lostValues.RefuseAsync(link, command);
         }
 
         if (error is null && command.Statement is { } statement && !statement.IsOn(link))
@@ -106,25 +134,88 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         if (error is not null)
         {
             client.Output.Whole(error.Payload);
+            State.Last.AnsweredByProxy(failed: true);
             return false;
+        }
+
+        if (State.Lost is { IsEnding: true, IsReported: false } unnoticed && command.Kind == CommandKind.Compound)
+        {
+            await new StateRestorer(link, State).BeginTransactionAsync(unnoticed.Beginning); // a ROLLBACK that chains keeps its kind
+        }
+
+        // A statement keeps the settings that it is prepared with, and its preparation clears the warnings anyway.
+        if (command.Code == CommandCode.Prepare && State is { Context.IsUnconfirmed: true, Last.HasRowCount: false, CanBeRead: true })
+        {
+            _ = await StateReader.ReadAsync(link, State);
+        }
+
+        if (State.Last.NeedsRestoring)
+        {
+            _ = await State.Last.AddRestoring(link).RunAsync();
         }
 
         if (command.Code == CommandCode.ResetConnection && !State.IsUntracked)
         {
-            var reset = await link.Add(CommandCode.ResetConnection).Add($"SET {SessionState.TrackersOn}").RunAsync();
-            attachment.Reset(OkPacket.Read(reset.Ok).Status & ServerStatus.OfSession);
-            WriteOk();
+            await ResetAsync(link);
             return false;
         }
 
-        if (!attachment.MarkIsCurrent && LostCommand.MayCommit(command.Kind, State.Encloses(command))
-            && !command.Facts.Has(SqlTraits.ReadsDiagnostics) && State.Obstacle is null)
+        var usuallyCommits = command.Kind != CommandKind.Read && LostCommand.MayCommit(command.Kind, State.Encloses(command));
+        if (!attachment.MarkIsCurrent && usuallyCommits && State.Obstacle is null)
         {
-            attachment.MarkIsCurrent = await attachment.Login.IdentifyAsync(link, link.Epoch);
-            State.Last.Lose();
+            attachment.MarkIsCurrent = await proxy.Agents.ReadMarkAsync(link);
+        }
+
+        if (command.Has(SqlTraits.TakesLock))
+        {
+            attachment.Locks.Claim(mayHold: true, link.Epoch); // other proxies learn of it before the client does
         }
 
         return true;
+    }
+
+    private async Task ResetAsync(ServerLink link)
+    {
+        var reset = await link.Add(CommandCode.ResetConnection).Add($"SET {SessionState.TrackersOn}").RunAsync();
+        var after = State.AfterReset(OkPacket.Read(reset.Ok).Status & ServerStatus.OfSession);
+        await proxy.Defaults.InheritAsync(link, after, attachment.Login.Request);
+        State.Dispose();
+        attachment.State = after;
+        after.Hidden.Reset();
+        WriteOk();
+    }
+
+    private async Task ContinueTransactionAsync(ServerLink link, ClientCommand command)
+    {
+        attachment.OwesReads = false;
+        if (command is { Kind: CommandKind.Commit or CommandKind.Rollback } or { Code: CommandCode.ResetConnection })
+        {
+            return; // it has only read, so its end changes nothing
+        }
+
+        await ReadRepeater.RepeatTransactionAsync(link, State);
+    }
+
+    /// <summary>The schema may exist again. Without it the server refuses its tables, but would say NULL for its name.</summary>
+    private async Task<SqlError?> SelectSchemaAsync(ServerLink link, ClientCommand command)
+    {
+        var context = State.Context;
+        if (command.Has(SqlTraits.ReadsDiagnostics) && !command.Has(SqlTraits.ReadsSchemaName))
+        {
+            return null;
+        }
+
+        try
+        {
+            State.Last.Replace(keepsFoundRows: true);
+            _ = await SessionContext.AddSchema(link, context.Schema, context.Settings).RunAsync();
+            context.LacksSchema = false;
+            return null;
+        }
+        catch (RefusedException e)
+        {
+            return command.Has(SqlTraits.ReadsSchemaName) ? e.Error : null;
+        }
     }
 
     private SqlError? RefuseRest(LostTransaction lost, ClientCommand command)
@@ -147,35 +238,29 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         return SqlError.RolledBack;
     }
 
-    private async Task<bool> KnowsAskedValuesAsync(ServerLink link, SqlFacts facts)
-    {
-        if (facts.Has(SqlTraits.ReadsInsertId) && State.Values.InsertIdIsLost)
-        {
-            State.Last.Lose();
-            if (State.Values.InsertIdIsLost = (await link.Add(ServerLink.Select("LAST_INSERT_ID()")).RunAsync()).Text(0) == "0")
-            {
-                return false;
-            }
-        }
-
-        return State.Last.LostOf(facts) == SqlTraits.None
-            || (State.Last.CountingRead is { } read && await attachment.RepeatAsync(link, read, null));
-    }
-
     /// <summary>False: the error only says that this server no longer leads, and nothing was done.</summary>
     private async Task<bool> ErrorStandsAsync(ServerLink link, ClientCommand command, Answer answer)
     {
-        if (answer is { Error.SaysReadOnly: true, HasEffect: false } && attachment.Obstacle is null
-            && command.Kind != CommandKind.Compound && !(command.Kind == CommandKind.ImplicitCommit && State.InTransaction)
-            && await attachment.LeaveReadOnlyAsync(link))
+        if (answer.Error!.SaysReadOnly)
         {
-            return false;
+            var mayBePartlyDone = answer.HasEffect || command.Kind == CommandKind.Compound || command.Has(SqlTraits.LeavesState)
+                || !command.Facts.Effects.UserVariables.IsEmpty || (command.Kind == CommandKind.ImplicitCommit && State.InTransaction);
+            var canMove = attachment.Obstacle is null && !State.Hidden.MayHoldLock;
+            if (!mayBePartlyDone && canMove && await attachment.LeaveReadOnlyAsync(link))
+            {
+                return false;
+            }
+
+            if (!proxy.Cluster.Gate.IsOpen || proxy.Cluster.Gate.Epoch != link.Epoch)
+            {
+                throw new WireEndedException(link.Wire); // the next leader tells what has become of it
+            }
         }
 
         try
         {
             // An error has no status and no tracker data.
-            State.Track(OkPacket.Read((await link.Add(CommandCode.Ping).RunAsync()).Ok));
+            State.Track(OkPacket.Read((await link.AddOption().RunAsync()).Ok));
         }
         catch (RefusedException)
         {
@@ -188,14 +273,12 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     private void Finish(ServerLink link, ClientCommand command, Answer answer, bool wasInTransaction, bool recorded)
     {
         var failed = answer.Error is not null;
-        link.Server.Committed(State.Committed);
-        attachment.MarkIsCurrent &= !LostCommand.Rules.OutdatesMark(command.Kind, wasInTransaction, failed)
-            && !(command.Kind == CommandKind.ImplicitCommit && wasInTransaction);
+        link.Server.Committed(State.Committed ?? 0);
+        attachment.MarkIsCurrent = (attachment.MarkIsCurrent || State.Committed > 0) && State.Committed is not null
+            && !LostCommand.Rules.OutdatesMark(command.Kind, wasInTransaction, failed);
         if (answer.Prepared is var (serverId, parameters))
         {
-            var facts = SqlFacts.Of(command.Payload.Span[1..], State.Dialect, State.Settings.Schema);
-            (State.Statements[++_lastStatement] = new(command.Payload.ToArray(), facts, State.Settings, parameters))
-                .Prepared(link, serverId);
+            AddStatement(command, parameters).Prepared(link, serverId);
         }
         else if (command.Statement is { } statement)
         {
@@ -203,34 +286,49 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         }
         else if (command.Code == CommandCode.SetOption && !failed)
         {
-            var several = command.Payload.Span[1] == 0 ? Capabilities.MultiStatements : 0;
+            link.AllowsSeveralStatements = command.Payload.Span[1] == 0;
+            var several = link.AllowsSeveralStatements ? Capabilities.MultiStatements : 0;
             attachment.Login.Request =
                 attachment.Login.Request with { Capabilities = (Capabilities & ~Capabilities.MultiStatements) | several };
         }
 
         State.EndCommand(command, wasInTransaction, recorded, failed);
+        if (!failed)
+        {
+            _lostValues.Succeeded(command);
+        }
+    }
+
+    private PreparedStatement AddStatement(ClientCommand command, int parameters)
+    {
+        var (context, id) = (State.Context, ++_lastStatement);
+        var facts = SqlFacts.Of(command.Payload.Span[1..], State.Dialect, context.Schema);
+        Pin? pin = context.IsUnconfirmed ? new Pin(CloseReasons.UnknownState, $"{id}") : null;
+        if (pin is not null)
+        {
+            State.Pin(pin.Value);
+        }
+
+        return State.Statements[id] = new(command.Payload.ToArray(), facts, context.Settings, context.Schema, parameters) { Pin = pin };
     }
 
     /// <summary>The client's choice of trackers may have hidden the other assignments of its statement, so these are read.</summary>
     private async Task RestoreTrackersAsync(ServerLink link, SqlFacts facts)
     {
-        var names = facts.SystemVariables.Union(SessionSettings.CharacterSets).Select(SessionSettings.Literal);
-        var values = await link.Add($"SET {SessionState.TrackersOn}").Add(
-            "SELECT CAST(VARIABLE_NAME AS BINARY), CAST(VARIABLE_VALUE AS BINARY) FROM performance_schema.session_variables"
-            + $" WHERE VARIABLE_NAME IN ({string.Join(", ", names)}) ORDER BY 1 LIMIT 1000")
-            .RunAsync();
-        for (var row = 0; row < values.Rows.Count; row++)
-        {
-            State.Set(values.Text(0, row), values.Text(1, row));
-        }
-
-        if (facts.Kind == CommandKind.Compound)
+        var context = State.Context;
+        var changesAll = !State.InTransaction || facts.SystemVariables.Contains("session_track_gtids");
+        _ = await link.Add($"SET {(changesAll ? SessionState.TrackersOn : SessionState.TrackersInTransaction)}").RunAsync();
+        var areAllRead = facts.SystemVariables.Except(SystemVariables.OfRoutines)
+            .All(name => SystemVariables.IsTracker(name) || context.Settings.Values.ContainsKey(name));
+        if (facts.Kind == CommandKind.Compound || !facts.Has(SqlTraits.SetsTrackers) || !areAllRead)
         {
             State.Pin(new Pin(CloseReasons.UnknownState));
         }
 
-        State.Last.Lose();
-        (State.TrackersChanged, attachment.MarkIsCurrent) = (false, false);
+        State.Last.Replace(keepsFoundRows: true);
+        context.TrackersChanged = false;
+        context.IsUnconfirmed = true;
+        attachment.MarkIsCurrent = false;
     }
 
     /// <summary>R19, for a command that was sent to a lost server. False: it has not happened, and is taken up again.</summary>
@@ -243,7 +341,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
 
         // These could have hidden their commits from the log's reader.
         var outcome = command.Facts.SystemVariables.Overlaps(["gtid_next", "pseudo_thread_id"]) ? CommitOutcome.Unknown
-            : LostCommand.MayCommit(command.Kind, enclosed) ? await proxy.Cluster.OutcomeAsync(lost, mark, deadline)
+            : LostCommand.MayCommit(command.Kind, enclosed) ? await proxy.Agents.OutcomeAsync(lost, mark, deadline)
             : CommitOutcome.NotCommitted;
         switch (LostCommand.Rules.Judge(command.Kind, enclosed, attachment.MarkIsCurrent, outcome))
         {
@@ -253,20 +351,20 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             case LostVerdict.Confirm:
                 State.Lost = null;
                 State.EndTransaction();
+                State.Last.AnsweredByProxy(failed: false);
                 proxy.Counters.Interrupted("confirmed");
                 WriteOk();
                 return true;
             case LostVerdict.CommittedWithoutAnswer:
                 proxy.Counters.Interrupted("committed-without-answer");
-                if (!State.Values.Names.IsEmpty || !command.Facts.UserVariables.IsEmpty
-                    || command.Facts.Has(SqlTraits.TakesLock | SqlTraits.Sets))
+                _ = await proxy.Agents.UpdateCodeAsync();
+                command.Reached = proxy.Agents.Code.ReachedBy(command.Facts.Effects);
+                State.CommittedUnanswered(command);
+                if (State.ReasonToClose(locksAreCopied: false) is not null)
                 {
                     throw new SessionClosedException(CloseReasons.UnknownState, SqlError.WasCommitted);
                 }
 
-                State.EndTransaction();
-                State.Values.InsertIdChanged();
-                State.ServerLost();
                 client.Output.Whole(SqlError.WasCommitted.Payload);
                 return true;
             default:

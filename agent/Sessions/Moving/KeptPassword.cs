@@ -12,17 +12,18 @@ internal sealed class KeptPassword : IDisposable
     private static readonly TimeSpan Trusted = TimeSpan.FromSeconds(2);
     private static readonly Dictionary<string, KeptPassword> InUse = [];
     private readonly Dictionary<NodeId, (Task<SqlError?> Refusal, Instant At)> _trials = [];
-    private readonly string _key;
     private int _sessions;
 
-    private KeptPassword(string key, byte[] password) => (_key, Password) = (key, password);
+    private KeptPassword(string key, Credential password) => (Key, Password) = (key, password);
 
-    public byte[] Password { get; }
+    public string Key { get; }
+
+    public Credential Password { get; }
 
     /// <summary>Dispose the result once for each call.</summary>
-    public static KeptPassword Of(byte[] user, byte[] password)
+    public static KeptPassword Of(byte[] user, Credential password)
     {
-        var key = Convert.ToHexString(SHA256.HashData([.. user, 0, .. password]));
+        var key = Convert.ToHexString(SHA256.HashData([.. user, 0, Convert.ToByte(password.IsNativeSecret), .. password.Password]));
         lock (InUse)
         {
             var shared = InUse.GetValueOrDefault(key) ?? (InUse[key] = new KeptPassword(key, password));
@@ -70,7 +71,7 @@ internal sealed class KeptPassword : IDisposable
         {
             if (--_sessions == 0)
             {
-                _ = InUse.Remove(_key);
+                _ = InUse.Remove(Key);
             }
         }
     }

@@ -7,19 +7,20 @@ using MySqlHa.Model;
 namespace MySqlHa.Sessions;
 
 /// <summary>Logs one session in at leaders: first for the client, then after each change, where it restores the session's state.</summary>
-internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest request, byte[] password) : IDisposable
+internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest request, Credential password) : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>For so long idle sessions log in at the next leader. The others follow after the switchover.</summary>
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(2);
     private static readonly string[] Identity = ["@@server_uuid", "@@global.gtid_executed", "@@read_only", "CURRENT_USER()"];
-    private static readonly string FirstQuery = ServerLink.Select(
-    [
-        .. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "@@wait_timeout", "@@completion_type",
-        .. SessionSettings.CharacterSets.Select(name => $"@@{name}"),
-    ]);
+    private static readonly string FirstQuery =
+        ServerLink.Select([.. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "CURRENT_ROLE()"]);
 
     private readonly KeptPassword _kept = KeptPassword.Of(request.User, password);
     private (NodeId Node, Task<ServerLink?> Link)? _spare;
     private string _cluster = "";
+    private AccountFacts _facts = AccountFacts.Unknown;
 
     public LoginRequest Request { get; set; } = request;
 
@@ -28,21 +29,33 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
 
     public long LongestCommand { get; private set; } = Packet.Longest;
 
-    public long WaitTimeout { get; private set; } = int.MaxValue;
+    public long FirstEpoch { get; set; } = long.MaxValue;
+
+    /// <summary>Proxies beside different applications all see a loopback address.</summary>
+    public ClientJob Job => field ??= new(
+        client.Remote is { } remote && !IPAddress.IsLoopback(remote)
+            ? $"{remote}"
+            : $"{client.Remote ?? IPAddress.Loopback} of {Environment.MachineName}",
+        Request.UserName,
+        Request.Attribute("_pid"u8) is { Length: <= 20 } process ? process : "");
+
+    /// <summary>The error of the last attempt, if the leader had no connection left.</summary>
+    public SqlError? NoRoom { get; private set; }
 
     /// <summary>Why the last attempt failed.</summary>
     public string Problem { get; private set; } = "";
 
-    /// <summary>Completes when no login at the next leader is under way.</summary>
-    public Task Prepared { get; private set; } = Task.CompletedTask;
+    /// <summary>The last login at a next leader. Its result is null if it has failed.</summary>
+    public Task<ServerLink?> Prepared { get; private set; } = Task.FromResult<ServerLink?>(null);
 
     private LoginRequest ForServer => Request with { Capabilities = Request.Capabilities | Capabilities.OfProxy };
 
     /// <summary>Null: the leader does not serve now. Throws <see cref="RefusedException"/> if it refuses this session.</summary>
     /// <param name="state">Null: only find out whether the leader serves.</param>
-    public async Task<ServerLink?> AttachAsync(Gate gate, SessionState? state)
+    /// <param name="holdsLocks">See <see cref="StateRestorer.AddCommands"/>.</param>
+    public async Task<ServerLink?> AttachAsync(Gate gate, SessionState? state, bool holdsLocks = false)
     {
-        ServerLink? spare = null;
+        var spare = Account is null ? proxy.FreeLinks.Take(KindIn(gate.Epoch)) : null;
         if (_spare is var (node, early) && node == gate.Leader!.Node)
         {
             (spare, _spare) = (await early, null);
@@ -57,26 +70,48 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
 
             await (gate.Cluster != _cluster ? throw new SessionClosedException(CloseReasons.Refused)
                 : spare is null ? LoginAgainAsync(link) : Task.CompletedTask);
-            return await IdentifyAsync(state is null ? link : Restore(link, state), gate.Epoch);
+            return await (state is null ? IdentifyAsync(link, gate.Epoch) : RestoreAsync(link, gate.Epoch, state, holdsLocks));
         }, gate.Closing);
     }
 
     /// <summary>Reads which server this is and what it has committed. False: it is read-only.</summary>
-    public async Task<bool> IdentifyAsync(ServerLink link, long epoch)
-    {
-        var result = await link.Add(ServerLink.Select(Identity)).RunAsync();
-        return result.Text(3) == Account ? Identify(link, epoch, result) : throw new SessionClosedException(CloseReasons.Refused);
-    }
+    public async Task<bool> IdentifyAsync(ServerLink link, long epoch) =>
+        Identify(link, epoch, await link.Add(ServerLink.Select(Identity)).RunAsync());
 
-    /// <summary>Logs in at the next leader in the background.</summary>
-    public void Prepare(RouteTarget next, CancellationToken closing)
+    /// <summary>Logs in at the next leader in the background, which also keeps one of its connections for the session.</summary>
+    public void Prepare(RouteTarget next, bool isIdle, CancellationToken closing)
     {
-        if (_spare?.Node != next.Node)
+        if (_spare?.Node != next.Node || Prepared is { IsCompleted: true, Result: null })
         {
             KeepSpareFor(null);
-            _spare = (next.Node, Task.Run(() => LoginEarlyAsync(next, closing), CancellationToken.None));
-            Prepared = _spare.Value.Link;
+            Prepared = Task.Run(() => LoginEarlyAsync(next, isIdle, closing), CancellationToken.None);
+            _spare = (next.Node, Prepared);
         }
+    }
+
+    /// <summary>Ends the session on the server. True: the connection is kept for another client.</summary>
+    public async Task<bool> LogOutAsync(ServerLink link)
+    {
+        // The server applies these flags only to the first session of a connection.
+        var hasFlags = (Request.Capabilities & (Capabilities.Interactive | Capabilities.IgnoreSpace)) != 0;
+        var kind = KindIn(link.Epoch);
+        if (hasFlags || !_facts.MayReuseLinks || !proxy.FreeLinks.Wants(kind))
+        {
+            await link.QuitAsync();
+            return false;
+        }
+
+        try
+        {
+            _ = await link.Add(CommandCode.ResetConnection).RunAsync(); // releases the session's locks now
+        }
+        catch (Exception e) when (e is WireEndedException or RefusedException)
+        {
+            return false;
+        }
+
+        _ = proxy.FreeLinks.KeepAsync(kind, link);
+        return true;
     }
 
     public void KeepSpareFor(NodeId? node)
@@ -94,29 +129,36 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         _kept.Dispose();
     }
 
-    private ServerLink Restore(ServerLink link, SessionState state)
+    private string KindIn(long epoch) => $"{epoch} {(uint)Request.Capabilities} {_kept.Key}";
+
+    private async Task<bool> RestoreAsync(ServerLink link, long epoch, SessionState state, bool holdsLocks)
     {
-        if (state.Role is { } role)
+        var allowsSeveral = Request.Capabilities.HasFlag(Capabilities.MultiStatements);
+        if (link.AllowsSeveralStatements != allowsSeveral)
         {
-            link.Add(CommandCode.Query, role);
+            link.AllowsSeveralStatements = allowsSeveral;
+            link.AddOption();
         }
 
-        if (ForServer.Capabilities != link.Capabilities)
+        var restorer = new StateRestorer(link.Add(ServerLink.Select(Identity)), state);
+        restorer.AddCommands(holdsLocks);
+        var results = await link.RunAllAsync(tolerated: SqlError.UnknownSchema);
+        if (!Identify(link, epoch, results[0]))
         {
-            link.Add(CommandCode.SetOption, [Request.Capabilities.HasFlag(Capabilities.MultiStatements) ? (byte)0 : (byte)1, 0]);
+            return false;
         }
 
-        state.Settings.AddTo(link, state.Values.Assignments.Append(SessionState.TrackersOn));
-        foreach (var statement in state.Characteristics.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-        {
-            link.Add(statement);
-        }
-
-        return link;
+        await restorer.CheckAsync(results[1..]);
+        return true;
     }
 
-    private async Task<ServerLink?> LoginEarlyAsync(RouteTarget next, CancellationToken closing)
+    private async Task<ServerLink?> LoginEarlyAsync(RouteTarget next, bool isIdle, CancellationToken closing)
     {
+        if (isIdle && !await proxy.IdleLogins.WaitAsync(IdleTime, CancellationToken.None))
+        {
+            return null;
+        }
+
         try
         {
             return await OpenAsync(next, null, async link =>
@@ -128,6 +170,13 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         catch (RefusedException)
         {
             return null;
+        }
+        finally
+        {
+            if (isIdle)
+            {
+                _ = proxy.IdleLogins.Release();
+            }
         }
     }
 
@@ -144,6 +193,8 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         {
             link ??= await ServerLink.ConnectAsync(target, limit.Token);
             await using var abort = limit.Token.Register(link.Wire.Abort);
+            link.SparesQuota = _facts.LimitQueries;
+            NoRoom = null;
             serves = await setUp(link);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or AuthenticationException
@@ -152,6 +203,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             || (Account is not null && e is RefusedException { Error.Number: SqlError.TooManyConnections }))
         {
             Problem = $"{target.Name}: {e.Message}";
+            NoRoom = e is RefusedException { Error: { Number: SqlError.TooManyConnections } full } ? full : null;
         }
         finally
         {
@@ -179,10 +231,13 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         var ok = await link.LoginAsync(ForServer, _kept.Password, proxy.Cluster.TlsFor(link.Target));
         _kept.Confirm();
         (proxy.Greeting, _cluster, link.Epoch) = (link.Greeting, gate.Cluster, gate.Epoch);
+        _facts = await proxy.Agents.AccountAsync(Request.UserName);
+        link.SparesQuota = _facts.LimitQueries;
         Result result;
         try
         {
-            result = await link.Add($"SET {SessionState.TrackersOn}").Add(FirstQuery).RunAsync();
+            // This order leaves FOUND_ROWS() and ROW_COUNT() at 0, as after a login.
+            result = (await link.Add(FirstQuery).Add("SELECT 0 LIMIT 0").Add($"SET {SessionState.TrackersOn}").RunAllAsync())[0];
         }
         catch (RefusedException e) when (e.Error.Number == SqlError.PasswordExpired)
         {
@@ -197,17 +252,22 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             return false;
         }
 
-        (Account, state.Chains) = (result.Text(3), result.Text(8) != "NO_CHAIN");
         LongestCommand = long.Parse(result.Text(6), CultureInfo.InvariantCulture);
-        WaitTimeout = long.Parse(result.Text(7), CultureInfo.InvariantCulture);
         state.Status = OkPacket.Read(result.Ok).Status & ServerStatus.OfSession;
-        state.Settings = SessionSettings.CharacterSets.Index()
-            .Aggregate(new SessionSettings(result.Text(5), []), (settings, name) => settings.With(name.Item, result.Text(9 + name.Index)));
+        state.Context.Schema = result.Text(5);
+        state.Context.Roles = result.Text(7);
+        await proxy.Defaults.InheritAsync(link, state, Request);
+        Account = result.Text(3);
         return true;
     }
 
     private bool Identify(ServerLink link, long epoch, Result result)
     {
+        if (Account is not null && result.Text(3) != Account)
+        {
+            throw new SessionClosedException(CloseReasons.Refused);
+        }
+
         // A node's server_uuid can change with a crash, so it is read on each connection.
         (link.Epoch, link.Server, link.Executed) = (epoch, proxy.Cluster.Server(result.Text(0)), GtidSet.Parse(result.Text(1)));
         if (result.Text(2) != "0")
@@ -232,7 +292,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
             return true;
         }
 
-        switch (await proxy.Cluster.AdmitAsync(new AdmissionQuestion(Request.UserName, $"{from}", $"{proxyAddress}", !isSecure)))
+        switch (await proxy.Agents.AdmitAsync(new AdmissionQuestion(Request.UserName, $"{from}", $"{proxyAddress}", !isSecure)))
         {
             case null:
                 Problem = "no agent can check the account";

@@ -24,6 +24,9 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
     /// <summary>The id that the client gets for a prepared statement.</summary>
     public uint StatementId { get; init; }
 
+    /// <summary>False: the proxy has repeated an earlier command.</summary>
+    public bool IsForClient { get; init; }
+
     public (uint ServerId, int Parameters)? Prepared { get; private set; }
 
     public bool IsDone => _part == Part.Done;
@@ -130,6 +133,11 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
     private void EndResult(OkPacket ok)
     {
         state.Track(ok);
+        if (IsForClient)
+        {
+            state.Last.Answered(ok.EndsRows ? -1 : (long)ok.AffectedRows, ok.Warnings > 0, ok.EndsRows);
+        }
+
         ok.Status |= state.ShownStatus;
         LeavesCursor = ok.Status.HasFlag(ServerStatus.CursorExists);
         if (!LeavesCursor)

@@ -19,9 +19,9 @@ internal sealed record LoginRequest(
     {
         var reader = new PacketReader(payload);
         var asked = (Capabilities)reader.Fixed(4) & Capabilities.Offered; // the mysql client also asks for what was not offered
-        if (!asked.HasFlag(Capabilities.Protocol41 | Capabilities.PluginAuth))
+        if (!asked.HasFlag(Capabilities.Protocol41 | Capabilities.SecureConnection))
         {
-            throw new InvalidDataException("the client does not support authentication plugins");
+            throw new InvalidDataException("the client's protocol is older than 4.1");
         }
 
         _ = reader.Fixed(4); // the largest packet
@@ -33,7 +33,7 @@ internal sealed record LoginRequest(
             reader.Terminated().ToArray(),
             (asked.HasFlag(Capabilities.LongAuthData) ? reader.Counted() : reader.Bytes(reader.Byte())).ToArray(),
             asked.HasFlag(Capabilities.WithSchema) ? reader.Terminated().ToArray() : [],
-            reader.Terminated().ToArray(),
+            asked.HasFlag(Capabilities.PluginAuth) ? reader.Terminated().ToArray() : [],
             asked.HasFlag(Capabilities.Attributes) && !reader.Rest.IsEmpty ? reader.Counted().ToArray() : []);
     }
 
@@ -47,9 +47,30 @@ internal sealed record LoginRequest(
             Proof = reader.Bytes(reader.Byte()).ToArray(),
             Schema = reader.Terminated().ToArray(),
             Collation = !reader.Rest.IsEmpty && reader.Fixed(2) is <= byte.MaxValue and var collation ? (byte)collation : Collation,
-            Plugin = reader.Terminated().ToArray(),
+            Plugin = Capabilities.HasFlag(Capabilities.PluginAuth) ? reader.Terminated().ToArray() : [],
             Attributes = Capabilities.HasFlag(Capabilities.Attributes) && !reader.Rest.IsEmpty ? reader.Counted().ToArray() : [],
         };
+    }
+
+    /// <summary>Empty: the client did not send it, or its attributes are malformed, which the server ignores too.</summary>
+    public string Attribute(ReadOnlySpan<byte> name)
+    {
+        try
+        {
+            for (var reader = new PacketReader(Attributes); !reader.Rest.IsEmpty; _ = reader.Counted())
+            {
+                if (reader.Counted().SequenceEqual(name))
+                {
+                    return reader.Text();
+                }
+            }
+
+            return "";
+        }
+        catch (InvalidDataException)
+        {
+            return "";
+        }
     }
 
     /// <summary>Puts an attribute first, because the server cuts long lists off.</summary>
@@ -63,6 +84,9 @@ internal sealed record LoginRequest(
 
     public void Write(PacketWriter output) =>
         Begin(output).Terminated(User).Counted(Proof).Terminated(Schema).Terminated(Plugin).Counted(Attributes).End();
+
+    public void WriteChangeUser(PacketWriter output) => output.Begin().Byte((byte)CommandCode.ChangeUser)
+        .Terminated(User).Counted(Proof).Terminated(Schema).Fixed(Collation, 2).Terminated(Plugin).Counted(Attributes).End();
 
     private PacketWriter Begin(PacketWriter output) =>
         output.Begin().Fixed((uint)Capabilities, 4).Fixed(1 << 30, 4).Byte(Collation).Fixed(0, Reserved);

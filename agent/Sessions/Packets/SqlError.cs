@@ -7,6 +7,7 @@ internal sealed class SqlError(byte[] payload)
 {
     public const int TooManyConnections = 1040;
     public const int AccessDenied = 1045;
+    public const int UnknownSchema = 1049;
     public const int Shutdown = 1053;
     public const int Interrupted = 1317;
     public const int PasswordExpired = 1820;
@@ -21,7 +22,10 @@ internal sealed class SqlError(byte[] payload)
         1180, "HY000", "The statement was committed, but the leader failed before it answered; do not repeat it");
 
     public static readonly SqlError ValueLost = Of(
-        1105, "HY000", "The leader changed, and the last statement's warnings, row count or insert id are lost; query the rows instead");
+        1105, "HY000", "A change of leader has lost the last statement's warnings, row count or insert id; query the rows instead");
+
+    public static readonly SqlError UnsupportedLogin = Of(
+        1251, "08004", "The session proxy does not support this client's or account's authentication; use the read-write port (6446)");
 
     public static readonly SqlError UnknownCommand = Of(
         1047, "08S01", "Unknown command; for replication and cloning, connect to the read-write port or to a server");

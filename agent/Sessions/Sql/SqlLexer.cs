@@ -20,6 +20,12 @@ internal enum SqlToken
 /// <summary>The settings of a session that decide where a quoted text ends.</summary>
 internal readonly record struct SqlDialect(bool NoBackslashEscapes = false, bool AnsiQuotes = false, string CharacterSet = "")
 {
+    public SqlDialect WithMode(string sqlMode) => this with
+    {
+        NoBackslashEscapes = sqlMode.Contains("NO_BACKSLASH_ESCAPES", StringComparison.Ordinal),
+        AnsiQuotes = sqlMode.Contains("ANSI_QUOTES", StringComparison.Ordinal),
+    };
+
     /// <summary>Whether a backslash escapes the next byte between these quotes.</summary>
     public bool Escapes(byte quote) => !NoBackslashEscapes && (quote == '\'' || (quote == '"' && !AnsiQuotes));
 
@@ -59,6 +65,8 @@ internal ref struct SqlLexer(ReadOnlySpan<byte> sql, SqlDialect dialect)
     public bool IsSystemVariable { get; private set; }
 
     public readonly bool EndsStatement => Token == SqlToken.End || (Token == SqlToken.Symbol && Text[0] == ';');
+
+    public readonly bool IsQuotedName => Token == SqlToken.Quoted && (_sql[Start] == '`' || (_sql[Start] == '"' && dialect.AnsiQuotes));
 
     public readonly string Name => Encoding.Latin1.GetString(Text[..Math.Min(Text.Length, 256)]);
 

@@ -10,7 +10,13 @@ internal sealed record ClientCommand(CommandCode Code, Memory<byte> Payload, Sql
     /// <summary>The command has a meaning only on this connection's server; null: on any.</summary>
     public ServerLink? OnlyOn { get; init; }
 
+    public ReachedCode Reached { get; set; } = ReachedCode.None;
+
+    public SqlTraits Traits => Facts.Traits | Reached.Traits;
+
     public bool RunsSql => Code is CommandCode.Query or CommandCode.Execute;
+
+    public bool Has(SqlTraits any) => (Traits & any) != 0;
 
     /// <summary>A copy that can be sent again later.</summary>
     public ClientCommand Keep() => this with { Payload = Statement?.WithTypes(Payload.Span) ?? Payload.ToArray() };

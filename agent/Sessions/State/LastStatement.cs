@@ -3,39 +3,137 @@ using MySqlHa.Model;
 namespace MySqlHa.Sessions;
 
 /// <summary>
-/// What a client can ask about its last statement: warnings, ROW_COUNT() and FOUND_ROWS(). Another server does not know them, and a query
-/// of the proxy's own replaces them.
+/// What a client can ask about its last statement: warnings, ROW_COUNT() and FOUND_ROWS(). Another server does not know them, and a
+/// statement of the proxy's own replaces them. Each is then restored, or counts as lost.
 /// </summary>
 internal sealed class LastStatement
 {
-    private bool _hadWarnings;
+    /// <summary>FOUND_ROWS() is restored by counting that many rows.</summary>
+    private const long MostFoundRows = 10_000_000;
+
+    private bool _hasWarnings;
     private bool _clientAsks;
-    private SqlTraits _lost;
+    private bool _endedRows;
+    private bool _warned;
+    private long _rowCount;
+    private long? _foundRows = 0;
+    private SqlTraits _replaced;
+
+    /// <summary>The questions that have no answer.</summary>
+    public SqlTraits Lost { get; private set; }
 
     /// <summary>The last read, if it had SQL_CALC_FOUND_ROWS and wrote nothing. Running it again restores FOUND_ROWS().</summary>
     public ClientCommand? CountingRead { get; private set; }
 
-    /// <summary>The client may be about to ask.</summary>
-    public bool MayBeAskedFor => _lost == SqlTraits.None && (_hadWarnings || _clientAsks || CountingRead is not null);
+    /// <summary>Statements of the proxy would lose nothing. Only the row counts -1 and 0 can be restored, and no warnings.</summary>
+    public bool CanBeRestored => !_hasWarnings && !HasRowCount;
 
-    public SqlTraits LostOf(SqlFacts facts) => facts.Traits & _lost;
+    public bool HasRowCount => _rowCount > 0;
 
-    public void Lose() => _lost = _hadWarnings ? SqlTraits.ReadsDiagnostics : SqlTraits.ReadsRowCount | SqlTraits.ReadsFoundRows;
+    public bool NeedsRestoring => _replaced != SqlTraits.None;
 
-    public void Ran(ClientCommand command, bool hadWarnings, bool wrote)
+    /// <summary>The client may be about to ask for something that cannot be restored.</summary>
+    public bool MayBeAskedFor => _hasWarnings || (_clientAsks && HasRowCount);
+
+    /// <summary>Call it for each packet that ends a result, also one that the proxy writes.</summary>
+    public void Answered(long rowCount, bool warns, bool endsRows = false)
     {
-        var facts = command.Facts;
-        _clientAsks |= facts.Has(SqlTraits.ReadsRowCount | SqlTraits.ReadsFoundRows);
-        (_hadWarnings, _lost) = (hadWarnings, _lost & SqlTraits.ReadsFoundRows);
-        if (command.Kind is CommandKind.Read or CommandKind.Compound)
+        _rowCount = rowCount;
+        _warned = warns;
+        _endedRows |= endsRows;
+        Lost &= ~SqlTraits.ReadsRowCount;
+    }
+
+    public void Ran(ClientCommand command, bool wrote)
+    {
+        var keepsWarnings = !command.RunsSql || (command.Kind is not CommandKind.Read && command.Has(SqlTraits.ReadsWarnings));
+        _hasWarnings = _warned || (_hasWarnings && keepsWarnings);
+        _clientAsks |= command.Has(SqlTraits.ReadsRowCount);
+        if (command.RunsSql)
         {
-            _lost = SqlTraits.None;
-            CountingRead = command.Kind == CommandKind.Read && facts.Has(SqlTraits.CountsFoundRows) && !facts.Has(SqlTraits.NotRepeatable)
-                && !wrote && command.Payload.Length <= RepeatableReads.MostCommandBytes ? command.Keep() : null;
+            _foundRows = null;
         }
-        else if (!facts.Has(SqlTraits.ReadsWarnings))
+
+        if (!keepsWarnings)
         {
-            CountingRead = null;
+            var selected = _endedRows && command.Kind is CommandKind.Read or CommandKind.Compound;
+            Lost &= selected ? SqlTraits.None : SqlTraits.ReadsFoundRows;
+            var canCountAgain = command.Kind == CommandKind.Read && command.Has(SqlTraits.CountsFoundRows) && !wrote
+                && !command.Has(SqlTraits.NotRepeatable) && command.Payload.Length <= RepeatableReads.MostCommandBytes;
+            CountingRead = canCountAgain ? command.Keep() : null;
         }
+
+        _endedRows = _warned = false;
+    }
+
+    /// <summary>The proxy has answered a statement in place of the server.</summary>
+    public void AnsweredByProxy(bool failed)
+    {
+        _rowCount = failed ? -1 : 0;
+        _hasWarnings = failed;
+        Lost &= SqlTraits.ReadsFoundRows;
+        Replace(keepsFoundRows: true);
+    }
+
+    /// <summary>COM_RESET_CONNECTION keeps FOUND_ROWS().</summary>
+    public void Reset()
+    {
+        AnsweredByProxy(failed: false);
+        _replaced = SqlTraits.None;
+        CountingRead = null;
+    }
+
+    /// <summary>Gives the server's FOUND_ROWS(), as the first of the proxy's statements saw it.</summary>
+    public void SaveFoundRows(long count)
+    {
+        if (!Lost.HasFlag(SqlTraits.ReadsFoundRows) && count <= MostFoundRows)
+        {
+            _foundRows ??= count;
+        }
+    }
+
+    public void CountedAgain()
+    {
+        Lost &= ~SqlTraits.ReadsFoundRows;
+        _replaced = SqlTraits.ReadsRowCount;
+    }
+
+    /// <summary>The server no longer has the client's values.</summary>
+    public void Replace(bool keepsFoundRows = false)
+    {
+        _replaced |= keepsFoundRows ? SqlTraits.ReadsRowCount : SqlTraits.ReadsDiagnostics;
+        Lost |= _hasWarnings ? SqlTraits.ReadsWarnings : 0;
+        Lost |= HasRowCount ? SqlTraits.ReadsRowCount : 0;
+        Lost |= _foundRows is null && !keepsFoundRows ? SqlTraits.ReadsFoundRows : 0;
+        _hasWarnings = _warned = _endedRows = false;
+        _rowCount = Math.Min(_rowCount, 0);
+    }
+
+    /// <summary>Adds the commands that restore the values. They also clear the warnings of the proxy's statements.</summary>
+    public ServerLink AddRestoring(ServerLink link)
+    {
+        var counts = _replaced.HasFlag(SqlTraits.ReadsFoundRows);
+        _replaced = SqlTraits.None;
+        var selects = counts && _foundRows is not (null or 1);
+        link.Add(selects ? Counting(_foundRows!.Value) : counts ? "DO 0" : "SET @@session_track_schema = ON");
+        return (selects, _rowCount) switch
+        {
+            (true, 0) => link.Add(CommandCode.Ping),
+            (false, -1) => link.AddOption(),
+            _ => link,
+        };
+    }
+
+    /// <summary>A query that finds this many rows and returns at most one. It uses no table, so it begins no transaction.</summary>
+    private static string Counting(long rows)
+    {
+        if (rows == 0)
+        {
+            return "SELECT 0 LIMIT 0";
+        }
+
+        var side = string.Join(',', Enumerable.Repeat(0, (int)Math.Sqrt(rows) + 1));
+        var table = $"JSON_TABLE(_utf8mb4 '[{side}]', _utf8mb4 '$[*]' COLUMNS (n FOR ORDINALITY))";
+        return $"SELECT /*+ {ServerLink.Unlimited} SET_VAR(sql_big_selects = ON) */ X'' FROM {table} a, {table} b LIMIT {rows - 1}, 1";
     }
 }

@@ -6,12 +6,15 @@ namespace MySqlHa.Sessions;
 /// A transaction that went with its server. A client may ignore any error, so all SQL is refused until the client itself ends the
 /// transaction. Otherwise its remaining statements would commit without the earlier ones.
 /// </summary>
-internal sealed class LostTransaction
+internal sealed class LostTransaction(string[] beginning)
 {
     /// <summary>How long statements are refused. Then the session is closed, because a pool would keep it for ever.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private Instant? _reportedAt;
+
+    /// <summary>See <see cref="SessionState.Beginning"/>.</summary>
+    public string[] Beginning => beginning;
 
     /// <summary>The client has got an error for it.</summary>
     public bool IsReported => _reportedAt is not null;

@@ -5,7 +5,7 @@ namespace MySqlHa.Sessions;
 /// <summary>A client's prepared statement. It is prepared again at its first use on another server.</summary>
 /// <param name="prepare">The payload of its COM_STMT_PREPARE.</param>
 /// <param name="settings">The session's settings at that time.</param>
-internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionSettings settings, int parameters)
+internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionSettings settings, string schema, int parameters)
 {
     private byte[] _types = [];
     private ServerLink? _link;
@@ -13,6 +13,9 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionS
     private bool _serverKnowsTypes;
 
     public SqlFacts Facts => facts;
+
+    /// <summary>Keeps the session from moving, if the settings were unconfirmed.</summary>
+    public Pin? Pin { get; init; }
 
     /// <summary>The client has closed it. Only a repeated read can still use it.</summary>
     public bool IsClosed { get; set; }
@@ -27,12 +30,16 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionS
     /// <summary>Returns the server's error, or null.</summary>
     public async Task<SqlError?> PrepareAsync(ServerLink link, SessionState state)
     {
-        var differs = !settings.ParsesLike(state.Settings);
-        if (differs)
+        var context = state.Context;
+        var changesSchema = schema.Length > 0 && schema != context.Schema;
+        if (changesSchema && (context.Schema.Length == 0 || context.LacksSchema))
         {
-            _ = await settings.ForParsing().AddTo(link).RunAsync();
+            throw new SessionClosedException(CloseReasons.UnknownState); // no command leaves a schema
         }
 
+        var earlier = settings.With(SystemVariables.SchemaCollation, "");
+        state.Last.Replace(keepsFoundRows: true);
+        await ChangeAsync(link, changesSchema ? schema : null, context.Settings, earlier);
         var answer = new Answer(CommandCode.Prepare, state, Capabilities.Offered, new PacketWriter());
         link.Wire.Output.Sequence = 0;
         await link.Wire.SendAsync(prepare);
@@ -42,11 +49,7 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionS
             Prepared(link, id);
         }
 
-        if (differs)
-        {
-            _ = await state.Settings.ForParsing().AddTo(link).RunAsync();
-        }
-
+        await ChangeAsync(link, changesSchema ? context.Schema : null, earlier, context.Settings);
         return answer.Error;
     }
 
@@ -85,5 +88,15 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionS
 
         BinaryPrimitives.WriteUInt32LittleEndian(payload.Span[1..], _serverId);
         return payload;
+    }
+
+    private static async Task ChangeAsync(ServerLink link, string? schema, SessionSettings from, SessionSettings to)
+    {
+        if (schema is not null)
+        {
+            _ = SessionContext.AddSchema(link, schema, from);
+        }
+
+        _ = await link.AddSet(to.AssignmentsFrom(from, SystemVariables.OfParsing)).RunAllAsync();
     }
 }

@@ -3,67 +3,101 @@ using System.Text;
 
 namespace MySqlHa.Sessions;
 
-/// <summary>The schema and the changed system variables of a session.</summary>
-/// <param name="Variables">In the order of their changes, because some set others. Null: the server's default.</param>
-internal sealed record SessionSettings(string Schema, ImmutableArray<(string Name, string? Value)> Variables)
+/// <summary>The system variables of a session. Sessions share the memory of equal values.</summary>
+/// <param name="Values">
+/// They are set in this order, in which each comes after those that change it. As collation_connection, the name of a character set stands
+/// for its default collation. An empty collation_database is that of the schema.
+/// </param>
+internal sealed record SessionSettings(ImmutableSortedDictionary<string, string> Values)
 {
-    public static readonly ImmutableArray<string> CharacterSets = ["character_set_client", "character_set_results", "collation_connection"];
+    public static readonly SessionSettings Unread =
+        new(SystemVariables.Inherited.ToImmutableSortedDictionary(name => name, _ => "", StringComparer.Ordinal));
 
-    /// <summary>As after COM_RESET_CONNECTION, which sets the server's character set and not the login's.</summary>
-    public static readonly SessionSettings Defaults = new("", [.. CharacterSets.Select(name => (name, (string?)null))]);
+    private static readonly string AllInherited = ExpressionFor(Unread.Values.Keys);
 
     public SqlDialect Dialect { get; private init; }
 
-    public long? WaitTimeout { get; private init; }
+    public long WaitTimeout { get; private init; } = int.MaxValue;
+
+    /// <summary>Because of completion_type, COMMIT and ROLLBACK do more than end a transaction.</summary>
+    public bool Chains { get; private init; }
+
+    /// <summary>Selects all values, for <see cref="WithSelected"/>.</summary>
+    public string Expression => Values.Count == Unread.Values.Count ? AllInherited : ExpressionFor(Values.Keys);
 
     public static string Literal(string text) => $"_utf8mb4 X'{Convert.ToHexString(Encoding.UTF8.GetBytes(text))}'";
 
-    public SessionSettings With(string name, string value) => this with
+    public SessionSettings With(string name, string value) => Values.GetValueOrDefault(name) == value ? this : this with
     {
-        Variables = Variables.RemoveAll(v => v.Name == name).Add((name, value)),
+        Values = Values.SetItem(name, value),
         WaitTimeout = name == "wait_timeout" && long.TryParse(value, out var seconds) ? seconds : WaitTimeout,
+        Chains = name == "completion_type" ? value != "NO_CHAIN" : Chains,
         Dialect = name switch
         {
-            "sql_mode" => Dialect with { AnsiQuotes = value.Contains("ANSI_QUOTES", StringComparison.Ordinal) },
+            "sql_mode" => Dialect.WithMode(value),
             "character_set_client" => Dialect with { CharacterSet = value },
             _ => Dialect,
         },
     };
 
-    /// <summary>Only what decides how a statement is parsed.</summary>
-    public SessionSettings ForParsing() => new(Schema,
-    [
-        ("sql_mode", null),
-        .. Variables.Where(v => v.Name is "sql_mode" or "character_set_connection" || CharacterSets.Contains(v.Name)),
-    ]);
-
-    public bool ParsesLike(SessionSettings other) =>
-        Schema == other.Schema && ForParsing().Variables.SequenceEqual(other.ForParsing().Variables);
-
-    /// <summary>Adds the commands that give a connection these settings.</summary>
-    public ServerLink AddTo(ServerLink link, params IEnumerable<string> assignments)
+    public SessionSettings WithSelected(string selected)
     {
-        if (!Ascii.IsValid(Schema))
-        {
-            link.Add("SET character_set_client = utf8mb4");
-        }
-
-        if (Schema.Length > 0)
-        {
-            link.Add(CommandCode.InitDb, Encoding.UTF8.GetBytes(Schema));
-        }
-
-        // Without the scope, the isolation level and READ ONLY would hold for one transaction.
-        var variables = Variables.Select(v => $"@@SESSION.{v.Name} = {Literal(v.Name, v.Value)}");
-        return link.Add($"SET {string.Join(", ", variables.Concat(assignments))}");
+        var values = selected.Split('\0');
+        return values.Length == Values.Count
+            ? Values.Keys.Zip(values).Aggregate(this, (settings, read) => settings.With(read.First, read.Second))
+            : throw new SessionClosedException(CloseReasons.SystemVariable);
     }
 
-    /// <summary>The tracker reports NULL as an empty text, and numeric variables refuse quoted values.</summary>
-    private static string Literal(string name, string? value) => value switch
+    /// <summary>The assignments that give these settings to a session that has others.</summary>
+    /// <param name="only">Null: all variables.</param>
+    public List<string> AssignmentsFrom(SessionSettings other, IReadOnlySet<string>? only = null)
     {
-        null => "DEFAULT",
-        "" when name is "character_set_results" or "innodb_ft_user_stopword_table" or "innodb_tmpdir" => "NULL",
-        not "" when value.All(c => char.IsAsciiDigit(c) || c == '.') => value,
-        _ => Literal(value),
+        var assignments = new List<string>();
+        foreach (var (name, value) in Values)
+        {
+            if (only?.Contains(name) != false && Change(name, other.Values.GetValueOrDefault(name), value) is { } change)
+            {
+                assignments.Add(Assignment(name, change));
+            }
+        }
+
+        return assignments;
+    }
+
+    private static string ExpressionFor(IEnumerable<string> names)
+    {
+        var values = names.Select(name => SystemVariables.Nullable.Contains(name) ? $"IFNULL(@@{name}, X'')" : $"@@{name}");
+        return $"CONCAT_WS(CAST(X'00' AS BINARY), {string.Join(',', values)})";
+    }
+
+    /// <summary>The value to assign; null: both mean the same.</summary>
+    private static string? Change(string name, string? from, string to)
+    {
+        var followsSchema = name == SystemVariables.SchemaCollation && to.Length == 0;
+        if (followsSchema || from == to || (from, to) is ("1", "ON") or ("ON", "1") or ("0", "OFF") or ("OFF", "0"))
+        {
+            return null;
+        }
+
+        if (name is "optimizer_switch" or "optimizer_trace_features" && from is not null)
+        {
+            // Another version of MySQL has other flags.
+            var present = from.Split(',');
+            var changed = to.Split(',').Except(present).IntersectBy(present.Select(FlagName), FlagName).ToList();
+            return changed.Count > 0 ? string.Join(',', changed) : null;
+        }
+
+        return to;
+
+        static string FlagName(string flag) => flag.Split('=')[0];
+    }
+
+    /// <summary>Without the scope, the isolation level and READ ONLY would hold for one transaction.</summary>
+    private static string Assignment(string name, string value) => value switch
+    {
+        _ when name == SystemVariables.Collation && !value.Contains('_') => $"@@SESSION.character_set_connection = {Literal(value)}",
+        "" when SystemVariables.Nullable.Contains(name) => $"@@SESSION.{name} = NULL",
+        not "" when value[(value[0] == '-' ? 1 : 0)..].All(c => char.IsAsciiDigit(c) || c == '.') => $"@@SESSION.{name} = {value}",
+        _ => $"@@SESSION.{name} = {Literal(value)}",
     };
 }

@@ -7,14 +7,21 @@ namespace MySqlHa.Sessions;
 /// <summary>What the proxy knows of a session, from the server's trackers and from the text of its statements.</summary>
 internal sealed class SessionState : IDisposable
 {
-    public const string TrackersOn =
-        "@@session_track_gtids = OWN_GTID, @@session_track_system_variables = '*', @@session_track_schema = ON,"
+    public const string TrackersOn = $"@@session_track_gtids = OWN_GTID, {TrackersInTransaction}";
+
+    /// <summary>The trackers that can be changed within a transaction.</summary>
+    public const string TrackersInTransaction =
+        "@@session_track_system_variables = '*', @@session_track_schema = ON,"
         + " @@session_track_state_change = ON, @@session_track_transaction_info = CHARACTERISTICS";
 
     private readonly HashSet<PreparedStatement> _midway = [];
     private ImmutableHashSet<Pin> _pins = [];
     private Reported _reported;
+    private string _characteristics = "";
     private bool _locksTables;
+
+    /// <summary>When a transaction last ended.</summary>
+    private Instant _endedAt = Instant.Zero;
 
     /// <summary>With autocommit off, a savepoint begins a transaction that the server does not report until it uses a table.</summary>
     private bool _hasOnlySavepoint;
@@ -26,29 +33,31 @@ internal sealed class SessionState : IDisposable
         None = 0,
         Change = 1,
         Commit = 1 << 1,
-        Warnings = 1 << 2,
     }
 
-    public SessionSettings Settings { get; set; } = SessionSettings.Defaults;
+    public SessionContext Context { get; private init; } = new();
+
+    public HiddenEffects Hidden { get; private init; } = new();
 
     public SessionValues Values { get; } = new();
 
     public RepeatableReads Reads { get; } = new();
 
-    public LastStatement Last { get; } = new();
+    public LastStatement Last { get; private init; } = new();
 
     /// <summary>By the id that the client knows.</summary>
     public Dictionary<uint, PreparedStatement> Statements { get; } = [];
-
-    /// <summary>The text of the last SET ROLE.</summary>
-    public byte[]? Role { get; set; }
 
     public ServerStatus Status { get; set; }
 
     public bool InTransaction => Status.HasFlag(ServerStatus.InTransaction) || _hasOnlySavepoint;
 
-    /// <summary>The statements that begin the same kind of transaction again, as the server reports them.</summary>
-    public string Characteristics { get; private set; } = "";
+    /// <summary>The statements that begin the same kind of transaction again. The server omits a READ ONLY that BEGIN inherited.</summary>
+    public string[] Beginning =>
+    [
+        .. Status.HasFlag(ServerStatus.InReadOnlyTransaction) ? ["SET TRANSACTION READ ONLY"] : Array.Empty<string>(),
+        .. _characteristics.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
+    ];
 
     /// <summary>Null: no transaction was lost, or the client has ended it.</summary>
     public LostTransaction? Lost { get; set; }
@@ -56,8 +65,11 @@ internal sealed class SessionState : IDisposable
     /// <summary>Some drivers would skip the COMMIT or ROLLBACK of a lost transaction if a ping said that there is none.</summary>
     public ServerStatus ShownStatus => Lost is { IsEnding: false } ? Status | ServerStatus.InTransaction : Status;
 
-    /// <summary>Because of completion_type, COMMIT and ROLLBACK do more than end a transaction.</summary>
-    public bool Chains { get; set; }
+    /// <summary>When the open transaction began.</summary>
+    public Instant TransactionSince { get; private set; } = Clock.Now;
+
+    /// <summary>A change of leader may end the open transaction with error 1213. Any thread may read it.</summary>
+    public bool RisksTransaction => InTransaction && (!Reads.IsRepeatable || Reads.All.Count > 0);
 
     /// <summary>The open transaction has written.</summary>
     public bool HasWritten { get; private set; }
@@ -65,66 +77,128 @@ internal sealed class SessionState : IDisposable
     /// <summary>The password had expired, so the proxy could not set the session up.</summary>
     public bool IsUntracked { get; set; }
 
-    /// <summary>When a routine or trigger last changed something. Only a later list of the agent tells what.</summary>
-    public Instant UnexplainedAt { get; private set; } = Instant.Zero;
-
     public bool ClientTracks { get; private set; }
 
-    /// <summary>The client has changed the trackers, and they are not switched on again yet.</summary>
-    public bool TrackersChanged { get; set; }
+    /// <summary>The number in the GTID of the present command's last commit; 0: none; null: it has a tag or another origin.</summary>
+    public long? Committed { get; private set; }
 
-    /// <summary>The number in the GTID of the present command's last commit; 0: none.</summary>
-    public long Committed { get; private set; }
-
-    public SqlDialect Dialect => Settings.Dialect with { NoBackslashEscapes = Status.HasFlag(ServerStatus.NoBackslashEscapes) };
+    public SqlDialect Dialect => Context.Settings.Dialect;
 
     /// <summary>Why the session cannot move, apart from hidden state; null: it can. Any thread may read it.</summary>
     public string? Obstacle => !_pins.IsEmpty ? _pins.Min(p => p.Reason)
         : _locksTables ? CloseReasons.TableLock
-        : Characteristics.Contains("XA ", StringComparison.Ordinal) ? CloseReasons.Xa
+        : _characteristics.Contains("XA ", StringComparison.Ordinal) ? CloseReasons.Xa
         : _midway.Count > 0 ? CloseReasons.Cursor
         : Values.CannotMove ? CloseReasons.UserVariable
-        : TrackersChanged || IsUntracked ? CloseReasons.UnknownState
+        : Context.HasImmovableValue || (Context.HasTemporaryValue && !Context.IsUnconfirmed) ? CloseReasons.SystemVariable
+        : Context.TrackersChanged || IsUntracked ? CloseReasons.UnknownState
         : null;
+
+    /// <summary>Whether the proxy may send statements of its own. One would use up gtid_next.</summary>
+    public bool CanBeRead => !IsUntracked && !Context.HasImmovableValue && !_characteristics.Contains("XA ", StringComparison.Ordinal);
+
+    private bool SavepointIsUnreported => (Status & (ServerStatus.InTransaction | ServerStatus.Autocommit)) == 0;
+
+    /// <summary>What is left after COM_RESET_CONNECTION.</summary>
+    public SessionState AfterReset(ServerStatus status)
+    {
+        Last.Reset();
+        return new SessionState { Context = Context.AfterReset(), Hidden = Hidden, Last = Last, Status = status };
+    }
 
     /// <summary>Whether this command runs within a transaction that outlasts it.</summary>
     public bool Encloses(ClientCommand command) =>
         InTransaction || (!Status.HasFlag(ServerStatus.Autocommit) && command.Kind is CommandKind.Read or CommandKind.Write);
 
     public bool Records(ClientCommand command) =>
-        command.Kind == CommandKind.Read && Encloses(command) && Reads.IsRepeatable && !command.Facts.Has(SqlTraits.NotRepeatable)
+        command.Kind == CommandKind.Read && Encloses(command) && Reads.IsRepeatable && !command.Has(SqlTraits.NotRepeatable)
         && (command.Statement is null || !_midway.Contains(command.Statement));
 
     public void Pin(Pin pin) => _pins = _pins.Add(_pins.Count < SqlFacts.MostNames ? pin : new Pin(CloseReasons.UnknownState));
+
+    public void Unpin(Pin pin) => _pins = _pins.Remove(pin);
 
     /// <summary>Notes whether the server holds a cursor or long data for a statement.</summary>
     public void SetMidway(PreparedStatement statement, bool midway) => _ = midway ? _midway.Add(statement) : _midway.Remove(statement);
 
     public void EndTransaction()
     {
-        (Status, Characteristics, HasWritten) = (Status & ~(ServerStatus.InTransaction | ServerStatus.InReadOnlyTransaction), "", false);
+        (Status, _characteristics, HasWritten) = (Status & ~(ServerStatus.InTransaction | ServerStatus.InReadOnlyTransaction), "", false);
         _hasOnlySavepoint = false;
+        _endedAt = Clock.Now;
         Reads.Reset(repeatable: true);
+    }
+
+    /// <summary>Takes in the newest index of stored code, and the agent's last list.</summary>
+    public void Review(CodeIndex index)
+    {
+        foreach (var (traits, at) in Hidden.Review(index))
+        {
+            NoteUnreported(traits, at, SqlEffects.ManyCalls);
+            var isInPresentTransaction = at > _endedAt && Lost is null;
+            _hasOnlySavepoint |= isInPresentTransaction && SavepointIsUnreported && traits.HasFlag(SqlTraits.SetsSavepoint);
+            if (isInPresentTransaction && InTransaction && (traits & SqlTraits.NotRepeatable) != 0)
+            {
+                Reads.Reset(repeatable: false);
+            }
+        }
+
+        if (Hidden.ListedVariables is { Length: > 0 } variables)
+        {
+            Values.Add(variables);
+        }
+
+        if (!_pins.IsEmpty && Hidden.CurrentList is not null && !Hidden.HasListedObjects)
+        {
+            _pins = _pins.Except(_pins.Where(IsListed));
+        }
+    }
+
+    /// <summary>Why the session cannot continue without its server; null: all of its state is known.</summary>
+    public string? ReasonToClose(bool locksAreCopied) => Obstacle ?? this switch
+    {
+        { Hidden.MayHoldLock: true } when !locksAreCopied => CloseReasons.UserLock,
+        { Hidden.MayHaveObjects: true } or { Context.IsUnconfirmed: true } => CloseReasons.UnknownState,
+        { Values.VariablesChanged: true } => CloseReasons.UserVariable,
+
+        // With this setting, any IS NULL may read the insert id.
+        { Values.InsertIdChanged: true } when Context.Settings.Values["sql_auto_is_null"] is "1" or "ON" => CloseReasons.LostValue,
+        _ => null,
+    };
+
+    /// <summary>The command was committed, but its answer and its reports went with the server.</summary>
+    public void CommittedUnanswered(ClientCommand command)
+    {
+        Apply(command, failed: false);
+        Context.IsUnconfirmed |= command.Has(SqlTraits.Sets);
+        Values.InsertIdChanged = true;
+        Last.Answered(rowCount: -1, warns: true);
+        Last.Ran(command, wrote: true);
+        EndTransaction();
     }
 
     public void ServerLost()
     {
-        UnexplainedAt = Instant.Zero;
         Values.ServerLost();
-        Last.Lose();
+        Last.Replace();
         _ = Reads.TakeDigest();
         if (InTransaction && !Reads.IsRepeatable)
         {
-            EndTransaction();
-            Lost = new LostTransaction();
+            LoseTransaction();
         }
+    }
+
+    public void LoseTransaction()
+    {
+        Lost = new LostTransaction(Beginning);
+        EndTransaction();
     }
 
     public void BeginCommand() => (_reported, Committed) = (Reported.None, 0);
 
     public void Track(in OkPacket ok)
     {
-        string? collation = null;
+        var isInRoutine = ok.EndsRows && ok.Status.HasFlag(ServerStatus.MoreResults);
         for (var entries = new PacketReader(ok.Trackers); !entries.Rest.IsEmpty;)
         {
             var kind = (Tracker)entries.Byte();
@@ -132,60 +206,35 @@ internal sealed class SessionState : IDisposable
             switch (kind)
             {
                 case Tracker.Variable when data.Counted() is var variable && !variable.SequenceEqual("statement_id"u8):
-                    var (name, value) = (Encoding.ASCII.GetString(variable), data.Text());
-                    collation = name == "collation_connection" ? value : collation;
-                    Set(name, value);
+                    TrackVariable(Encoding.ASCII.GetString(variable), data.Text(), isInRoutine);
                     break;
                 case Tracker.Schema:
-                    Settings = Settings with { Schema = data.Text() };
+                    Context.SchemaReported(data.Text(), isInRoutine);
                     break;
                 case Tracker.StateChange:
                     _reported |= Reported.Change;
                     break;
                 case Tracker.Gtids:
                     _ = data.Byte();
-                    var gtid = data.Counted();
-                    Committed = gtid.Count((byte)':') == 1 && long.TryParse(gtid[(gtid.LastIndexOfAny(":-"u8) + 1)..], out var n) ? n : 0;
+                    Committed = LastNumberIn(data.Counted());
                     _reported |= Reported.Commit;
                     break;
                 case Tracker.Characteristics:
-                    Characteristics = data.Text();
+                    _characteristics = data.Text();
                     break;
                 case Tracker.TransactionState:
                     var flags = data.Counted();
-                    (HasWritten, _locksTables) = (flags.ContainsAny("Ww"u8), flags.Contains((byte)'L'));
+                    HasWritten = flags.ContainsAny("Ww"u8);
+                    _locksTables |= flags.Contains((byte)'L'); // the flag can go before the locks do
                     break;
             }
         }
 
-        // The variables of one statement come in any order, and a character set would replace the collation.
-        Settings = collation is null ? Settings : Settings.With("collation_connection", collation);
-        _reported |= ok.Warnings > 0 ? Reported.Warnings : 0;
         Status = ok.Status & ServerStatus.OfSession;
         if (ok.InsertId != 0)
         {
-            Values.InsertIdChanged();
-        }
-    }
-
-    public void Set(string name, string value)
-    {
-        Chains |= name == "completion_type" && value != "NO_CHAIN";
-        if (name.StartsWith("session_track_", StringComparison.Ordinal))
-        {
-            TrackersChanged = true;
-        }
-        else if (name is "last_insert_id" or "identity")
-        {
-            Values.InsertIdChanged();
-        }
-        else if (name is "timestamp" or "insert_id" or "rand_seed1" or "rand_seed2" or "gtid_next" or "pseudo_thread_id" or "sql_log_bin")
-        {
-            Pin(new Pin(CloseReasons.SystemVariable)); // statements use them up, or they hide commits
-        }
-        else
-        {
-            Settings = Settings.With(name, value);
+            Values.InsertIdChanged = true;
+            Context.IsUnconfirmed |= Context.HasTemporaryValue;
         }
     }
 
@@ -197,16 +246,26 @@ internal sealed class SessionState : IDisposable
         {
             Apply(command, failed);
             TrackSavepoint(command, failed);
-            Last.Ran(command, failed || _reported.HasFlag(Reported.Warnings), failed || HasWritten || _reported.HasFlag(Reported.Commit));
         }
 
+        if (failed)
+        {
+            Last.Answered(rowCount: -1, warns: true);
+        }
+
+        Last.Ran(command, wrote: failed || HasWritten || _reported.HasFlag(Reported.Commit));
         if (Lost is { IsEnding: true } && (!failed || InTransaction))
         {
             Lost = null;
         }
 
-        var begins = !wasInTransaction && command.Kind == CommandKind.ImplicitCommit
-            && !Characteristics.Contains("SNAPSHOT", StringComparison.Ordinal);
+        var begins = !wasInTransaction && command is { Kind: CommandKind.ImplicitCommit, Facts.Control: TransactionControl.Begin }
+            && !_characteristics.Contains("SNAPSHOT", StringComparison.Ordinal);
+        if (!wasInTransaction || !InTransaction)
+        {
+            TransactionSince = Hidden.RanAt;
+        }
+
         if (!InTransaction || begins)
         {
             Reads.Reset(repeatable: !InTransaction || !HasWritten);
@@ -223,59 +282,93 @@ internal sealed class SessionState : IDisposable
 
     public void Dispose() => Reads.Dispose();
 
+    /// <summary>The server reports when such an object is made or dropped, and the agent lists its session.</summary>
+    private static bool IsListed(Pin pin) => pin.Reason is CloseReasons.TemporaryTable or CloseReasons.TextPrepare;
+
+    /// <param name="gtids">All commits of one statement, such as UUID:11-13:17.</param>
+    private static long? LastNumberIn(ReadOnlySpan<byte> gtids)
+    {
+        var intervals = gtids[(gtids.IndexOf((byte)':') + 1)..];
+        var isPlain = !intervals.ContainsAnyExceptInRange((byte)'-', (byte)':');
+        return isPlain && long.TryParse(intervals[(intervals.LastIndexOfAny(":-"u8) + 1)..], out var number) ? number : null;
+    }
+
+    private void TrackVariable(string name, string value, bool isInRoutine)
+    {
+        if (name is "last_insert_id" or "identity")
+        {
+            Values.InsertIdChanged = true;
+        }
+        else
+        {
+            Context.VariableReported(name, value, isInRoutine);
+        }
+    }
+
     private void TrackSavepoint(ClientCommand command, bool failed)
     {
-        var isUnreported = (Status & (ServerStatus.InTransaction | ServerStatus.Autocommit)) == 0;
-        var commitsImplicitly = command.Kind == CommandKind.ImplicitCommit && !command.Facts.Has(SqlTraits.Sets);
-        var ends = commitsImplicitly || command.Kind is CommandKind.Commit or CommandKind.Rollback;
-        var isKept = _hasOnlySavepoint && (failed || !ends);
-        _hasOnlySavepoint = isUnreported && (isKept || command.Facts.Has(SqlTraits.SetsSavepoint));
+        var commitsImplicitly = command.Kind == CommandKind.ImplicitCommit && !command.Facts.Has(SqlTraits.Sets)
+            && command.Facts.Closes.IsEmpty;
+        var ends = !failed && (commitsImplicitly || command.Kind is CommandKind.Commit or CommandKind.Rollback);
+        _hasOnlySavepoint = SavepointIsUnreported && !ends && (_hasOnlySavepoint || command.Has(SqlTraits.SetsSavepoint));
+        if (ends || (Status.HasFlag(ServerStatus.Autocommit) && !InTransaction))
+        {
+            _endedAt = Hidden.RanAt;
+        }
+    }
+
+    private void NoteUnreported(SqlTraits traits, Instant at, long lockCalls)
+    {
+        if (traits.HasFlag(SqlTraits.TakesLock))
+        {
+            Hidden.Locked(at, lockCalls);
+        }
+
+        if (traits.HasFlag(SqlTraits.HidesState))
+        {
+            Hidden.Changed(at);
+        }
+
+        if (at >= Context.ReadAt)
+        {
+            Context.IsUnconfirmed |= traits.HasFlag(SqlTraits.SetsRole);
+            Values.InsertIdChanged |= (traits & (SqlTraits.SetsInsertId | SqlTraits.CallsRoutine)) != 0;
+        }
     }
 
     private void Apply(ClientCommand command, bool failed)
     {
-        var facts = command.Facts;
+        var (facts, now) = (command.Facts, Clock.Now);
+        var hidesLocks = command.Reached.Traits.HasFlag(SqlTraits.TakesLock) || facts.Has(SqlTraits.CallsRoutine);
+        Hidden.Ran(facts.Effects, now);
+        NoteUnreported(command.Traits, now, hidesLocks ? SqlEffects.ManyCalls : facts.Effects.LockCalls);
         Values.StatementRan();
-        if (!facts.UserVariables.IsEmpty)
+        Values.InsertIdChanged |= failed && command.Kind != CommandKind.Read;
+        if (!facts.Effects.UserVariables.IsEmpty)
         {
-            Values.Add(facts.UserVariables);
+            Values.Add(facts.Effects.UserVariables);
         }
 
-        if (facts.Has(SqlTraits.SetsInsertId | SqlTraits.CallsRoutine) || (failed && command.Kind != CommandKind.Read))
+        _locksTables &= failed || !facts.UnlocksTables;
+        Context.CommandEnded(failed ? null : facts.Collation);
+        Context.TrackersChanged |= facts.Has(SqlTraits.SetsTrackers) && (!failed || facts.HasSeveralStatements);
+        ClientTracks |= Context.TrackersChanged;
+
+        var changed = _reported.HasFlag(Reported.Change);
+        var explains = command.Kind == CommandKind.Harmless || !facts.Opens.IsEmpty || !facts.Closes.IsEmpty || facts.Has(SqlTraits.Sets);
+        if (changed && (facts.Has(SqlTraits.CallsRoutine) || !explains))
         {
-            Values.InsertIdChanged();
+            Hidden.Changed(now);
         }
 
-        TrackersChanged |= facts.Has(SqlTraits.SetsTrackers);
-        ClientTracks |= TrackersChanged;
-        if (!facts.Opens.IsEmpty && (!failed || _reported.HasFlag(Reported.Change) || facts.HasSeveralStatements))
+        if (!facts.Opens.IsEmpty && (!failed || changed || facts.HasSeveralStatements))
         {
             facts.Opens.ToList().ForEach(Pin);
         }
 
-        var explains =
-            command.Kind == CommandKind.Harmless || !facts.Opens.IsEmpty || facts.Closes is not null || facts.Has(SqlTraits.Sets);
-        if (_reported.HasFlag(Reported.Change) && (facts.Has(SqlTraits.CallsRoutine) || !explains))
+        if (!facts.Closes.IsEmpty && !failed)
         {
-            UnexplainedAt = Clock.Now;
+            _pins = _pins.Except(facts.Closes.Where(pin => changed || pin.Reason != CloseReasons.TemporaryTable));
         }
-
-        if ((failed && facts is { HasSeveralStatements: true, Collation: not null })
-            || (facts.Has(SqlTraits.SetsRole) && command.Code != CommandCode.Query))
-        {
-            Pin(new Pin(CloseReasons.UnknownState));
-        }
-
-        if (failed)
-        {
-            return;
-        }
-
-        // Without a reported change, DROP TABLE has not dropped a temporary table.
-        _pins = facts.Closes is { } pin && (pin.Reason != CloseReasons.TemporaryTable || _reported.HasFlag(Reported.Change))
-            ? _pins.Remove(pin)
-            : _pins;
-        Settings = facts.Collation is { } collation ? Settings.With("collation_connection", collation) : Settings;
-        Role = facts.Has(SqlTraits.SetsRole) ? command.Payload[1..].ToArray() : Role;
     }
 }

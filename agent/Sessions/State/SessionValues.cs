@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 
 namespace MySqlHa.Sessions;
 
@@ -8,8 +9,8 @@ internal sealed class SessionValues
     private const int MostBytes = 1 << 20;
     private const byte Double = 5, Integer = 8, Decimal = 246;
     private ImmutableArray<string> _assignments = [];
-    private string _insertId = "0";
-    private bool _insertIdChanged;
+    private bool _areUnreadable;
+    private bool _areTooLong;
 
     public ImmutableHashSet<string> Names { get; private set; } = [];
 
@@ -17,47 +18,67 @@ internal sealed class SessionValues
     public bool VariablesChanged { get; private set; }
 
     /// <summary>The variables are too many or too long, or a name has special characters.</summary>
-    public bool CannotMove { get; private set; }
+    public bool CannotMove => _areUnreadable || (_areTooLong && !VariablesChanged);
 
     /// <summary>A crash has taken LAST_INSERT_ID(). The new server says 0 until the next insert.</summary>
-    public bool InsertIdIsLost { get; set; }
+    public bool InsertIdIsLost { get; private set; }
 
-    public bool NeedReading => !CannotMove && (VariablesChanged || _insertIdChanged);
+    /// <summary>A statement may have set LAST_INSERT_ID() since it was read.</summary>
+    public bool InsertIdChanged { get; set; }
 
-    public IEnumerable<string> Assignments => _assignments.Add($"@@last_insert_id = {_insertId}");
+    public string InsertId { get; private set; } = "0";
+
+    public IEnumerable<string> Assignments => _assignments.Add($"@@last_insert_id = {InsertId}");
+
+    private int Longest => MostBytes / Names.Count;
 
     public void Add(IEnumerable<string> names)
     {
-        foreach (var name in names.Where(n => !CannotMove && !Names.Contains(n)))
+        foreach (var name in names.Where(n => !_areUnreadable && !Names.Contains(n)))
         {
             (Names, VariablesChanged) = (Names.Add(name), true);
-            CannotMove = Names.Count > SqlFacts.MostNames || name.Any(c => c is < ' ' or > '~' or '`' or '\'' or '"' or '\\');
+            _areUnreadable = Names.Count > SqlFacts.MostNames || name.Any(c => c is < ' ' or > '~' or '`' or '\'' or '"' or '\\');
         }
     }
 
     public void StatementRan() => VariablesChanged = !Names.IsEmpty;
 
-    public void InsertIdChanged() => _insertIdChanged = true;
+    public void SaveInsertId(string id)
+    {
+        InsertId = id;
+        InsertIdChanged = false;
+        InsertIdIsLost &= id == "0";
+    }
+
+    public void InsertIdGenerated() => InsertIdIsLost = false;
 
     public void ServerLost()
     {
-        if (_insertIdChanged)
+        if (InsertIdChanged)
         {
-            (InsertIdIsLost, _insertIdChanged, _insertId) = (true, false, "0");
+            SaveInsertId("0");
+            InsertIdIsLost = true;
         }
     }
 
-    public async Task ReadAsync(ServerLink link)
+    /// <summary>Adds the query for <see cref="Save"/> and <see cref="AreIn"/>.</summary>
+    public void AddQuery(ServerLink link)
     {
-        var names = Names.Select(name => $"@`{name}`").ToList();
-        var longest = MostBytes / Math.Max(1, names.Count);
-        var columns = names.Select(
-            n => $", IF(LENGTH({n}) <= 32, {n}, NULL), LEFT(CAST({n} AS BINARY), {longest + 1}), CAST(COLLATION({n}) AS BINARY)");
-        var result = await link.Add($"SELECT CAST(LAST_INSERT_ID() AS BINARY){string.Concat(columns)} LIMIT 1").RunAsync();
-        _assignments = [.. names.Select((name, i) => $"{name} = {Literal(result, 1 + (3 * i))}")];
-        CannotMove = result.Rows[0].Any(cell => cell?.Length > longest);
-        (_insertId, _insertIdChanged, VariablesChanged) = (result.Text(0), false, false);
+        var columns = Names.Select(name => $"@`{name}`").Select(
+            n => $"IF(LENGTH({n}) <= 32, {n}, NULL), LEFT(CAST({n} AS BINARY), {Longest + 1}), CAST(COLLATION({n}) AS BINARY)");
+        link.Add(CommandCode.Query, Encoding.UTF8.GetBytes($"SELECT {string.Join(", ", columns)} LIMIT 1"));
     }
+
+    public void Save(Result result)
+    {
+        _assignments = [.. AssignmentsIn(result)];
+        _areTooLong = result.Rows[0].Any(cell => cell?.Length > Longest);
+        VariablesChanged = false;
+    }
+
+    public bool AreIn(Result result) => _assignments.SequenceEqual(AssignmentsIn(result));
+
+    private IEnumerable<string> AssignmentsIn(Result result) => Names.Select((name, i) => $"@`{name}` = {Literal(result, 3 * i)}");
 
     /// <param name="at">
     /// The first of three columns: type, value and collation. Only the first has all digits of a double, perhaps in a wide character set.

@@ -16,7 +16,8 @@ internal static class SessionTargets
 
     public static readonly IReadOnlyList<FuzzTarget> All =
     [
-        new("logins", [Payload(Login.Write)], bytes => _ = (LoginRequest.AsksForTls(bytes), LoginRequest.Read(bytes)), IsInvalid),
+        new("logins", [Payload(Login.Write)],
+            bytes => _ = (LoginRequest.AsksForTls(bytes), LoginRequest.Read(bytes).Attribute([])), IsInvalid),
         new("changes of user", [[.. "\u0011app\0\u0001xshop\0-\0plugin\0\0"u8]], bytes => Login.ChangeUser(bytes), IsInvalid),
         new("greetings", [Payload(new Greeting([56], 7, new byte[20], 255, 0).Write)], bytes => Greeting.Read(bytes), IsInvalid),
         new("answers of servers",
@@ -36,6 +37,10 @@ internal static class SessionTargets
                 }.Select(Encoding.UTF8.GetBytes),
             ],
             bytes => SqlFacts.Of(bytes, new SqlDialect(bytes.Length % 2 == 0, bytes.Length % 3 == 0, bytes.Length % 5 == 0 ? "sjis" : "")),
+            _ => false),
+        new("stored code",
+            [[.. "BEGIN INSERT INTO a.b (c, d) VALUES (NULL, f(1)); PREPARE p FROM 'DO @a := 1'; SET n = LAST_INSERT_ID(); END"u8]],
+            bytes => CodeIndex.Summarize([new("a", "b", StoredKind.View, "", Encoding.UTF8.GetString(bytes))]),
             _ => false),
         new("messages of proxies",
             [
@@ -77,7 +82,7 @@ internal static class SessionTargets
 
     private static void ReadExecution(byte[] bytes)
     {
-        var statement = new PreparedStatement([], SqlFacts.None, SessionSettings.Defaults, parameters: bytes.Length % 10);
+        var statement = new PreparedStatement([], SqlFacts.None, SessionSettings.Unread, "", parameters: bytes.Length % 10);
         statement.NoteTypes(bytes);
         _ = statement.WithTypes(bytes.AsSpan(bytes.Length / 4));
     }

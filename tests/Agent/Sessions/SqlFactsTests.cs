@@ -30,7 +30,7 @@ public sealed class SqlFactsTests
     [InlineData("INSERT INTO t VALUES (@read)", "")]
     [InlineData("SET PASSWORD FOR 'user'@'host' = 'x'", "")]
     public void Assigned_variables_are_found(string sql, string names) =>
-        Assert.Equal(names, string.Join(',', Of(sql).UserVariables.Order()));
+        Assert.Equal(names, string.Join(',', Of(sql).Effects.UserVariables.Order()));
 
     [Theory]
     [InlineData("SELECT last_insert_id ( )", true)]
@@ -60,7 +60,7 @@ public sealed class SqlFactsTests
             var facts = SqlFacts.Of(Encoding.Latin1.GetBytes(sql), dialect);
 
             Assert.True(facts.Kind == CommandKind.Read && !facts.Has(SqlTraits.TakesLock)
-                && facts.UserVariables.SetEquals(["found"]), $"seed {seed}");
+                && facts.Effects.UserVariables.SetEquals(["found"]), $"seed {seed}");
         }
     }
 

@@ -12,7 +12,7 @@ namespace MySqlHa.Tests.Clusters.Applications;
 [Trait(Tier.Name, Tier.Nightly)]
 public sealed class SessionProxyTests(SandboxCluster cluster, ITestOutputHelper output)
 {
-    private const string NeedsDrivers = "needs tools/fetch-applications, node, npm and a JDK";
+    private const string NeedsDrivers = "needs tools/fetch-applications, node, npm, micromamba and a JDK";
     private const string Folder = "programs/sessions";
     private static readonly string Jars = $"{Programs.Extras}/usr/share/java";
 
@@ -25,10 +25,12 @@ public sealed class SessionProxyTests(SandboxCluster cluster, ITestOutputHelper 
         ("pdo", $"php {Folder}/attempts.php pdo"),
         ("mysqli", $"php {Folder}/attempts.php mysqli"),
         ("jdbc", $"java -cp '{Jars}/mariadb-java-client.jar:{Jars}/HikariCP.jar:{Jars}/slf4j-api.jar' {Folder}/Attempts.java"),
+        ("go", $"'{Repository.Root}/tools/go' run {Folder}/attempts.go"),
         ("mysql", $"bash {Folder}/attempts.sh"),
     ];
 
-    public static bool HasDrivers => Has.ApplicationExtras && Has.NodeDriver && Has.DotnetApplication && Has.Jdk;
+    public static bool HasDrivers => Has.ApplicationExtras && Has.NodeDriver && Has.DotnetApplication && Has.Jdk
+        && Programs.Tool("go build github.com/go-sql-driver/mysql") is not null;
 
     [Fact(Skip = NeedsDrivers, SkipUnless = nameof(HasDrivers))]
     public async Task Drivers_get_no_error_in_planned_work_and_true_answers_after_crashes()
@@ -105,6 +107,40 @@ public sealed class SessionProxyTests(SandboxCluster cluster, ITestOutputHelper 
             + " UNION ALL SELECT 'wordpress', post_title + 0 FROM orders.wp_posts WHERE post_type = 'post' AND ID > 1");
         Assert.Empty(errors);
         Assert.Empty(logged);
+    }
+
+    [Fact(Skip = "needs npm and micromamba", SkipUnless = nameof(Has.Frameworks), SkipType = typeof(Has))]
+    public async Task A_Rails_migration_keeps_its_lock_in_a_switchover_and_runs_once()
+    {
+        _ = await cluster.ReadyAsync();
+        using var terminal = ClusterTerminal.Of(cluster);
+        terminal["FRAMEWORKS"] = Programs.Frameworks;
+        _ = await terminal.SqlAsync("app.cnf", "CREATE SCHEMA rails; CREATE TABLE rails.prices (cents INT PRIMARY KEY)");
+        _ = await terminal.SqlAsync("app.cnf", "INSERT rails.prices VALUES (1)");
+        await terminal.SetDsnAsync(cluster, "rails", ["--sessions", "--database", "rails"]);
+        await File.WriteAllTextAsync(
+            Path.Combine(terminal.Folder, "1_to_cents.rb"),
+            """
+            class ToCents < ActiveRecord::Migration[6.1]
+              def up
+                first = !File.exist?('begun')
+                File.write('begun', '')
+                sleep 0.1 while first && !File.exist?('continue')
+                execute 'UPDATE prices SET cents = cents * 100'
+              end
+            end
+            """);
+        var migrate = $"bash '{Repository.Root}/tests/Clusters/Applications/programs/frameworks.sh' rails-migration";
+        var first = terminal.RunAsync(migrate);
+        await Eventually.HoldsAsync(
+            "the migration has begun", () => Task.FromResult(first.IsCompleted || File.Exists(Path.Combine(terminal.Folder, "begun"))));
+
+        Assert.Equal(0, (await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(1), "switchover", "--wait", "5m")).Exit);
+        var second = await terminal.TryAsync($"{migrate}; touch continue");
+        _ = await first;
+
+        Assert.Contains("ConcurrentMigrationError", second.Errors, StringComparison.Ordinal);
+        Assert.Equal("cents\n100\n", await terminal.SqlAsync("app.cnf", "TABLE rails.prices; DROP SCHEMA rails"));
     }
 
     private static LiveProcess MysqldOf(int node) =>

@@ -119,8 +119,9 @@ public sealed class BenchmarkReportTests
             new(1, "session-proxy", "tls", "64 connections", own), new(1, "mysql-router", "tls", "1000 connections", 100),
             new(1, "session-proxy", "tls", SessionRace.Idle, own), new(1, "session-proxy", "gap", "switchover", own),
             new(1, "gr-default", "gap", "switchover", 200), new(1, "gr-tuned", "gap", "switchover", 100),
+            new(1, "session-proxy", "tls", SessionRace.Logins, own), new(1, "mysql-router", "tls", SessionRace.Logins, 100),
         ];
-        Assert.Equal([more, "not measured", "not measured", less, less], SessionAims.Rows(raw).Select(row => row.Cells.Last()));
+        Assert.Equal([more, "not measured", "not measured", more, less, less], SessionAims.Rows(raw).Select(row => row.Cells.Last()));
     }
 
     [Fact]

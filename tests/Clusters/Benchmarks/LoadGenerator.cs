@@ -10,6 +10,11 @@ namespace MySqlHa.Tests.Clusters.Benchmarks;
 /// </summary>
 internal sealed class LoadGenerator
 {
+    private const string Logins = """
+        function thread_init() driver = sysbench.sql.driver() end
+        function event() local c = driver:connect(); c:query("SELECT c FROM sbtest1 WHERE id = 1"); c:disconnect() end
+        """;
+
     private readonly string _program = BenchmarkPlan.Program("SYSBENCH", "sysbench");
     private readonly string _options;
     private readonly int _rows;
@@ -33,6 +38,9 @@ internal sealed class LoadGenerator
 
             """);
     }
+
+    /// <summary>Each query has a connection of its own, as in PHP.</summary>
+    public bool Reconnects { get; init; }
 
     private string Folder => Path.GetDirectoryName(_options)!;
 
@@ -77,11 +85,17 @@ internal sealed class LoadGenerator
 
     private async Task<string> RunAsync(string host, int port, string command, Action<string>? line, params string[] words)
     {
+        var logsIn = Reconnects && command == "run";
+        if (logsIn)
+        {
+            await File.WriteAllTextAsync(Path.Combine(Folder, "logins.lua"), Logins);
+        }
+
         // sysbench ignores the options of a script in its configuration file.
         string[] all =
         [
-            "oltp_point_select", $"--config-file={_options}", $"--mysql-host={host}", $"--mysql-port={Digits(port)}",
-            $"--table-size={Digits(_rows)}", .. words, command,
+            .. logsIn ? ["./logins.lua"] : (string[])["oltp_point_select", $"--table-size={Digits(_rows)}"],
+            $"--config-file={_options}", $"--mysql-host={host}", $"--mysql-port={Digits(port)}", .. words, command,
         ];
         var result = await Shell.RunAsync(_program, all, line: (text, error) => line?.Invoke(text), folder: Folder);
         var fatal = (result.Out + result.Error).Split('\n').Where(l => l.StartsWith("FATAL", StringComparison.Ordinal))

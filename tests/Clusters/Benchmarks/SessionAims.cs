@@ -11,7 +11,7 @@ internal static class SessionAims
     {
         double? Tls(Contender way, string of) => Median(BenchmarkReport.Of(raw, way.Id, SessionRace.Kind, of));
         double? Gap(Contender contender) => Median(Figure.Gap(contender, Fault.Switchover).In(raw));
-        foreach (var of in ProxyRace.Connections.Select(ProxyRace.Of))
+        foreach (var of in SessionRace.Loads)
         {
             yield return (
                 $"at least the queries per second of MySQL Router, {of}",

@@ -13,10 +13,13 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
     public const string Part = "sessions";
     public const string Kind = "tls";
     public const string Idle = "KiB per idle session";
+    public const string Logins = "4 clients with a login for each query";
     private const string Before = "MiB before";
     private const string After = "MiB after";
     private const int Sessions = 1000;
     private const int Seconds = 4;
+
+    public static string[] Loads { get; } = [.. ProxyRace.Connections.Select(ProxyRace.Of), Logins];
 
     public static string[] Memory { get; } = [Before, After, Idle];
 
@@ -26,7 +29,7 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
     private IEnumerable<Contender> Order => run % 2 == 1 ? Contender.TlsRoutes : Contender.TlsRoutes.Reverse();
 
     /// <summary>Returns for each turn the queries per second and, as effort, the CPU microseconds of the proxy per query.</summary>
-    public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> LoadAsync(int connections)
+    public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> LoadAsync(int connections, bool logsIn = false)
     {
         var ways = await LeaderRoutes.OpenAsync(network, cluster, folder, endsTls: true);
         await using (var connection = await cluster.ConnectAsync(ways.Leader, within: 10))
@@ -34,7 +37,7 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
             _ = await SandboxCluster.DoAsync(connection, "CREATE SCHEMA IF NOT EXISTS sbtest", within: 10);
         }
 
-        var load = new LoadGenerator(folder, cluster.Client);
+        var load = new LoadGenerator(folder, cluster.Client) { Reconnects = logsIn };
         load.UseTls(cluster.TlsFiles(ways.Host));
         await load.PrepareAsync(ways.Address(Contender.Sessions), ways.Port(Contender.Sessions));
         foreach (var way in Order)
@@ -43,7 +46,7 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
             _ = await load.LoadAsync(ways.Address(way), ways.Port(way), 1, pace: 0, seconds: 1, () => { }, () => { });
         }
 
-        var (all, of) = (new List<(string, string, string, double)>(), ProxyRace.Of(connections));
+        var (all, of) = (new List<(string, string, string, double)>(), logsIn ? Logins : ProxyRace.Of(connections));
         foreach (var way in Order.Concat(Order.Reverse()))
         {
             var (before, after) = (0.0, 0.0);
@@ -56,6 +59,8 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
         Assert.True(await cluster.ReadyAsync(within: 60) == ways.Leader, "the leader changed under load; measure on a quieter machine");
         return all;
     }
+
+    public Task<IEnumerable<(string System, string Kind, string Of, double Value)>> LoginsAsync() => LoadAsync(4, logsIn: true);
 
     /// <summary>Returns the resident memory of each new process with one session and with 1,000 more, and the growth for one.</summary>
     public async Task<IEnumerable<(string System, string Kind, string Of, double Value)>> IdleAsync()

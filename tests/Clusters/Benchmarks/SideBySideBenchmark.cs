@@ -121,7 +121,10 @@ public sealed class SideBySideBenchmark
         (string, string, Measurement) Queries(int count) => (SessionRace.Kind, ProxyRace.Of(count), () => race.LoadAsync(count));
         await MeasureOnAsync(
             agents, run, raw, home, Contender.Sessions.Id,
-            [(SessionRace.Kind, SessionRace.Idle, race.IdleAsync), .. ProxyRace.Connections.Select(Queries)]);
+            [
+                (SessionRace.Kind, SessionRace.Idle, race.IdleAsync), .. ProxyRace.Connections.Select(Queries),
+                (SessionRace.Kind, SessionRace.Logins, race.LoginsAsync),
+            ]);
         var all = SessionSwitchover.Contenders;
         foreach (var contender in all.Select((_, i) => all[(i + run - 1) % all.Count]))
         {

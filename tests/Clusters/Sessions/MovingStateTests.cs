@@ -15,6 +15,8 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
 {
     private const string RolledBack = "error 1213", Lost = "error 1105";
 
+    private const string Inherited = "SELECT @@lc_time_names, @@transaction_isolation";
+
     private const string AllVariables = "SELECT CONCAT(VARIABLE_NAME, '=', VARIABLE_VALUE) FROM performance_schema.session_variables"
         + " WHERE VARIABLE_VALUE REGEXP '^(ON|OFF|[0-9]{1,10})$' AND VARIABLE_NAME NOT REGEXP"
         + " '^(session_track|pseudo_|rpl_|rand_|identity|max_execution_time|event_sched)|(_id|_count|_port)$' ORDER BY 1";
@@ -62,7 +64,20 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         ("CREATE TEMPORARY TABLE x (n INT) | DROP TEMPORARY TABLE x", "SELECT 1", "1", null),
         ("PREPARE s FROM 'DO 1' | EXECUTE s | DEALLOCATE PREPARE s", "SELECT 1", "1", null),
         ("LOCK TABLES fixed READ | UNLOCK TABLES", "SELECT 1", "1", null),
-        ("DO GET_LOCK('held', 0)", "DO 1", Closed, null),
+        ("CREATE TEMPORARY TABLE x (n INT) | CREATE TEMPORARY TABLE y (n INT) | DROP TEMPORARY TABLE x, y", "SELECT 1", "1", null),
+        ("CREATE TEMPORARY TABLE x (n INT) | ALTER TABLE x RENAME y | DROP TABLE y", "SELECT 1", "1", null),
+        ("CALL tidies()", "SELECT 1", "1", null),
+        ("SET timestamp = 1000 | SET timestamp = DEFAULT", "SELECT NOW() > 20200101", "1", null),
+        ("SET insert_id = 800 | INSERT t (v) VALUES ('forced') | DO 1", "SELECT LAST_INSERT_ID()", "800", null),
+        ("HANDLER fixed OPEN AS h | HANDLER h CLOSE", "SELECT 1", "1", null),
+        ("USE sessions_gone", "SELECT COUNT(*) FROM sessions.fixed", "3", null),
+        ("USE sessions_gone", "SELECT DATABASE()", "error 1049", null),
+        ("USE sessions_gone", "CREATE DATABASE sessions_gone | SELECT DATABASE()", "sessions_gone", null),
+        ("DO 1", Inherited, "en_US REPEATABLE-READ", null),
+        ("reset", Inherited, "en_US REPEATABLE-READ", null),
+        ("DO 1", $"reset | {Inherited}", "de_DE READ-COMMITTED", null),
+        ("INSERT t (v) VALUES ('a')", "INSERT t (v) VALUES ('b') | SELECT ROW_COUNT(), LAST_INSERT_ID() > 0", "1 1", null),
+        ("DO GET_LOCK('held', 0) | DO GET_LOCK('held', 0)", "SELECT RELEASE_ALL_LOCKS()", "2", Closed),
         ("CREATE TEMPORARY TABLE x (n INT) | DROP TABLE IF EXISTS y", "DO 1", Closed, null),
         ("CALL prepares()", "DO 1", Closed, null),
         ("CALL makes_table()", "DO 1", Closed, null),
@@ -70,7 +85,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         ("LOCK TABLES fixed READ", "DO 1", Closed, null),
         ("HANDLER fixed OPEN", "DO 1", Closed, null),
         ("SET timestamp = 1000", "DO 1", Closed, null),
-        ("SELECT takes_lock()", "DO 1", Closed, null),
+        ("SELECT takes_lock()", "SELECT RELEASE_LOCK('in')", "1", Closed),
     ];
 
     [Fact]
@@ -79,7 +94,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         var killed = await OpenAsync();
         await Admin.DoAsync($"KILL {killed.Id}");
         Assert.Matches(
-            @"cannot move: session \d+ of ‹app@127.0.0.1› \([a-z-]+\);.*; 5 more", await MysqlhaAsync("switchover", "--dry-run"));
+            @"cannot move: session \d+ of ‹app@127.0.0.1› \([a-z-]+\);.*; 3 more", await MysqlhaAsync("switchover", "--dry-run"));
         await SwitchOverAsync();
         Assert.Equal(Closed, await killed.AskAsync("DO 1"));
         using var http = new HttpClient();
@@ -114,6 +129,27 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         Assert.Equal("12", await open.AskAsync("SELECT n FROM changing"));
     });
 
+    [Fact]
+    public async Task The_proxy_reads_every_inherited_variable_that_a_client_may_set()
+    {
+        using var direct = await RawClient.OpenAsync(Leader, App, port: 3306);
+        var found = new List<string>();
+        foreach (var name in (await direct.AskAsync("SELECT VARIABLE_NAME FROM performance_schema.global_variables")).Split(' '))
+        {
+            var isCovered = SystemVariables.IsTracker(name) || name is "character_set_connection" or "character_set_server";
+            if (!isCovered && await direct.AskAsync($"SET SESSION {name} = @@{name}", $"DO @@{name}", "SHOW WARNINGS") == "")
+            {
+                found.Add(name);
+            }
+        }
+
+        Assert.Empty(SystemVariables.Inherited.Except(found));
+        if ((await direct.AskAsync("SELECT @@version")).StartsWith("8.4", StringComparison.Ordinal))
+        {
+            Assert.Empty(found.Except(SystemVariables.Inherited));
+        }
+    }
+
     /// <summary>Changes every switch and number that the account may set.</summary>
     private async Task<(RawClient Client, string Variables)> WithAllVariablesChangedAsync()
     {
@@ -143,6 +179,8 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
                 "CREATE PROCEDURE plain() INSERT t (v) VALUES ('plain')",
                 "CREATE FUNCTION takes_lock() RETURNS INT RETURN GET_LOCK('in', 0)",
                 "CREATE PROCEDURE makes_table() BEGIN SET time_zone = '+01:00'; CREATE TEMPORARY TABLE x (n INT); END",
+                "CREATE PROCEDURE tidies() BEGIN CREATE TEMPORARY TABLE x (n INT); DROP TABLE x; END",
+                "CREATE DATABASE IF NOT EXISTS sessions_gone",
                 "CREATE PROCEDURE sets() SET @set = 9", "CREATE PROCEDURE prepares() PREPARE s FROM 'DO 1'",
                 "CREATE PROCEDURE fails() BEGIN INSERT t (v) VALUES ('failed'); SIGNAL SQLSTATE '45000'; END");
         }
@@ -157,13 +195,17 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         var clients = new List<RawClient>();
         foreach (var one in Cases)
         {
-            clients.Add(await AfterAsync(one.Before.Split(" | ")));
+            // A lost lock closes all sessions from its address.
+            clients.Add(await OpenAsync(from: one.Before.Contains("_lock", StringComparison.OrdinalIgnoreCase) ? $"127.9.0.{clients.Count}"
+                : "127.0.0.1"));
+            await clients[^1].DoAsync(one.Before.Split(" | "));
         }
 
-        await Admin.DoAsync("UPDATE changing SET n = 2");
-        await Eventually.HoldsAsync("the agent has listed the lock that a function took", async () =>
-            (await Cluster.ViewAsync(1)).GetProperty("proxy").GetProperty("sessions").GetProperty("pinned").GetInt32() >= 10);
-        await Task.Delay(2 * SessionProxy.Heartbeat); // and no longer the released one
+        await Admin.DoAsync("UPDATE changing SET n = 2", "DROP DATABASE sessions_gone");
+        _ = await MysqlhaAsync("config", "set", "lc_time_names=de_DE", "transaction_isolation=READ-COMMITTED");
+        await Eventually.HoldsAsync("the agent has listed what routines have left", async () =>
+            (await Cluster.ViewAsync(1)).GetProperty("proxy").GetProperty("sessions").GetProperty("pinned").GetInt32() >= 8);
+        await Task.Delay(2 * SessionProxy.Heartbeat); // and no longer the released lock
         await change();
 
         var wrong = new List<string>();
@@ -173,11 +215,12 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
             wrong.AddRange(expected == actual ? [] : [$"{one.Before}: '{actual}' instead of '{expected}'"]);
         }
 
+        _ = await MysqlhaAsync("config", "unset", "lc_time_names", "transaction_isolation");
         Repository.None(wrong);
         Assert.Equal(variables, await changed.AskAsync(AllVariables));
         var row = (await prepared.ExchangeAsync(Execute(statement, "after", withTypes: false)))[^2].Payload;
         Assert.EndsWith("after3", Encoding.UTF8.GetString(row), StringComparison.Ordinal);
         Assert.Equal(("sessions é ", Closed), (await prepared.AskAsync("SELECT DATABASE(), @@sql_mode"), await cursor.AskAsync("DO 1")));
-        await Admin.DoAsync("DROP ROLE sessions_role", "DROP DATABASE `sessions é`");
+        await Admin.DoAsync("DROP ROLE sessions_role", "DROP DATABASE `sessions é`", "DROP DATABASE sessions_gone");
     }
 }

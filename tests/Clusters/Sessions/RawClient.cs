@@ -36,8 +36,21 @@ internal sealed class RawClient(ServerLink link) : IDisposable
         var wire = new Wire(socket);
         var link = new ServerLink(wire, new RouteTarget(default, host, host, port), Greeting.Read(await wire.ReadAsync(1024)));
         var request = new LoginRequest(capabilities, Utf8, Bytes(account.User), [], Bytes(schema), [], []);
-        _ = await link.LoginAsync(request, Bytes(account.Password), Authorities.Verifying("", _ => true)).WaitAsync(Patience);
+        var password = new Credential(Bytes(account.Password));
+        _ = await link.LoginAsync(request, password, Authorities.Verifying("", _ => true)).WaitAsync(Patience);
         return new RawClient(link);
+    }
+
+    /// <summary>Logs in as the npm package mysql does: by mysql_native_password, without TLS and without naming a plugin.</summary>
+    public static async Task<RawClient> OpenWithoutPluginsAsync(string host, SandboxStatus.Account account)
+    {
+        const Capabilities Few = Capabilities.Protocol41 | Capabilities.SecureConnection | Capabilities.DeprecateEof;
+        var link = await ServerLink.ConnectAsync(new RouteTarget(default, host, host, Port), CancellationToken.None);
+        var proof = PasswordProof.Of(PasswordProof.NativePlugin, link.Greeting.Nonce, Bytes(account.Password))!;
+        new LoginRequest(Few, Utf8, Bytes(account.User), proof, [], [], []).Write(link.Wire.Output);
+        await link.Wire.FlushAsync();
+        var answer = await link.Wire.ReadAsync(1024);
+        return answer[0] == Packet.Ok ? new RawClient(link) : throw new RefusedException(new SqlError(answer));
     }
 
     public static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
@@ -119,6 +132,8 @@ internal sealed class RawClient(ServerLink link) : IDisposable
     }
 
     public async Task<uint> PrepareAsync(string sql) => BitConverter.ToUInt32((await ExchangeAsync(Prepare(sql)))[0].Payload, 1);
+
+    public Task QuitAsync() => link.QuitAsync();
 
     public void Dispose() => link.Dispose();
 }

@@ -65,6 +65,95 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task The_proxys_statements_do_not_count_for_a_limit_of_queries()
+    {
+        var limited = new Account($"limited{Guid.NewGuid():N}"[..16], "l"); // the server keeps the count of a dropped account
+        await Admin.DoAsync($"CREATE USER {limited.User} IDENTIFIED BY 'l' WITH MAX_QUERIES_PER_HOUR 20");
+        var answers = new List<string>();
+        while (answers.Count < 11)
+        {
+            using var client = await RawClient.OpenAsync(Leader, limited);
+            answers.Add(await client.AskAsync("reset", "SET CHARACTER SET latin1", "SELECT FOUND_ROWS(), ROW_COUNT()"));
+        }
+
+        await Admin.DoAsync($"DROP USER {limited.User}");
+        Assert.Equal([.. Enumerable.Repeat("0 0", 10), "error 1226"], answers);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_session_on_a_reused_connection_is_like_a_new_one_and_needs_a_valid_account()
+    {
+        await Admin.DoAsync(
+            "CREATE ROLE php_role", "CREATE USER php IDENTIFIED BY 'p'", $"GRANT CREATE TEMPORARY TABLES, SELECT ON {Schema}.* TO php",
+            $"GRANT INSERT ON {Schema}.t TO php_role", "GRANT php_role TO php");
+        var (php, ids) = (new Account("php", "p"), new List<string>());
+        var expected = await VisitAsync(3306);
+        for (var until = DateTime.UtcNow.AddMinutes(2); ids.Count - ids.Distinct().Count() < 5;)
+        {
+            Assert.True(DateTime.UtcNow < until, "no connection was reused");
+            var states = await Task.WhenAll(Enumerable.Range(0, 2 * FreeLinks.Often).Select(_ => VisitAsync(Port)));
+            Assert.All(states, state => Assert.Equal(expected, state));
+        }
+
+        await Admin.DoAsync("ALTER USER php ACCOUNT LOCK");
+        Assert.Equal(await RefusalAsync(php), await RefusalAsync(php, 3306));
+        await UntilAsync("SELECT COUNT(*) FROM performance_schema.processlist WHERE USER = 'php'", "0");
+        await Admin.DoAsync("DROP USER php", "DROP ROLE php_role");
+
+        async Task<string> VisitAsync(int port)
+        {
+            using var client = await RawClient.OpenAsync(Leader, php, port: port);
+            var state = await client.AskAsync("SELECT FOUND_ROWS(), ROW_COUNT(), LAST_INSERT_ID(), DATABASE(), CURRENT_ROLE(), @a,"
+                + $" @@collation_connection, @@collation_database, @@autocommit, RELEASE_ALL_LOCKS(), COUNT(*) FROM {Schema}.t");
+            state += await client.AskAsync($"INSERT {Schema}.t () VALUES ()");
+            await client.DoAsync(
+                $"USE {Schema}", "SET ROLE ALL", "SET NAMES latin1, autocommit = 0, @a = GET_LOCK(UUID(), 0)", "INSERT t () VALUES ()",
+                "CREATE TEMPORARY TABLE x (n INT)");
+            var id = await client.AskAsync("SELECT CONNECTION_ID()");
+            await client.QuitAsync();
+            lock (ids)
+            {
+                ids.Add(id);
+            }
+
+            return state;
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_client_without_plugins_is_told_the_other_port_for_an_account_that_needs_one()
+    {
+        var refusal = await Assert.ThrowsAsync<RefusedException>(() => OpenWithoutPluginsAsync(Leader, App));
+        Assert.True(refusal.Error.Payload.IndexOf("6446"u8) > 0);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task Accounts_with_mysql_native_password_need_neither_TLS_nor_plugins_and_their_sessions_move()
+    {
+        await RestartWithAsync("set", "mysql_native_password=ON", "require_secure_transport=OFF");
+        await Admin.DoAsync(
+            "CREATE USER old IDENTIFIED WITH mysql_native_password BY 'one' FAILED_LOGIN_ATTEMPTS 2 PASSWORD_LOCK_TIME 1",
+            "ALTER USER old IDENTIFIED BY 'zwö' RETAIN CURRENT PASSWORD WITH MAX_QUERIES_PER_HOUR 100");
+        const string Plain = "SslMode=None;AllowPublicKeyRetrieval=false";
+        var (right, wrong) = (new Account("old", "zwö"), new Account("old", "wrong"));
+        using var client = await OpenWithoutPluginsAsync(Leader, new Account("old", "one"));
+        await client.DoAsync("SET @a = 1.5", "SELECT 1 UNION SELECT 2");
+        await SwitchOverAsync();
+
+        Assert.Equal("old@% 1.5 2", await client.AskAsync("SELECT CURRENT_USER(), @a, FOUND_ROWS()"));
+        Assert.Equal((0, 0), (await RefusalAsync(right, Plain), await RefusalAsync(right)));
+        const int Blocked = 3955;
+        Assert.Equal((1045, Blocked), (await RefusalAsync(wrong, Plain), await RefusalAsync(wrong, Plain)));
+        Assert.Equal(Blocked, await RefusalAsync(right, Plain));
+        await Admin.DoAsync("DROP USER old");
+        await RestartWithAsync("unset", "mysql_native_password", "require_secure_transport");
+    }
+
+    [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
     public async Task Sessions_with_an_old_password_are_closed_without_locking_the_account()
     {
@@ -104,6 +193,14 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
         }
 
         Assert.Equal(SqlError.IdleTooLong, new SqlError(await idle.ReadAsync()).Number);
+    }
+
+    /// <param name="change">The words after 'mysqlha config'.</param>
+    private async Task RestartWithAsync(params string[] change)
+    {
+        _ = await MysqlhaAsync(["config", .. change]);
+        _ = await MysqlhaAsync("restart", "--rolling", "--all");
+        await HealthyAsync();
     }
 
     private async Task<int> RefusalAsync(Account account, int port = Port)

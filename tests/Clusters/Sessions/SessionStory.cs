@@ -55,9 +55,10 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
         return output;
     }
 
-    private protected async Task<RawClient> OpenAsync(int node = 1, string schema = Schema, SandboxStatus.Account? account = null)
+    private protected async Task<RawClient> OpenAsync(
+        int node = 1, string schema = Schema, SandboxStatus.Account? account = null, string from = "127.0.0.1")
     {
-        _clients.Add(await RawClient.OpenAsync(SandboxCluster.AddressOf(node), account ?? App, schema));
+        _clients.Add(await RawClient.OpenAsync(SandboxCluster.AddressOf(node), account ?? App, schema, from: from));
         return _clients[^1];
     }
 
@@ -68,10 +69,13 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
         return client;
     }
 
-    private protected async Task SwitchOverAsync()
+    private protected Task SwitchOverAsync() => SwitchOverWithAsync();
+
+    private protected async Task SwitchOverWithAsync(params string[] options)
     {
         const int Refused = 4;
-        await Eventually.HoldsAsync("a switchover is accepted", async () => (await SandboxCluster.TryAsync("switchover")).Exit != Refused);
+        await Eventually.HoldsAsync("a switchover is accepted", async () =>
+            (await MysqlhaProgram.RunAsync(TimeSpan.FromMinutes(6), ["switchover", .. options])).Exit != Refused);
         var before = Status.LeaderNumber;
         Status = await cluster.ExpectAsync("another node leads a whole cluster", 120, s => s.Whole && s.LeaderNumber != before);
     }

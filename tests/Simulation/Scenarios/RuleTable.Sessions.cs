@@ -24,5 +24,7 @@ internal static partial class RuleTable
             new() { Core = new NodeRules { WaitForProxies = false } }, "NoSessionInterrupted"),
         new("R20", SessionScenarios.LeaderStopsFirst, "a leader that stops first does not wait for proxies",
             new() { Core = new NodeRules { WaitForProxies = false } }, "NoSessionInterrupted"),
+        new("R20", SessionScenarios.SlowSaving, "the last hold is as short as the first",
+            new() { Core = new NodeRules { SaveInLastHold = false } }, "NoSessionInterrupted"),
     ];
 }

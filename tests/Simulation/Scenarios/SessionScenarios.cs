@@ -66,6 +66,17 @@ internal static class SessionScenarios
     public static readonly Scenario LeaderStopsFirst =
         new("a leader that stops first interrupts no session", 3, s => SwitchOver(s, handOver: false));
 
+    public static readonly Scenario SlowSaving = new("a long transaction costs other sessions no state", 3, s =>
+    {
+        var proxy = SimProxy.Start(s.World, sessions: 2);
+        proxy.SavingTime = TimeSpan.FromSeconds(0.6);
+        _ = proxy.Sessions[0].Send(new(CommandKind.Commit) { Seconds = 3600 });
+        s.For(0.1);
+        s.Ask(s[1], new SwitchoverRequest(0, s[1].Id, WaitMilliseconds: 500));
+        s.Until("n1 leads", () => s.Leads(s[1], 2));
+        s.Demand("NoSessionInterrupted", !proxy.LostState, "the leader stopped while the proxy was reading its sessions' state");
+    });
+
     /// <summary>Starts busy sessions. Without <paramref name="handOver"/>, n2 cannot attach to n1, so n0 will stop first.</summary>
     public static SimProxy StartClients(Script s, bool handOver)
     {

@@ -29,6 +29,12 @@ internal sealed class SimProxy
     /// <summary>The step of a drain that is never reported as done.</summary>
     public DrainStep? NeverDone { get; set; }
 
+    /// <summary>How long a hold needs to read the sessions' state.</summary>
+    public TimeSpan SavingTime { get; set; }
+
+    /// <summary>A server stopped to lead before that was done.</summary>
+    public bool LostState { get; private set; }
+
     /// <summary>The agents' notices arrive no earlier.</summary>
     public Instant DeafUntil { get; set; }
 
@@ -120,7 +126,10 @@ internal sealed class SimProxy
     private void Report(SimNode node, Link link)
     {
         var (step, round) = (link.Heard.Step, link.Heard.Round);
-        if (link.Reported != round && step != NeverDone && Sessions.All(IsDone))
+        var elapsed = _world.Now - link.RoundBegan;
+        var isSaving = step == DrainStep.Hold && elapsed < SavingTime;
+        LostState |= isSaving && node.Mysqld.ReadOnly;
+        if (link.Reported != round && step != NeverDone && !isSaving && Sessions.All(IsDone))
         {
             link.Reported = round;
             _world.After(
@@ -130,7 +139,7 @@ internal sealed class SimProxy
         bool IsDone(SimSession session) => step switch
         {
             DrainStep.Prepare => session.LastBetweenTransactions >= link.RoundBegan,
-            DrainStep.Hold => session.IsBetweenTransactions,
+            DrainStep.Hold => session.IsBetweenTransactions || (link.Heard.Wait == DrainWait.Last && elapsed >= SessionRoute.ShortHold),
             _ => true,
         };
     }

@@ -5,6 +5,10 @@ set -eu
 share=$FRAMEWORKS/usr/share
 export PATH=$FRAMEWORKS/bin:$PATH NODE_PATH=$FRAMEWORKS/node_modules HOME=$PWD SQL='CREATE TABLE t (id INT PRIMARY KEY)'
 mycli() { python3 "$FRAMEWORKS/usr/bin/mycli" "$@"; }
+rails() {
+    GEM_PATH=$share/rubygems-integration/all:$(echo "$share"/rubygems-integration/[0-9]* "$FRAMEWORKS"/usr/lib/ruby/gems/[0-9]* | tr ' ' :) \
+        ruby -rrubygems -ractive_record -e 'pool = ActiveRecord::Base.establish_connection(ENV["DSN"])' -e "$1"
+}
 script() { node -e "$1; Promise.resolve($2).then(() => process.exit(), e => { console.log(e); process.exit(1); })"; }
 
 case $1 in
@@ -12,9 +16,8 @@ case $1 in
     mycli) eval "$DSN" '-e "$SQL"' ;;
     my.cnf) mysql --defaults-file=<(echo "$DSN") framework -e "$SQL" ;;
     sqlalchemy) python3 -c 'import os, sqlalchemy as s; s.create_engine(os.environ["DSN"]).connect().execute(s.text(os.environ["SQL"]))' ;;
-    rails)
-        GEM_PATH=$share/rubygems-integration/all:$(echo "$share"/rubygems-integration/[0-9]* "$FRAMEWORKS"/usr/lib/ruby/gems/[0-9]* | tr ' ' :) \
-            ruby -rrubygems -ractive_record -e 'ActiveRecord::Base.establish_connection(ENV["DSN"]).lease_connection.execute(ENV["SQL"])' ;;
+    rails) rails 'pool.lease_connection.execute(ENV["SQL"])' ;;
+    rails-migration) rails 'ActiveRecord::MigrationContext.new(".").migrate' ;;
     laravel)
         php -d "include_path=$share/php" -r 'require "Illuminate/Database/autoload.php"; $db = new Illuminate\Database\Capsule\Manager;
             $db->addConnection(current(eval("return [" . getenv("DSN") . "];"))); $db->getConnection()->statement(getenv("SQL"));' ;;

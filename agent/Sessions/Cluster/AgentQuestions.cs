@@ -1,0 +1,145 @@
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>What a proxy asks the agents, because its clients' accounts may not read it, or clients would notice. Thread-safe.</summary>
+internal sealed class AgentQuestions(ClusterWatch cluster)
+{
+    /// <summary>For answers that a command can do without.</summary>
+    private static readonly TimeSpan Brief = TimeSpan.FromSeconds(1);
+
+    private readonly SharedQuery<bool> _listing = new();
+    private readonly SharedQuery<bool> _indexing = new();
+
+    /// <summary>The stored code of the cluster.</summary>
+    public CodeIndex Code { get; private set; } = CodeIndex.Unknown;
+
+    /// <summary><see cref="Code"/> includes all that existed at this time.</summary>
+    public Instant CodeAt { get; private set; } = Instant.Zero;
+
+    /// <summary>The leader's agent has answered that it cannot list hidden state.</summary>
+    public bool CannotList { get; private set; }
+
+    public Recent<string, AccountFacts> Accounts { get; } = new(SessionProxy.Heartbeat);
+
+    /// <summary>Null: no agent can tell now.</summary>
+    public Task<Admission?> AdmitAsync(AdmissionQuestion question) =>
+        AskAnyAsync(new ProxyMessage { Admission = question }, answer => answer.Admission);
+
+    public async ValueTask<AccountFacts> AccountAsync(string user)
+    {
+        if (Accounts.Find(user) is not { } facts)
+        {
+            var question = new ProxyMessage { Account = new AccountQuestion(user) };
+            facts = await AskAnyAsync(question, answer => answer.Account, Brief) ?? AccountFacts.Unknown;
+            Accounts.Keep(user, facts);
+        }
+
+        return facts;
+    }
+
+    /// <summary>Null: no agent can tell now.</summary>
+    public Task<AccountFacts?> VerifyAsync(AccountQuestion login) =>
+        AskAnyAsync(new ProxyMessage { Account = login }, answer => answer.Account);
+
+    /// <summary>R19: waits for the leader of a later, established epoch, and asks it about a lost connection.</summary>
+    public async Task<CommitOutcome> OutcomeAsync(ServerLink lost, long mark, Instant deadline)
+    {
+        while (Clock.Now < deadline)
+        {
+            var news = cluster.News;
+            var question = new OutcomeQuestion(
+                lost.Epoch, lost.Server.Uuid, lost.Executed, lost.Greeting.Connection, mark, Clock.Now - lost.OpenedAt);
+            if (cluster.LinkOf(cluster.Gate.Leader) is { Notice.Route: { Established: true } route } leader && route.Epoch > lost.Epoch
+                && await leader.AskAsync(new ProxyMessage { Outcome = question }) is { Outcome: { } outcome })
+            {
+                return outcome;
+            }
+
+            await news.WaitAsync(SessionProxy.Heartbeat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return CommitOutcome.Unknown;
+    }
+
+    /// <summary>R19: advances the mark past all commits of a connection. False: its server's agent did not answer.</summary>
+    public async Task<bool> ReadMarkAsync(ServerLink link)
+    {
+        var answer = await AskLeaderAsync(new ProxyMessage { Executed = true }, Brief);
+        if (answer is not { Executed: { } executed } || cluster.Gate.Epoch != link.Epoch)
+        {
+            return false;
+        }
+
+        link.Server.Committed(executed.UnbrokenEnd(link.Server.Uuid) ?? 0);
+        return true;
+    }
+
+    public async Task<bool> GenerateIdsAsync(IReadOnlyList<InsertTarget> inserts) =>
+        await AskLeaderAsync(new ProxyMessage { Inserts = inserts }) is { GenerateIds: true };
+
+    /// <summary>Updates the list of hidden state and <see cref="Code"/>. False: the leader's agent did not answer.</summary>
+    public async Task<bool> UpdateAsync() => await Task.WhenAll(_listing.NextAsync(ListAsync), UpdateCodeAsync()) is [true, true];
+
+    /// <summary>False: the leader's agent did not answer. One that answers may be unable to tell.</summary>
+    public Task<bool> UpdateCodeAsync() => _indexing.NextAsync(IndexAsync);
+
+    /// <summary>Lets followers read their stored code, so that sessions do not wait for that after a crash.</summary>
+    public void PrepareFollowers()
+    {
+        foreach (var link in cluster.Links.Where(l => l.Notice?.Node != cluster.Gate.Leader?.Node))
+        {
+            _ = link.AskAsync(new ProxyMessage { Code = Code.Version });
+        }
+    }
+
+    private async Task<bool> ListAsync()
+    {
+        var asked = Clock.Now;
+        var answer = await AskLeaderAsync(new ProxyMessage { Hidden = true });
+        CannotList = answer is { Hidden: null };
+        if (answer is { Hidden: { } hidden })
+        {
+            cluster.Server(hidden.ServerUuid).Listed(hidden, asked);
+        }
+
+        return answer is not null;
+    }
+
+    private async Task<bool> IndexAsync()
+    {
+        var asked = Clock.Now;
+        var answer = await AskLeaderAsync(new ProxyMessage { Code = Code.Version });
+        if (answer is { Code: { } code })
+        {
+            Code = code.Objects is null ? Code : new CodeIndex(code.Version, code.Objects);
+            Interlocked.MemoryBarrier();
+            CodeAt = asked;
+        }
+
+        return answer is not null;
+    }
+
+    private async Task<AgentMessage?> AskLeaderAsync(ProxyMessage question, TimeSpan? timeout = null)
+    {
+        var gate = cluster.Gate;
+        return cluster.LinkOf(gate.Leader) is { } leader ? await leader.AskAsync(question, timeout, gate.Closing) : null;
+    }
+
+    /// <summary>While the leader's agent is away, a follower's answers.</summary>
+    private async Task<T?> AskAnyAsync<T>(ProxyMessage question, Func<AgentMessage, T?> part, TimeSpan? timeout = null)
+        where T : class
+    {
+        var gate = cluster.Gate;
+        var current = cluster.Links.Where(l => l.Notice?.Route.Epoch >= gate.Epoch);
+        foreach (var link in current.OrderBy(l => l.Notice?.Node != gate.Leader?.Node))
+        {
+            if (await link.AskAsync(question, timeout) is { } answer && part(answer) is { } found)
+            {
+                return found;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,106 @@
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>
+/// Which jobs hold named locks, through any proxy. A job may hold its lock on one connection and work on another. So its sessions continue
+/// on a new leader only when the lock is there too, and are closed if it is lost. Thread-safe.
+/// </summary>
+/// <param name="publish">Sends <see cref="Own"/> to the agents.</param>
+/// <param name="close">Closes the sessions of a job that has lost a lock.</param>
+internal sealed class JobLocks(Guid run, Action publish, Action<LockClaim> close)
+{
+    /// <summary>How long a loss is published, and how long the claims of a silent proxy count.</summary>
+    private static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<NamedLocks, LockClaim> _holders = [];
+    private readonly List<(LockClaim Claim, Instant At)> _losses = [];
+    private readonly Dictionary<Guid, (LockClaims Said, Instant At)> _others = [];
+    private long _lastLoss;
+
+    /// <summary>Null: no session has had a lock.</summary>
+    public LockClaims? Own { get; private set; }
+
+    public void Claim(NamedLocks holder, ClientJob job, long epoch)
+    {
+        lock (_lock)
+        {
+            _holders[holder] = new LockClaim(job, epoch, Loss: 0);
+            Publish();
+        }
+    }
+
+    public void Withdraw(NamedLocks holder)
+    {
+        lock (_lock)
+        {
+            _ = _holders.Remove(holder);
+            Publish();
+        }
+    }
+
+    public void Lose(ClientJob job, long epoch)
+    {
+        lock (_lock)
+        {
+            _losses.Add((new LockClaim(job, epoch, ++_lastLoss), Clock.Now));
+            close(_losses[^1].Claim);
+            Publish();
+        }
+    }
+
+    /// <summary>Whether a lock of this job is neither on the present leader nor known to be lost.</summary>
+    /// <param name="since">The epoch in which the asking session began.</param>
+    public bool IsMoving(ClientJob job, long since, long present)
+    {
+        lock (_lock)
+        {
+            return _others.Values.SelectMany(other => other.Said.Claims).Concat(_holders.Values)
+                .Any(claim => claim.Loss == 0 && claim.Epoch >= since && claim.Epoch < present && claim.Job.IsRelatedTo(job));
+        }
+    }
+
+    public void Heard(IEnumerable<LockClaims> proxies)
+    {
+        lock (_lock)
+        {
+            foreach (var said in proxies.Where(proxy => proxy.Run != run))
+            {
+                var known = _others.GetValueOrDefault(said.Run).Said;
+                var newest = known?.Version >= said.Version ? known : said;
+                newest.Claims.Where(claim => claim.Loss > 0).Except(known?.Claims ?? []).ToList().ForEach(close);
+                _others[said.Run] = (newest, Clock.Now);
+            }
+        }
+    }
+
+    /// <summary>Call it while a leader serves. A proxy that fell silent under an earlier one has lost its locks with it.</summary>
+    /// <param name="heardAt">When an agent was last heard.</param>
+    public void Expire(long epoch, Instant heardAt)
+    {
+        lock (_lock)
+        {
+            foreach (var (silent, other) in _others.Where(other => heardAt - other.Value.At > Memory).ToList())
+            {
+                other.Said.Claims.Where(claim => claim.Loss == 0 && claim.Epoch < epoch).ToList().ForEach(close);
+                _ = _others.Remove(silent);
+            }
+
+            if (_losses.RemoveAll(loss => heardAt - loss.At > Memory) > 0)
+            {
+                Publish();
+            }
+        }
+    }
+
+    private void Publish()
+    {
+        var claims = _holders.Values.Concat(_losses.Select(loss => loss.Claim)).ToHashSet();
+        if (!claims.SetEquals(Own?.Claims ?? []))
+        {
+            Own = new LockClaims(run, (Own?.Version ?? 0) + 1, [.. claims]);
+            publish();
+        }
+    }
+}

@@ -1,0 +1,78 @@
+namespace MySqlHa.Sessions;
+
+/// <summary>
+/// Server connections whose clients have just left. While equal clients log in often, as in PHP, the next one takes such a connection and
+/// authenticates on it. That saves a TLS handshake, which is most of a login's cost. Thread-safe.
+/// </summary>
+internal sealed class FreeLinks
+{
+    /// <summary>From this many equal logins in a heartbeat on.</summary>
+    public const int Often = 10;
+
+    private const int Most = 8;
+    private static readonly TimeSpan Life = TimeSpan.FromSeconds(0.2);
+    private readonly Lock _lock = new();
+    private readonly List<Free> _free = [];
+    private Dictionary<string, int> _logins = [];
+    private Dictionary<string, int> _loginsBefore = [];
+
+    public void Beat()
+    {
+        lock (_lock)
+        {
+            _loginsBefore = _logins;
+            _logins = [];
+        }
+    }
+
+    /// <summary>Counts a login. Null: it needs a new connection.</summary>
+    /// <param name="kind">Equal for logins with the same leader, name, password and capabilities.</param>
+    public ServerLink? Take(string kind)
+    {
+        lock (_lock)
+        {
+            _logins[kind] = _logins.GetValueOrDefault(kind) + 1;
+            var found = _free.FindLast(free => free.Kind == kind);
+            return found is not null && _free.Remove(found) ? found.Link : null;
+        }
+    }
+
+    public bool Wants(string kind)
+    {
+        lock (_lock)
+        {
+            return _free.Count < Most && _loginsBefore.GetValueOrDefault(kind) >= Often;
+        }
+    }
+
+    /// <summary>Closes the connection unless a login takes it soon.</summary>
+    public async Task KeepAsync(string kind, ServerLink link)
+    {
+        link.Wire.Wakeup = new Wakeup();
+        var free = new Free(kind, link);
+        lock (_lock)
+        {
+            _free.Add(free);
+        }
+
+        await Task.Delay(Life);
+        lock (_lock)
+        {
+            if (!_free.Remove(free))
+            {
+                return;
+            }
+        }
+
+        await link.QuitAsync().WaitAsync(SessionProxy.Heartbeat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        link.Dispose();
+    }
+
+    /// <summary>Not a record, because each time that a connection is free has its own end.</summary>
+    private sealed class Free(string kind, ServerLink link)
+    {
+        public string Kind => kind;
+
+        public ServerLink Link => link;
+    }
+}

@@ -1,0 +1,160 @@
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>
+/// The locks that a session has from GET_LOCK. In a hold it takes them on the next leader too, while that still follows. So no other client
+/// can get them in between, on any port.
+/// </summary>
+internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
+{
+    private const int MostCalls = 1024;
+    private volatile ServerLink? _copy;
+    private volatile bool _jobLostOne;
+    private long _claimedIn;
+    private Instant? _movedAt;
+
+    /// <summary>The connection to the next leader that holds them all; null: none. Any thread may read it.</summary>
+    public ServerLink? Copy => _copy;
+
+    /// <summary>They could not be copied in the present switchover.</summary>
+    public bool AreStuck { get; set; }
+
+    public bool AreClaimed => _claimedIn > 0;
+
+    /// <summary>Any thread may use it.</summary>
+    public bool JobLostOne { get => _jobLostOne; set => _jobLostOne = value; }
+
+    public void ThrowIfJobLostOne()
+    {
+        if (_jobLostOne)
+        {
+            throw new SessionClosedException(AreClaimed ? CloseReasons.UserLock : CloseReasons.JobLock);
+        }
+    }
+
+    /// <summary>Whether the session has moved, and a lock of its job has not arrived yet. Throws if one is lost or late.</summary>
+    public bool AwaitsJob(long epoch)
+    {
+        if (_movedAt is not null && !jobs.IsMoving(login.Job, login.FirstEpoch, epoch))
+        {
+            _movedAt = null;
+        }
+        else if (Clock.Now - _movedAt > Attachment.Arrival)
+        {
+            _jobLostOne = true;
+        }
+
+        ThrowIfJobLostOne();
+        return _movedAt is not null;
+    }
+
+    /// <summary>Tells all proxies whether the session may hold a lock on the leader of this epoch.</summary>
+    public void Claim(bool mayHold, long epoch)
+    {
+        var claimedIn = mayHold ? epoch : 0;
+        if (claimedIn == _claimedIn)
+        {
+            return;
+        }
+
+        _claimedIn = claimedIn;
+        if (mayHold)
+        {
+            jobs.Claim(this, login.Job, epoch);
+        }
+        else
+        {
+            jobs.Withdraw(this);
+        }
+    }
+
+    /// <summary>The session has a new connection, which is the copy if it had one.</summary>
+    public void Moved()
+    {
+        _copy = null;
+        _movedAt = Clock.Now;
+    }
+
+    /// <summary>The session continues on its present server, where it may release them.</summary>
+    public void DropCopy()
+    {
+        if (_copy is not null)
+        {
+            _copy = null;
+            login.KeepSpareFor(null);
+        }
+    }
+
+    /// <summary>False: they cannot move.</summary>
+    public async Task<bool> CopyAsync(ServerLink link, SessionState state, ServerLink? next)
+    {
+        if (next is null || state.Hidden is not { LockNames: { Length: <= SqlFacts.MostNames } names, CurrentList: { } list })
+        {
+            return false;
+        }
+
+        var calls = names.Select(SessionSettings.Literal).ToList();
+        if (state.Hidden.LockCalls != names.Length)
+        {
+            if (list.AwaitedLocks?.Overlaps(names) != false)
+            {
+                return false;
+            }
+
+            state.Last.Replace();
+            foreach (var name in calls.ToList())
+            {
+                calls.AddRange(Enumerable.Repeat(name, await CountAsync(link, name) - 1));
+            }
+
+            state.Hidden.LockCalls = calls.Count;
+        }
+
+        _copy = next;
+        try
+        {
+            // The wait is for the copy of an earlier hold, which the server may not have ended yet.
+            using var limit = new CancellationTokenSource(2 * SessionProxy.Heartbeat);
+            await using var abort = limit.Token.Register(next.Wire.Abort);
+            if (await TakeAsync(next, calls, seconds: 1))
+            {
+                return true;
+            }
+        }
+        catch (Exception e) when (e is WireEndedException or RefusedException)
+        {
+            // The session keeps them on its present server.
+        }
+
+        DropCopy();
+        return false;
+    }
+
+    private static async Task<bool> TakeAsync(ServerLink link, IEnumerable<string> names, int seconds)
+    {
+        var all = string.Join(" AND ", names.Select(name => $"GET_LOCK({name}, {seconds})"));
+        return (await link.Add(ServerLink.Select($"({all})")).RunAsync()).Text(0) == "1";
+    }
+
+    /// <summary>
+    /// How often the session holds a lock. MySQL tells that only by releasing it, so the lock is free for an instant within one statement.
+    /// </summary>
+    private static async Task<int> CountAsync(ServerLink link, string name)
+    {
+        const string StillHeld = "2", TakenAgain = "1";
+        var release = ServerLink.Select(
+            $"IF(RELEASE_LOCK({name}), IF(IS_USED_LOCK({name}) <=> CONNECTION_ID(), {StillHeld}, GET_LOCK({name}, 0)), 0)");
+        var count = 0;
+        string answer;
+        do
+        {
+            answer = (await link.Add(release).RunAsync()).Text(0);
+            count++;
+        }
+        while (answer == StillHeld && count < MostCalls);
+
+        var isRestored = answer == TakenAgain && (count == 1 || await TakeAsync(link, Enumerable.Repeat(name, count - 1), seconds: 0));
+        return isRestored ? count : throw new SessionClosedException(CloseReasons.UserLock);
+    }
+}

@@ -1,0 +1,71 @@
+using System.Globalization;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>A session's state as its server has it.</summary>
+internal sealed record RealState(long FoundRows, string InsertId, string Schema, string Roles, bool IsTracked, SessionSettings Settings)
+{
+    /// <param name="known">Names the variables.</param>
+    public static string Query(SessionSettings known) => ServerLink.Select(
+        "FOUND_ROWS()", "LAST_INSERT_ID()", "DATABASE()", "CURRENT_ROLE()", "@@session_track_system_variables", known.Expression);
+
+    public static RealState In(Result result, SessionSettings known) => new(
+        long.Parse(result.Text(0), CultureInfo.InvariantCulture),
+        result.Text(1),
+        result.Text(2),
+        result.Text(3),
+        result.Text(4) == "*",
+        known.WithSelected(result.Text(5)));
+}
+
+/// <summary>Replaces what the proxy believes of a session by what its server says.</summary>
+internal static class StateReader
+{
+    /// <summary>False: the server has refused, so the state stays as unknown as it was.</summary>
+    public static async Task<bool> ReadAsync(ServerLink link, SessionState state, bool withVariables = false)
+    {
+        var (context, values) = (state.Context, state.Values);
+        try
+        {
+            link.Add(RealState.Query(context.Settings));
+            if (withVariables && values is { VariablesChanged: true, CannotMove: false })
+            {
+                values.AddQuery(link);
+            }
+
+            var results = await link.RunAllAsync();
+            var real = RealState.In(results[0], context.Settings);
+            state.Last.SaveFoundRows(real.FoundRows);
+            values.SaveInsertId(real.InsertId);
+            if (results is [_, var variables])
+            {
+                values.Save(variables);
+            }
+
+            if (context.HasTemporaryValue)
+            {
+                context.HasTemporaryValue = await HasTemporaryValueAsync(link);
+            }
+
+            context.Confirm(real.Settings, real.Schema, real.Roles);
+            context.TrackersChanged |= !real.IsTracked;
+            return true;
+        }
+        catch (RefusedException)
+        {
+            return false;
+        }
+        finally
+        {
+            state.Last.Replace();
+        }
+    }
+
+    /// <summary>A fixed timestamp is the same in two statements.</summary>
+    private static async Task<bool> HasTemporaryValueAsync(ServerLink link)
+    {
+        var query = ServerLink.Select("@@timestamp", "@@insert_id");
+        var results = await link.Add(query).Add(query).RunAllAsync();
+        return results[0].Text(0) == results[1].Text(0) || results[1].Text(1) != "0";
+    }
+}

@@ -1,0 +1,105 @@
+using System.Text;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>Gives a new connection the state of a session, and reads it back. A session whose state differs is closed.</summary>
+internal sealed class StateRestorer(ServerLink link, SessionState state)
+{
+    /// <summary>An assignment can change another variable, which the next correction then sets.</summary>
+    private const int MostCorrections = 2;
+
+    private readonly SessionContext _context = state.Context;
+
+    /// <summary>Adds all commands that are usually needed. They can share a round trip with others.</summary>
+    /// <param name="holdsLocks">The connection has the session's named locks already.</param>
+    public void AddCommands(bool holdsLocks)
+    {
+        if (_context.WasReset && !holdsLocks)
+        {
+            link.Add(CommandCode.ResetConnection);
+        }
+
+        var present = _context.Inherited;
+        if (!Ascii.IsValid(_context.Roles) || _context.Roles.Contains('"', StringComparison.Ordinal))
+        {
+            present = present.With("character_set_client", "utf8mb4").With("sql_mode", "ANSI_QUOTES");
+            link.Add("SET character_set_client = utf8mb4, sql_mode = ANSI_QUOTES");
+        }
+
+        link.Add($"SET ROLE {_context.Roles}");
+        if (_context.Schema.Length > 0)
+        {
+            _ = SessionContext.AddSchema(link, _context.Schema, present);
+        }
+
+        link.AddSet([.. _context.Settings.AssignmentsFrom(present), .. state.Values.Assignments, SessionState.TrackersOn]);
+        if (!state.Values.Names.IsEmpty)
+        {
+            state.Values.AddQuery(link);
+        }
+
+        AddCheck();
+    }
+
+    /// <param name="results">Those of <see cref="AddCommands"/>.</param>
+    public async Task CheckAsync(List<Result> results)
+    {
+        var hasVariables = !state.Values.Names.IsEmpty;
+        if (hasVariables && !state.Values.AreIn(results[0]))
+        {
+            throw new SessionClosedException(CloseReasons.UserVariable);
+        }
+
+        var real = RealState.In(results[hasVariables ? 1 : 0], _context.Settings);
+        for (var round = 0; Corrections(real) is { Count: > 0 } corrections; round++)
+        {
+            // The server's defaults have changed. If the session's own were never read, they may be the old or the new ones.
+            if (round == MostCorrections || _context.AssumedSince is not null)
+            {
+                throw new SessionClosedException(CloseReasons.SystemVariable);
+            }
+
+            link.AddSet(corrections);
+            AddCheck();
+            real = RealState.In((await link.RunAllAsync())[0], _context.Settings);
+        }
+
+        _context.LacksSchema = real.Schema.Length == 0 && _context.Schema.Length > 0;
+        var hasSchema = _context.LacksSchema || real.Schema == _context.Schema;
+        if (!hasSchema || !real.IsTracked || real.InsertId != state.Values.InsertId || Unquoted(real.Roles) != Unquoted(_context.Roles))
+        {
+            throw new SessionClosedException(CloseReasons.UnknownState);
+        }
+
+        _context.Confirm(real.Settings, real.Schema, real.Roles);
+
+        // This comes last, because a change of the session's isolation level would undo SET TRANSACTION.
+        await BeginTransactionAsync(state.Beginning);
+    }
+
+    public async Task BeginTransactionAsync(string[] statements)
+    {
+        foreach (var statement in statements)
+        {
+            link.Add(statement);
+            state.Last.Replace(keepsFoundRows: true);
+        }
+
+        _ = await link.RunAllAsync();
+    }
+
+    private static string Unquoted(string roles) => string.Concat(roles.Split('`', '"'));
+
+    private void AddCheck()
+    {
+        state.Last.Replace();
+        _ = state.Last.AddRestoring(link.Add(RealState.Query(_context.Settings)));
+    }
+
+    private List<string> Corrections(RealState real)
+    {
+        var (wanted, collation) = (_context.Settings, real.Settings.Values[SystemVariables.Collation]);
+        var namesOnlyCharacterSet = wanted.Values[SystemVariables.Collation] == collation.Split('_')[0];
+        return (namesOnlyCharacterSet ? wanted.With(SystemVariables.Collation, collation) : wanted).AssignmentsFrom(real.Settings);
+    }
+}

@@ -1,0 +1,266 @@
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Text;
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>
+/// What a text may do to its session, judged by its words. It reads a client's command or the body of stored code. In doubt it finds too
+/// much.
+/// </summary>
+internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStored)
+{
+    /// <summary>More words than this are not collected.</summary>
+    public const int MostWords = 4096;
+
+    /// <summary>Stands for an unknown number of calls of GET_LOCK.</summary>
+    public const int ManyCalls = 1 << 20;
+
+    private const SqlTraits OfDynamicSql = SqlTraits.CallsRoutine | SqlTraits.HidesState | SqlTraits.SetsRole | SqlTraits.SetsInsertId;
+    private static readonly FrozenDictionary<SqlName, Keyword> Keywords =
+        Enum.GetValues<Keyword>().ToFrozenDictionary(keyword => SqlName.Of(Spelling(keyword)));
+
+    /// <summary>The questions that an earlier statement of the text has answered.</summary>
+    private SqlTraits _answered;
+    private ulong _inStatement;
+    private bool _ignoresErrors;
+    private bool _leftSchema;
+    private bool _selects;
+    private bool _assignsAll;
+    private int _depth;
+    private InsertTarget? _insert;
+
+    private enum Keyword
+    {
+        Select, Insert, Replace, Update, Delete, Load, Set, Call, Execute, Prepare, Temporary, Savepoint, Diagnostics, Open, Declare,
+        Continue, Into, From, For, Lock, Duplicate, Benchmark, GetLock, ServiceGetReadLocks, ServiceGetWriteLocks, ReleaseLock,
+        ReleaseAllLocks, SqlCalcFoundRows, FoundRows, RowCount, LastInsertId, Identity, WarningCount, ErrorCount, Database, Schema, Use,
+    }
+
+    public SqlTraits Traits { get; private set; }
+
+    /// <summary>All that may be names of stored code or of its schema.</summary>
+    public HashSet<SqlName> Words { get; } = [SqlName.Of(schema)];
+
+    /// <summary>The user variables that it may assign, in lower case.</summary>
+    public ImmutableHashSet<string> UserVariables { get; private set; } = [];
+
+    /// <summary>It reads LAST_INSERT_ID() after these. That is the value of an earlier command unless they generate one.</summary>
+    public ImmutableList<InsertTarget> IdSources { get; private set; } = [];
+
+    /// <summary>The last insert that has certainly added a row.</summary>
+    public InsertTarget? LastInsert { get; private set; }
+
+    /// <summary>How often it calls GET_LOCK at most.</summary>
+    public long LockCalls { get; private set; }
+
+    public static SqlEffects Of(StoredDefinition definition)
+    {
+        var effects = new SqlEffects(default(SqlDialect).WithMode(definition.SqlMode), definition.Schema, isStored: true);
+        effects.ReadAll(Encoding.UTF8.GetBytes(definition.Text));
+        return effects;
+    }
+
+    /// <summary>Reads up to the next semicolon.</summary>
+    public void ReadStatement(ref SqlLexer lexer)
+    {
+        var leavesBranch = lexer.Is("END") || lexer.Is("ELSE") || lexer.Is("ELSEIF") || lexer.Is("WHEN") || lexer.Is("UNTIL");
+        if (leavesBranch)
+        {
+            // The statements before it may not have run.
+            _answered &= ~SqlTraits.ReadsFoundRows;
+            LastInsert = null;
+        }
+
+        for (; !lexer.EndsStatement; lexer.Next())
+        {
+            ReadToken(lexer);
+        }
+
+        EndStatement();
+    }
+
+    private static string Spelling(Keyword keyword) =>
+        string.Concat($"{keyword}".Select((c, at) => at > 0 && char.IsUpper(c) ? $"_{c}" : $"{c}"));
+
+    private static bool IsCall(in SqlLexer lexer) => lexer.Peek().Is("(");
+
+    private static bool IsSetting(in SqlLexer lexer) =>
+        lexer.Is("SESSION") || lexer.Is("TRANSACTION") || lexer.Is("NAMES") || lexer.Is("CHARSET") || lexer.Is("CHARACTER");
+
+    private static bool IsNumber(ReadOnlySpan<byte> word) => !word.ContainsAnyExceptInRange((byte)'0', (byte)'9')
+        || word is [(byte)'0', (byte)'x', _, _, ..];
+
+    private bool Saw(Keyword keyword) => (_inStatement & (1UL << (int)keyword)) != 0;
+
+    private void ReadAll(ReadOnlySpan<byte> text)
+    {
+        var lexer = new SqlLexer(text, dialect);
+        for (lexer.Next(); lexer.Token != SqlToken.End; lexer.Next())
+        {
+            ReadStatement(ref lexer);
+        }
+
+        if (lexer.IsUncertain)
+        {
+            Traits |= SqlTraits.HidesState;
+        }
+    }
+
+    private void EndStatement()
+    {
+        var changesRows = Saw(Keyword.Insert) || Saw(Keyword.Replace) || Saw(Keyword.Update) || Saw(Keyword.Delete) || Saw(Keyword.Load);
+        Traits |= changesRows ? SqlTraits.ChangesRows : 0;
+        if (Saw(Keyword.GetLock) && (changesRows || Saw(Keyword.From) || Saw(Keyword.Benchmark)))
+        {
+            LockCalls = ManyCalls;
+        }
+
+        if (!Saw(Keyword.Declare))
+        {
+            var setsRowCount = !isStored || changesRows || _selects || Saw(Keyword.Execute) || Saw(Keyword.Call);
+            _answered |= setsRowCount ? SqlTraits.ReadsRowCount | SqlTraits.ReadsWarnings : 0;
+            _answered |= _selects ? SqlTraits.ReadsFoundRows : 0;
+            LastInsert = Saw(Keyword.Duplicate) || _ignoresErrors ? LastInsert : _insert ?? LastInsert;
+        }
+
+        _inStatement = 0;
+        _selects = _assignsAll = false;
+        _depth = 0;
+        _insert = null;
+    }
+
+    private void ReadToken(in SqlLexer lexer)
+    {
+        switch (lexer.Token)
+        {
+            case SqlToken.Symbol:
+                _depth += (char)lexer.Text[0] switch { '(' => 1, ')' => -1, _ => 0 };
+                Traits |= isStored && Saw(Keyword.Set) && lexer.Is(",") && IsSetting(lexer.Peek()) ? SqlTraits.Sets : 0;
+                break;
+            case SqlToken.UserVariable when _assignsAll || IsAssigned(lexer):
+                UserVariables = SqlFacts.Bounded(UserVariables, lexer.Name.ToLowerInvariant());
+                Traits |= isStored ? SqlTraits.HidesState : SqlTraits.LocksOrStores;
+                break;
+            case SqlToken.Word when !IsNumber(lexer.Text):
+            case SqlToken.Quoted when lexer.IsQuotedName:
+                ReadWord(lexer);
+                break;
+        }
+    }
+
+    private bool IsAssigned(in SqlLexer lexer) => lexer.Peek().Is(":=") || (Saw(Keyword.Set) && lexer.Peek().Is("="));
+
+    private void ReadWord(in SqlLexer lexer)
+    {
+        var word = SqlName.Of(lexer.Text);
+        if (isStored || Words.Count < MostWords)
+        {
+            _ = Words.Add(word);
+        }
+        else
+        {
+            Traits |= SqlTraits.HidesState | SqlTraits.ReadsInsertId;
+        }
+
+        if (isStored && IsAssigned(lexer) && (lexer.IsSystemVariable || SystemVariables.IsKnown(lexer.Name.ToLowerInvariant())))
+        {
+            Traits |= SqlTraits.Sets;
+        }
+
+        // Functions and system variables keep their meaning in quotes.
+        if (Keywords.TryGetValue(word, out var keyword) && (lexer.Token == SqlToken.Word || keyword >= Keyword.Benchmark))
+        {
+            NoteContext(keyword, lexer);
+            Traits |= TraitsOf(keyword, lexer) & ~_answered;
+        }
+    }
+
+    private void NoteContext(Keyword keyword, in SqlLexer lexer)
+    {
+        switch (keyword)
+        {
+            case Keyword.Insert or Keyword.Replace when IsCall(lexer):
+            case Keyword.Set when _inStatement != 0 && !isStored:
+                return;
+            case Keyword.Insert or Keyword.Replace when !_leftSchema:
+                _insert = InsertParser.Read(lexer.Peek(), schema);
+                break;
+            case Keyword.Use when _inStatement == 0:
+                _leftSchema = true;
+                break;
+            case Keyword.Select:
+            case Keyword.Open when isStored && lexer.Peek().Peek().EndsStatement:
+                _selects |= _depth == 0;
+                break;
+            case Keyword.Call or Keyword.Load or Keyword.Diagnostics:
+            case Keyword.Execute when _inStatement == 0 || isStored:
+            case Keyword.Into when Saw(Keyword.Select) || !(Saw(Keyword.Insert) || Saw(Keyword.Replace)):
+                _assignsAll = true;
+                break;
+            case Keyword.Continue:
+                _ignoresErrors |= !lexer.Peek().Peek().Peek().Is("NOT"); // CONTINUE HANDLER FOR NOT FOUND
+                break;
+            case Keyword.GetLock:
+                LockCalls++;
+                break;
+        }
+
+        _inStatement |= 1UL << (int)keyword;
+    }
+
+    private SqlTraits TraitsOf(Keyword keyword, in SqlLexer lexer)
+    {
+        var mayBeVerb = isStored || _inStatement == 1UL << (int)keyword;
+        return keyword switch
+        {
+            Keyword.For when lexer.Peek().Is("UPDATE") || lexer.Peek().Is("SHARE") => SqlTraits.LocksOrStores,
+            Keyword.Lock => SqlTraits.LocksOrStores,
+            Keyword.Into when !isStored => SqlTraits.LocksOrStores,
+            Keyword.GetLock or Keyword.ServiceGetReadLocks or Keyword.ServiceGetWriteLocks => SqlTraits.TakesLock,
+            Keyword.ReleaseLock or Keyword.ReleaseAllLocks => SqlTraits.ReleasesLock,
+            Keyword.SqlCalcFoundRows => SqlTraits.CountsFoundRows,
+            Keyword.FoundRows when IsCall(lexer) => SqlTraits.ReadsFoundRows,
+            Keyword.RowCount when IsCall(lexer) || Saw(Keyword.Diagnostics) => SqlTraits.ReadsRowCount,
+            Keyword.WarningCount or Keyword.ErrorCount when lexer.IsSystemVariable => SqlTraits.ReadsWarnings,
+            Keyword.LastInsertId when IsCall(lexer) => lexer.Peek().Peek().Is(")") ? ReadInsertId() : SqlTraits.SetsInsertId,
+            Keyword.LastInsertId or Keyword.Identity when lexer.IsSystemVariable && !IsAssigned(lexer) => ReadInsertId(),
+            Keyword.Database or Keyword.Schema when IsCall(lexer) => SqlTraits.ReadsSchemaName,
+            Keyword.Set when lexer.Peek().Is("ROLE") && !lexer.Peek().Peek().Is("=") => SqlTraits.SetsRole,
+            Keyword.Set when isStored && IsSetting(lexer.Peek()) => SqlTraits.Sets,
+            Keyword.Savepoint when mayBeVerb => SqlTraits.SetsSavepoint,
+            Keyword.Temporary when isStored => SqlTraits.HidesState,
+            Keyword.Call => SqlTraits.CallsRoutine,
+            Keyword.Execute when mayBeVerb && !lexer.Peek().Is("ON") && !lexer.Peek().Is(",") => OfDynamicSql,
+            Keyword.Prepare when mayBeVerb && lexer.Peek().Peek().Is("FROM") => ReadPrepared(lexer.Peek().Peek().Peek()),
+            _ => SqlTraits.None,
+        };
+    }
+
+    private SqlTraits ReadInsertId()
+    {
+        if (LastInsert is not { } insert || IdSources.Count >= SqlFacts.MostNames)
+        {
+            return SqlTraits.ReadsInsertId;
+        }
+
+        IdSources = IdSources.Add(insert);
+        return SqlTraits.None;
+    }
+
+    /// <summary>A session with such a statement does not move, so a value that it reads can only be lost before its PREPARE.</summary>
+    private SqlTraits ReadPrepared(in SqlLexer source)
+    {
+        var reads = SqlTraits.ReadsInsertId | SqlTraits.ReadsFoundRows | SqlTraits.ChangesRows;
+        if (source.Token == SqlToken.Quoted && source.Peek().EndsStatement && !source.Text.Contains((byte)'\\'))
+        {
+            var prepared = new SqlEffects(dialect, schema, isStored: false);
+            prepared.ReadAll(source.Text);
+            Words.UnionWith(prepared.Words);
+            reads = prepared.Traits & (reads | SqlTraits.TakesLock);
+        }
+
+        return isStored ? reads | SqlTraits.HidesState : reads;
+    }
+}

@@ -1,0 +1,124 @@
+using System.Runtime.InteropServices;
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>
+/// What a session may have done that its server does not report, and when. Only a later list of the leader's agent tells the truth. The
+/// words of its statements are kept too, because stored code may be newer than the proxy's index of it.
+/// </summary>
+internal sealed class HiddenEffects
+{
+    private readonly Dictionary<SqlName, (Instant Used, Instant Written)> _words = [];
+    private CodeIndex? _reviewedWith;
+    private volatile Place _place = new(new KnownServer(""), 0, Instant.Zero);
+    private Instant _lockedAt = Instant.Zero;
+    private Instant _changedAt = Instant.Zero;
+
+    /// <summary>When the last statement ended.</summary>
+    public Instant RanAt { get; private set; } = Instant.Zero;
+
+    /// <summary>How many calls of GET_LOCK may be unreleased at most.</summary>
+    public long LockCalls { get; set; }
+
+    /// <summary>The agent's list, if no statement has ended since.</summary>
+    public HiddenState? CurrentList => ListSince(RanAt);
+
+    /// <summary>Any thread may read this and the next three.</summary>
+    public bool MayHoldLock => ListSince(_lockedAt)?.Locks.Contains(_place.Id) ?? _lockedAt > Instant.Zero;
+
+    public bool HasListedObjects => ListSince(Instant.Zero)?.Objects.Contains(_place.Id) == true;
+
+    public bool HasUnlistedChange => _changedAt > Instant.Zero && ListSince(_changedAt) is null;
+
+    public bool MayHaveObjects =>
+        HasUnlistedChange || (HasListedObjects && (_changedAt > Instant.Zero || CurrentList is not null));
+
+    public string[] ListedVariables => ListSince(Instant.Zero)?.Variables.GetValueOrDefault(_place.Id) ?? [];
+
+    /// <summary>Null: unknown.</summary>
+    public string[]? LockNames => CurrentList?.LockNames?.GetValueOrDefault(_place.Id);
+
+    /// <summary>The session has nothing on this connection but these locks.</summary>
+    public void Begin(ServerLink link, long locks)
+    {
+        _place = new Place(link.Server, link.Greeting.Connection, Clock.Now);
+        RanAt = _lockedAt = locks > 0 ? Clock.Now : Instant.Zero;
+        _changedAt = Instant.Zero;
+        LockCalls = locks;
+        _words.Clear();
+    }
+
+    /// <summary>After COM_RESET_CONNECTION. The words stay, because it keeps the roles that a routine has set.</summary>
+    public void Reset()
+    {
+        _place = _place with { Since = Clock.Now };
+        _lockedAt = _changedAt = Instant.Zero;
+    }
+
+    public bool HasUsedAll(SqlEffects text) => text.Words.All(_words.ContainsKey);
+
+    public void Ran(SqlEffects text, Instant now)
+    {
+        RanAt = now;
+        if (_words.Count > SqlEffects.MostWords)
+        {
+            _words.Clear();
+            _changedAt = now;
+        }
+
+        var changesRows = text.Traits.HasFlag(SqlTraits.ChangesRows);
+        foreach (var word in text.Words)
+        {
+            ref var use = ref CollectionsMarshal.GetValueRefOrAddDefault(_words, word, out _);
+            use = (now, changesRows ? now : use.Written);
+        }
+    }
+
+    public void Changed(Instant at)
+    {
+        if (at >= _place.Since)
+        {
+            _changedAt = Instant.Later(_changedAt, at);
+            LockCalls = SqlEffects.ManyCalls;
+        }
+    }
+
+    public void Locked(Instant at, long calls)
+    {
+        if (at >= _place.Since)
+        {
+            LockCalls = calls + (MayHoldLock || HasUnlistedChange ? LockCalls : 0);
+            _lockedAt = Instant.Later(_lockedAt, at);
+        }
+    }
+
+    /// <summary>What the stored code that the session has named may have done, and when last. Empty for the last index.</summary>
+    public List<(SqlTraits Traits, Instant At)> Review(CodeIndex index)
+    {
+        var found = new List<(SqlTraits, Instant)>();
+        if (index == _reviewedWith)
+        {
+            return found;
+        }
+
+        foreach (var (word, use) in _words)
+        {
+            foreach (var (schema, code) in index.Named(word))
+            {
+                var at = Instant.Earlier(code.IsTrigger ? use.Written : use.Used, _words.GetValueOrDefault(schema).Used);
+                if (at > Instant.Zero)
+                {
+                    found.Add((code.Traits, at));
+                }
+            }
+        }
+
+        _reviewedWith = index;
+        return found;
+    }
+
+    private HiddenState? ListSince(Instant since) => _place.Server.HiddenSince(Instant.Later(_place.Since, since));
+
+    private sealed record Place(KnownServer Server, uint Id, Instant Since);
+}

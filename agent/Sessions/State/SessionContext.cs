@@ -1,0 +1,132 @@
+using System.Text;
+using MySqlHa.Model;
+
+namespace MySqlHa.Sessions;
+
+/// <summary>The schema, roles and system variables of a session, and whether the server has confirmed them.</summary>
+internal sealed class SessionContext
+{
+    private bool _characterSetChanged;
+
+    public string Schema { get; set; } = "";
+
+    /// <summary>Another client has dropped the schema, so the session could not select it on its present server.</summary>
+    public bool LacksSchema { get; set; }
+
+    /// <summary>As CURRENT_ROLE() prints them.</summary>
+    public string Roles { get; set; } = "NONE";
+
+    public SessionSettings Settings { get; private set; } = SessionSettings.Unread;
+
+    /// <summary>The settings after the login or the last reset.</summary>
+    public SessionSettings Inherited { get; private set; } = SessionSettings.Unread;
+
+    /// <summary>Since when the inherited settings are only those of an equal session; null: they were read from this one.</summary>
+    public Instant? AssumedSince { get; private set; }
+
+    /// <summary>Something may have changed without a true report.</summary>
+    public bool IsUnconfirmed { get; set; }
+
+    public Instant ReadAt { get; private set; } = Clock.Now;
+
+    /// <summary>One of <see cref="SystemVariables.Temporary"/> applies.</summary>
+    public bool HasTemporaryValue { get; set; }
+
+    public bool HasImmovableValue { get; private set; }
+
+    /// <summary>A reset sets other values than a login, such as the server's character set.</summary>
+    public bool WasReset { get; private init; }
+
+    /// <summary>The client has changed the trackers, and they are not switched on again yet.</summary>
+    public bool TrackersChanged { get; set; }
+
+    /// <summary>COM_RESET_CONNECTION keeps schema and roles.</summary>
+    public SessionContext AfterReset() => new()
+    {
+        Schema = Schema, LacksSchema = LacksSchema, Roles = Roles, ReadAt = ReadAt, IsUnconfirmed = IsUnconfirmed, WasReset = true,
+    };
+
+    public void Inherit(SessionSettings settings, bool isAssumed)
+    {
+        // A reset sets the server's collation_database, whatever the schema is.
+        Inherited = settings.With(SystemVariables.SchemaCollation, "");
+        Settings = WasReset ? settings : Inherited;
+        AssumedSince = isAssumed ? Clock.Now : null;
+    }
+
+    public void Confirm(SessionSettings settings, string schema, string roles)
+    {
+        Settings = settings;
+        Schema = LacksSchema ? Schema : schema;
+        Roles = roles;
+        AssumedSince = null;
+        IsUnconfirmed = false;
+        ReadAt = Clock.Now;
+    }
+
+    /// <param name="isInRoutine">The report came with a result set, after which a procedure may continue.</param>
+    public void VariableReported(string name, string value, bool isInRoutine)
+    {
+        IsUnconfirmed |= isInRoutine;
+        switch (name)
+        {
+            case var _ when isInRoutine && SystemVariables.OfRoutines.Contains(name):
+                break;
+            case var _ when SystemVariables.IsTracker(name):
+                TrackersChanged = true;
+                break;
+            case var _ when SystemVariables.Immovable.Contains(name):
+                HasImmovableValue = true;
+                break;
+            case var _ when SystemVariables.Temporary.Contains(name):
+                HasTemporaryValue = IsUnconfirmed = true;
+                break;
+            case "character_set_connection":
+                _characterSetChanged = true;
+                Settings = Settings.With(
+                    SystemVariables.Collation, value == "utf8mb4" ? Settings.Values["default_collation_for_utf8mb4"] : value);
+                break;
+            case "character_set_server" or "character_set_database":
+                IsUnconfirmed = true; // it stands for a collation
+                break;
+            default:
+                IsUnconfirmed |= name == "max_join_size"; // it changes sql_big_selects
+                Settings = Settings.With(name, value);
+                break;
+        }
+    }
+
+    public void SchemaReported(string schema, bool isInRoutine)
+    {
+        Settings = Settings.With(SystemVariables.SchemaCollation, "");
+        if (isInRoutine || (LacksSchema && schema.Length == 0))
+        {
+            return;
+        }
+
+        Schema = schema;
+        LacksSchema = false;
+    }
+
+    /// <param name="names">See <see cref="SqlFacts.Collation"/>. Null also if the command has failed.</param>
+    public void CommandEnded(string? names)
+    {
+        IsUnconfirmed |= _characterSetChanged && names is null;
+        _characterSetChanged = false;
+        if (names is { Length: > 0 })
+        {
+            Settings = Settings.With(SystemVariables.Collation, names);
+        }
+    }
+
+    /// <summary>Adds COM_INIT_DB, whose argument is in the client's character set.</summary>
+    public static ServerLink AddSchema(ServerLink link, string schema, SessionSettings settings)
+    {
+        var name = Encoding.UTF8.GetBytes(schema);
+        return Ascii.IsValid(name)
+            ? link.Add(CommandCode.InitDb, name)
+            : link.Add("SET character_set_client = utf8mb4")
+                .Add(CommandCode.InitDb, name)
+                .Add($"SET character_set_client = {SessionSettings.Literal(settings.Dialect.CharacterSet)}");
+    }
+}

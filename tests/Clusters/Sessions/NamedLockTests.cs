@@ -1,0 +1,102 @@
+using MySqlHa.Tests.Clusters.Acceptance;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Support;
+using Xunit;
+using static MySqlHa.Tests.Clusters.Sessions.RawClient;
+
+namespace MySqlHa.Tests.Clusters.Sessions;
+
+/// <summary>A job holds a lock through one node's proxy, and works through another's.</summary>
+[Collection(ClusterCollection.Name)]
+public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluster)
+{
+    private const string Job = "127.9.0.1", Other = "127.9.0.2";
+    private const string Take = "SELECT GET_LOCK('Jöb', 0)", Holds = "SELECT IS_USED_LOCK('Jöb') = CONNECTION_ID()";
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task No_other_client_gets_a_lock_in_a_switchover_and_its_job_ends_in_a_crash()
+    {
+        var (holder, worker) = await JobAsync(holderAt: 1);
+        using var ends = new CancellationTokenSource();
+        var rivals = SandboxCluster.Numbers.Select(node => CompeteAsync(node, ends.Token)).ToList();
+        await SwitchOverAsync();
+        await ends.CancelAsync();
+        Assert.DoesNotContain(true, await Task.WhenAll(rivals));
+        Assert.Equal(("1", "1"), (await holder.AskAsync(Holds), await worker.AskAsync("SELECT 1")));
+
+        // This lock is too new for any list, and its function for any index.
+        var (hider, hidersWorker) = (await OpenAsync(node: 2, from: Other), await OpenAsync(node: 3, from: Other));
+        await Admin.DoAsync("CREATE FUNCTION takes_lock() RETURNS INT RETURN GET_LOCK('hidden', 0)");
+        await hider.DoAsync("SELECT takes_lock()");
+        var working = worker.AskAsync("DO SLEEP(2)", "INSERT t (v) VALUES ('without the lock')");
+        await CrashAsync();
+
+        Assert.Equal((Closed, Closed), (await working, await holder.AskAsync("DO 1")));
+        Assert.Equal((Closed, Closed), (await hider.AskAsync("DO 1"), await hidersWorker.AskAsync("DO 1")));
+        Assert.Equal("0", await Admin.AskAsync("SELECT COUNT(*) FROM t"));
+        Assert.Equal("1", await (await OpenAsync(from: Job)).AskAsync(Take));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_client_that_waits_for_a_lock_gets_it_only_when_the_holder_releases_it()
+    {
+        var (holder, worker) = await JobAsync(holderAt: 1);
+        var waiting = (await OpenAsync(node: 2, from: Job)).AskAsync("SELECT GET_LOCK('Jöb', 100)");
+        for (var round = 0; round < 2; round++)
+        {
+            await UntilInStateAsync("User lock");
+            await SwitchOverAsync();
+        }
+
+        await UntilInStateAsync("User lock");
+        Assert.Equal(("1", "1"), (await worker.AskAsync("SELECT 1"), await holder.AskAsync("SELECT RELEASE_ALL_LOCKS()")));
+        Assert.Equal("1", await waiting);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_job_ends_if_a_reader_holds_its_lock_on_the_next_leader()
+    {
+        var (holder, worker) = await JobAsync(holderAt: 1);
+        var next = SandboxCluster.AddressOf(1 + (Status.LeaderNumber % 3));
+        using var reader = await RawClient.OpenAsync(next, App, port: 3306);
+        await reader.DoAsync(Take);
+        await SwitchOverWithAsync(next);
+        Assert.Equal((Closed, Closed, ""), (await worker.AskAsync("DO 1"), await holder.AskAsync("DO 1"), await Admin.AskAsync("DO 1")));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_job_ends_if_the_proxy_of_its_lock_is_lost_with_the_leader()
+    {
+        var leader = Status.LeaderNumber;
+        var bystander = await OpenAsync(1 + (leader % 3), from: Other);
+        var (_, worker) = await JobAsync(holderAt: leader);
+        await SandboxCluster.RunAsync("kill", $"{leader}");
+        Assert.Equal((Closed, "1"), (await worker.AskAsync("SELECT 1"), await bystander.AskAsync("SELECT 1")));
+        _ = await Cluster.ReadyAsync(within: 120);
+    }
+
+    private async Task<(RawClient Holder, RawClient Worker)> JobAsync(int holderAt)
+    {
+        var (holder, worker) = (await OpenAsync(holderAt, from: Job), await OpenAsync(1 + (holderAt % 3), from: Job));
+        Assert.Equal("1", await holder.AskAsync("SELECT GET_LOCK('Jöb', 10)"));
+        return (holder, worker);
+    }
+
+    /// <summary>Tries the lock directly on one server whenever that is writable. True: it got the lock.</summary>
+    private async Task<bool> CompeteAsync(int node, CancellationToken ends)
+    {
+        using var rival = await RawClient.OpenAsync(SandboxCluster.AddressOf(node), App, port: 3306);
+        var answer = "0";
+        while (answer == "0" && !ends.IsCancellationRequested)
+        {
+            answer = await rival.AskAsync("SELECT IF(@@read_only, 0, GET_LOCK('Jöb', 0))");
+            await Task.Delay(2, CancellationToken.None);
+        }
+
+        return answer == "1";
+    }
+}
