@@ -207,11 +207,6 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
     {
         statement.IsClosed = true;
         attachment.State.SetMidway(statement, false);
-        if (statement.Pin is { } pin)
-        {
-            attachment.State.Unpin(pin);
-        }
-
         if (attachment.Link is { } link && statement.IsOn(link))
         {
             statement.CloseOn(link);

@@ -6,7 +6,7 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class FreeLinks
 {
-    /// <summary>From this many equal logins in a heartbeat on.</summary>
+    /// <summary>From this many equal logins in this heartbeat and the last.</summary>
     public const int Often = 10;
 
     private const int Most = 8;
@@ -41,7 +41,7 @@ internal sealed class FreeLinks
     {
         lock (_lock)
         {
-            return _free.Count < Most && _loginsBefore.GetValueOrDefault(kind) >= Often;
+            return _free.Count < Most && _loginsBefore.GetValueOrDefault(kind) + _logins.GetValueOrDefault(kind) >= Often;
         }
     }
 

@@ -249,7 +249,7 @@ internal sealed class Attachment : IDisposable
             Locks.DropCopy();
         }
 
-        State.Review(_proxy.Agents.Code);
+        State.Review(_proxy.Agents);
         Locks.Claim(State.Hidden.MayHoldLock, _epoch);
     }
 
@@ -370,7 +370,7 @@ internal sealed class Attachment : IDisposable
 
     private void RequireKnownState()
     {
-        State.Review(_proxy.Agents.Code);
+        State.Review(_proxy.Agents);
         if (State.ReasonToClose(locksAreCopied: Locks.Copy is not null) is { } reason)
         {
             throw new SessionClosedException(reason);

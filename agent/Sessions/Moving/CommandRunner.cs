@@ -45,6 +45,11 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 await AnswerRelay.RunAsync(link.Wire, answer, client, recorded ? State.Reads : null);
                 if (answer.Error is null || await ErrorStandsAsync(link, command, answer))
                 {
+                    if (command.Facts.DefinesCode && !answer.HasSeveralResults)
+                    {
+                        command = command with { Facts = SqlFacts.None, Reached = ReachedCode.None };
+                    }
+
                     Finish(link, command, answer, wasInTransaction, recorded);
                     delivered = true;
                     if (State.Context.TrackersChanged && !State.IsUntracked)
@@ -112,14 +117,14 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         }
 
         error = State.Lost is { } lost ? RefuseRest(lost, command) : error;
-        if (error is null && command.RunsSql && _lostValues.AreAny)
-        {
-            error = await _lostValues.RefuseAsync(link, command);
-        }
-
         if (error is null && command.Statement is { } statement && !statement.IsOn(link))
         {
             error = await statement.PrepareAsync(link, State);
+        }
+
+        if (error is null && command.RunsSql && _lostValues.AreAny)
+        {
+            error = await _lostValues.RefuseAsync(link, command);
         }
 
         if (command.Code == CommandCode.LongData)
@@ -278,7 +283,11 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
             && !LostCommand.Rules.OutdatesMark(command.Kind, wasInTransaction, failed);
         if (answer.Prepared is var (serverId, parameters))
         {
-            AddStatement(command, parameters).Prepared(link, serverId);
+            var context = State.Context;
+            var facts = SqlFacts.Of(command.Payload.Span[1..], State.Dialect, context.Schema);
+            var prepared = new PreparedStatement(command.Payload.ToArray(), facts, context.Snapshot(), context.Schema, parameters);
+            prepared.Prepared(link, serverId);
+            State.Statements[++_lastStatement] = prepared;
         }
         else if (command.Statement is { } statement)
         {
@@ -297,19 +306,6 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         {
             _lostValues.Succeeded(command);
         }
-    }
-
-    private PreparedStatement AddStatement(ClientCommand command, int parameters)
-    {
-        var (context, id) = (State.Context, ++_lastStatement);
-        var facts = SqlFacts.Of(command.Payload.Span[1..], State.Dialect, context.Schema);
-        Pin? pin = context.IsUnconfirmed ? new Pin(CloseReasons.UnknownState, $"{id}") : null;
-        if (pin is not null)
-        {
-            State.Pin(pin.Value);
-        }
-
-        return State.Statements[id] = new(command.Payload.ToArray(), facts, context.Settings, context.Schema, parameters) { Pin = pin };
     }
 
     /// <summary>The client's choice of trackers may have hidden the other assignments of its statement, so these are read.</summary>

@@ -67,19 +67,17 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
 
     public async Task SaveAsync(ServerLink link)
     {
-        if (IsSaved)
-        {
-            return;
-        }
-
         var isListed = State.Hidden.CurrentList is not null || proxy.Agents.CannotList;
         if (!isListed || proxy.Agents.CodeAt <= State.Hidden.RanAt)
         {
             _ = await proxy.Agents.UpdateAsync();
         }
 
-        State.Review(proxy.Agents.Code);
-        IsSaved = State.Obstacle is null && await StateReader.ReadAsync(link, State, withVariables: true);
+        State.Review(proxy.Agents);
+        if (!IsSaved || State.Values.VariablesChanged || State.Context.IsUnconfirmed)
+        {
+            IsSaved = State.Obstacle is null && await StateReader.ReadAsync(link, State, withVariables: true);
+        }
     }
 
     private async Task PrepareAsync(Drain drain, ServerLink link)

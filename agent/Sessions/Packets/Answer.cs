@@ -42,6 +42,8 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
     /// <summary>The client has received a part, or a statement has ended. The command cannot be sent again.</summary>
     public bool HasEffect { get; private set; }
 
+    public bool HasSeveralResults { get; private set; }
+
     public bool LeavesCursor { get; private set; }
 
     public SqlError? Error { get; private set; }
@@ -83,6 +85,7 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
             output.Begin().Byte(first).Fixed(StatementId, 4).Bytes(reader.Rest).End();
             var (columns, parameters) = (reader.Fixed(2), reader.Fixed(2));
             Prepared = (id, (int)parameters);
+            state.Last.Prepared(warns: reader.Fixed(3) >> 8 > 0, IsForClient);
             (_definitions, _laterDefinitions) = parameters > 0 ? (parameters, columns) : (columns, 0);
             _part = _definitions > 0 ? Part.Definitions : Part.Done;
         }
@@ -146,6 +149,7 @@ internal sealed class Answer(CommandCode command, SessionState state, Capabiliti
         }
 
         _part = ok.Status.HasFlag(ServerStatus.MoreResults) ? Part.First : Part.Done;
+        HasSeveralResults |= _part == Part.First;
         if (_columnsEof > 0)
         {
             // Old clients learn only from the EOF after the columns that a result has OUT parameters.

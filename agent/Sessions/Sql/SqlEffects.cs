@@ -232,7 +232,7 @@ internal sealed class SqlEffects(SqlDialect dialect, string schema, bool isStore
             Keyword.Savepoint when mayBeVerb => SqlTraits.SetsSavepoint,
             Keyword.Temporary when isStored => SqlTraits.HidesState,
             Keyword.Call => SqlTraits.CallsRoutine,
-            Keyword.Execute when mayBeVerb && !lexer.Peek().Is("ON") && !lexer.Peek().Is(",") => OfDynamicSql,
+            Keyword.Execute when mayBeVerb => OfDynamicSql,
             Keyword.Prepare when mayBeVerb && lexer.Peek().Peek().Is("FROM") => ReadPrepared(lexer.Peek().Peek().Peek()),
             _ => SqlTraits.None,
         };

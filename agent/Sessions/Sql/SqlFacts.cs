@@ -18,6 +18,9 @@ internal sealed class SqlFacts(SqlEffects effects)
     /// <summary>For commands without SQL.</summary>
     public static readonly SqlFacts None = Of([]);
 
+    private static readonly string[] Definitions =
+        ["PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "VIEW", "DEFINER", "ALGORITHM", "SQL", "OR"];
+
     public CommandKind Kind { get; private set; }
 
     public SqlTraits Traits { get; private set; }
@@ -28,6 +31,11 @@ internal sealed class SqlFacts(SqlEffects effects)
 
     /// <summary>No lock of LOCK TABLES is left after it.</summary>
     public bool UnlocksTables { get; private set; }
+
+    /// <summary>It begins with the definition of stored code. Only the answer shows whether the rest is that code's body.</summary>
+    public bool DefinesCode { get; private set; }
+
+    public bool GetsDiagnostics { get; private set; }
 
     public SqlEffects Effects => effects;
 
@@ -65,7 +73,7 @@ internal sealed class SqlFacts(SqlEffects effects)
                 var unlocks = (lexer.Is("UNLOCK") && !lexer.Peek().Is("INSTANCE")) || ControlOf(lexer) == TransactionControl.Begin;
                 facts.UnlocksTables = unlocks || (facts.UnlocksTables && !lexer.Is("LOCK") && !lexer.Is("FLUSH"));
                 facts.Kind = facts.ReadBeginning(lexer, schema, isFirst: ++statements == 1);
-                facts.Effects.ReadStatement(ref lexer);
+                facts.ReadEffects(ref lexer, isFirst: statements == 1);
             }
         }
 
@@ -118,6 +126,9 @@ internal sealed class SqlFacts(SqlEffects effects)
         return $"{name.Schema}.{name.Table}";
     }
 
+    private static bool IsDefinition(SqlLexer lexer) =>
+        (lexer.Skip("CREATE") || lexer.Skip("ALTER")) && Definitions.Contains(lexer.Name, StringComparer.OrdinalIgnoreCase);
+
     private static bool Mentions(SqlLexer lexer, string word)
     {
         while (!lexer.EndsStatement && !lexer.Is(word))
@@ -137,6 +148,20 @@ internal sealed class SqlFacts(SqlEffects effects)
         return isDefault || collation == "default" ? null : collation.Replace("utf8_", "utf8mb3_", StringComparison.Ordinal);
     }
 
+    private void ReadEffects(ref SqlLexer lexer, bool isFirst)
+    {
+        var defines = IsDefinition(lexer);
+        DefinesCode |= defines && isFirst;
+        var onlyNamesCode = defines || lexer.Is("DROP") || lexer.Is("GRANT") || lexer.Is("REVOKE")
+            || (lexer.Is("SHOW") && lexer.Peek().Is("CREATE"));
+        while (onlyNamesCode && !lexer.EndsStatement)
+        {
+            lexer.Next();
+        }
+
+        effects.ReadStatement(ref lexer);
+    }
+
     private CommandKind ReadBeginning(SqlLexer lexer, string schema, bool isFirst)
     {
         Span<char> verb = stackalloc char[12];
@@ -150,7 +175,11 @@ internal sealed class SqlFacts(SqlEffects effects)
             case "INSERT" or "UPDATE" or "DELETE" or "REPLACE" or "DO" or "LOAD" or "RELEASE" or "EXPLAIN" or "DESCRIBE":
             case "SAVEPOINT":
                 return CommandKind.Write;
-            case "SHOW" or "GET" when isFirst && (verb[0] == 'G' || lexer.Is("WARNINGS") || lexer.Is("ERRORS") || lexer.Is("COUNT")):
+            case "GET":
+                GetsDiagnostics = true;
+                Traits |= isFirst ? SqlTraits.ReadsWarnings | SqlTraits.ReadsRowCount : 0;
+                return CommandKind.Harmless;
+            case "SHOW" when isFirst && (lexer.Is("WARNINGS") || lexer.Is("ERRORS") || lexer.Is("COUNT")):
                 Traits |= SqlTraits.ReadsWarnings;
                 return CommandKind.Harmless;
             case "SHOW" or "USE":

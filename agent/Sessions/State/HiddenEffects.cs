@@ -9,9 +9,11 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class HiddenEffects
 {
+    private const int FewWords = 256;
     private readonly Dictionary<SqlName, (Instant Used, Instant Written)> _words = [];
     private CodeIndex? _reviewedWith;
     private volatile Place _place = new(new KnownServer(""), 0, Instant.Zero);
+    private Instant _forgottenUntil = Instant.Zero;
     private Instant _lockedAt = Instant.Zero;
     private Instant _changedAt = Instant.Zero;
 
@@ -61,7 +63,7 @@ internal sealed class HiddenEffects
     public void Ran(SqlEffects text, Instant now)
     {
         RanAt = now;
-        if (_words.Count > SqlEffects.MostWords)
+        if (_words.Count > 4 * SqlEffects.MostWords)
         {
             _words.Clear();
             _changedAt = now;
@@ -116,6 +118,17 @@ internal sealed class HiddenEffects
 
         _reviewedWith = index;
         return found;
+    }
+
+    /// <summary>Some clients use ever new names, as for savepoints.</summary>
+    /// <param name="until">The reviewed index had all code that existed at this time.</param>
+    public void ForgetWords(Instant until)
+    {
+        if (_words.Count > FewWords && until > _forgottenUntil)
+        {
+            _forgottenUntil = until;
+            _words.Where(word => word.Value.Used < until).ToList().ForEach(word => _words.Remove(word.Key));
+        }
     }
 
     private HiddenState? ListSince(Instant since) => _place.Server.HiddenSince(Instant.Later(_place.Since, since));

@@ -44,6 +44,13 @@ internal sealed class LastStatement
         Lost &= ~SqlTraits.ReadsRowCount;
     }
 
+    /// <summary>COM_STMT_PREPARE replaces only the warnings.</summary>
+    public void Prepared(bool warns, bool byClient)
+    {
+        _warned = warns && byClient;
+        Lost |= !byClient && (warns || _hasWarnings) ? SqlTraits.ReadsWarnings : 0;
+    }
+
     public void Ran(ClientCommand command, bool wrote)
     {
         var keepsWarnings = !command.RunsSql || (command.Kind is not CommandKind.Read && command.Has(SqlTraits.ReadsWarnings));
@@ -52,6 +59,7 @@ internal sealed class LastStatement
         if (command.RunsSql)
         {
             _foundRows = null;
+            _rowCount = command.Facts.GetsDiagnostics ? long.MaxValue : _rowCount; // unknown: its OK does not show the kept one
         }
 
         if (!keepsWarnings)

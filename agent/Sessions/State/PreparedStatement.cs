@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace MySqlHa.Sessions;
 
 /// <summary>A client's prepared statement. It is prepared again at its first use on another server.</summary>
 /// <param name="prepare">The payload of its COM_STMT_PREPARE.</param>
-/// <param name="settings">The session's settings at that time.</param>
-internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionSettings settings, string schema, int parameters)
+/// <param name="settings">The session's settings at that time; empty: unknown.</param>
+internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBox<SessionSettings?> settings, string schema, int parameters)
 {
     private byte[] _types = [];
     private ServerLink? _link;
@@ -13,9 +14,6 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionS
     private bool _serverKnowsTypes;
 
     public SqlFacts Facts => facts;
-
-    /// <summary>Keeps the session from moving, if the settings were unconfirmed.</summary>
-    public Pin? Pin { get; init; }
 
     /// <summary>The client has closed it. Only a repeated read can still use it.</summary>
     public bool IsClosed { get; set; }
@@ -32,14 +30,20 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionS
     {
         var context = state.Context;
         var changesSchema = schema.Length > 0 && schema != context.Schema;
-        if (changesSchema && (context.Schema.Length == 0 || context.LacksSchema))
+        var cannotReturn = changesSchema && (context.Schema.Length == 0 || context.LacksSchema); // no command leaves a schema
+        if (settings.Value is null || cannotReturn || (context.IsUnconfirmed && !await StateReader.ReadAsync(link, state)))
         {
-            throw new SessionClosedException(CloseReasons.UnknownState); // no command leaves a schema
+            throw new SessionClosedException(CloseReasons.UnknownState);
         }
 
-        var earlier = settings.With(SystemVariables.SchemaCollation, "");
-        state.Last.Replace(keepsFoundRows: true);
-        await ChangeAsync(link, changesSchema ? schema : null, context.Settings, earlier);
+        var earlier = settings.Value.With(SystemVariables.SchemaCollation, "");
+        var differs = changesSchema || earlier.AssignmentsFrom(context.Settings, SystemVariables.OfParsing).Count > 0;
+        if (differs)
+        {
+            state.Last.Replace(keepsFoundRows: true);
+            await ChangeAsync(link, changesSchema ? schema : null, context.Settings, earlier);
+        }
+
         var answer = new Answer(CommandCode.Prepare, state, Capabilities.Offered, new PacketWriter());
         link.Wire.Output.Sequence = 0;
         await link.Wire.SendAsync(prepare);
@@ -49,7 +53,11 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, SessionS
             Prepared(link, id);
         }
 
-        await ChangeAsync(link, changesSchema ? context.Schema : null, earlier, context.Settings);
+        if (differs)
+        {
+            await ChangeAsync(link, changesSchema ? context.Schema : null, earlier, context.Settings);
+        }
+
         return answer.Error;
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using MySqlHa.Model;
 
@@ -7,6 +8,7 @@ namespace MySqlHa.Sessions;
 internal sealed class SessionContext
 {
     private bool _characterSetChanged;
+    private StrongBox<SessionSettings?>? _awaited;
 
     public string Schema { get; set; } = "";
 
@@ -54,8 +56,13 @@ internal sealed class SessionContext
         AssumedSince = isAssumed ? Clock.Now : null;
     }
 
+    /// <summary>The present settings. If they are unconfirmed, the box is filled if they are read before they change.</summary>
+    public StrongBox<SessionSettings?> Snapshot() => IsUnconfirmed ? _awaited ??= new() : new(Settings);
+
     public void Confirm(SessionSettings settings, string schema, string roles)
     {
+        _awaited?.Value = settings;
+        _awaited = null;
         Settings = settings;
         Schema = LacksSchema ? Schema : schema;
         Roles = roles;
@@ -68,6 +75,7 @@ internal sealed class SessionContext
     public void VariableReported(string name, string value, bool isInRoutine)
     {
         IsUnconfirmed |= isInRoutine;
+        _awaited = SystemVariables.OfParsing.Contains(name) ? null : _awaited;
         switch (name)
         {
             case var _ when isInRoutine && SystemVariables.OfRoutines.Contains(name):

@@ -116,8 +116,6 @@ internal sealed class SessionState : IDisposable
 
     public void Pin(Pin pin) => _pins = _pins.Add(_pins.Count < SqlFacts.MostNames ? pin : new Pin(CloseReasons.UnknownState));
 
-    public void Unpin(Pin pin) => _pins = _pins.Remove(pin);
-
     /// <summary>Notes whether the server holds a cursor or long data for a statement.</summary>
     public void SetMidway(PreparedStatement statement, bool midway) => _ = midway ? _midway.Add(statement) : _midway.Remove(statement);
 
@@ -130,9 +128,10 @@ internal sealed class SessionState : IDisposable
     }
 
     /// <summary>Takes in the newest index of stored code, and the agent's last list.</summary>
-    public void Review(CodeIndex index)
+    public void Review(AgentQuestions agents)
     {
-        foreach (var (traits, at) in Hidden.Review(index))
+        var completeAt = agents.CodeAt;
+        foreach (var (traits, at) in Hidden.Review(agents.Code))
         {
             NoteUnreported(traits, at, SqlEffects.ManyCalls);
             var isInPresentTransaction = at > _endedAt && Lost is null;
@@ -143,6 +142,7 @@ internal sealed class SessionState : IDisposable
             }
         }
 
+        Hidden.ForgetWords(completeAt);
         if (Hidden.ListedVariables is { Length: > 0 } variables)
         {
             Values.Add(variables);
@@ -343,7 +343,7 @@ internal sealed class SessionState : IDisposable
         Hidden.Ran(facts.Effects, now);
         NoteUnreported(command.Traits, now, hidesLocks ? SqlEffects.ManyCalls : facts.Effects.LockCalls);
         Values.StatementRan();
-        Values.InsertIdChanged |= failed && command.Kind != CommandKind.Read;
+        Values.InsertIdChanged |= failed && facts.Has(SqlTraits.ChangesRows);
         if (!facts.Effects.UserVariables.IsEmpty)
         {
             Values.Add(facts.Effects.UserVariables);

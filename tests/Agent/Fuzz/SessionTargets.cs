@@ -82,7 +82,7 @@ internal static class SessionTargets
 
     private static void ReadExecution(byte[] bytes)
     {
-        var statement = new PreparedStatement([], SqlFacts.None, SessionSettings.Unread, "", parameters: bytes.Length % 10);
+        var statement = new PreparedStatement([], SqlFacts.None, new(SessionSettings.Unread), "", parameters: bytes.Length % 10);
         statement.NoteTypes(bytes);
         _ = statement.WithTypes(bytes.AsSpan(bytes.Length / 4));
     }

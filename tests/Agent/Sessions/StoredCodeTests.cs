@@ -27,6 +27,9 @@ public sealed class StoredCodeTests
     [Theory]
     [InlineData("INSERT t VALUES (1)", "d", true)]
     [InlineData("update `D`.`V` set n = 1", "other", true)]
+    [InlineData("GRANT INSERT ON d.t TO a", "d", false)]
+    [InlineData("CREATE DEFINER = 'a'@'%' PROCEDURE p() INSERT t VALUES (1)", "d", false)]
+    [InlineData("CREATE VIEW w AS SELECT 1; INSERT t VALUES (1)", "d", true)]
     [InlineData("SELECT * FROM t, v", "d", false)]
     [InlineData("INSERT t VALUES ('d')", "other", false)]
     public void Only_a_write_to_its_table_or_a_view_of_it_reaches_a_trigger(string sql, string schema, bool reaches)

@@ -27,7 +27,7 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
 
         // This lock is too new for any list, and its function for any index.
         var (hider, hidersWorker) = (await OpenAsync(node: 2, from: Other), await OpenAsync(node: 3, from: Other));
-        await Admin.DoAsync("CREATE FUNCTION takes_lock() RETURNS INT RETURN GET_LOCK('hidden', 0)");
+        await Admin.DoAsync("CREATE FUNCTION takes_lock() RETURNS INT BEGIN DO 1; RETURN GET_LOCK('hidden', 0); END");
         await hider.DoAsync("SELECT takes_lock()");
         var working = worker.AskAsync("DO SLEEP(2)", "INSERT t (v) VALUES ('without the lock')");
         await CrashAsync();

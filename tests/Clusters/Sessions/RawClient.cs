@@ -15,6 +15,7 @@ internal sealed class RawClient(ServerLink link) : IDisposable
     public const Capabilities Modern = Capabilities.OfProxy | Capabilities.MultiStatements | Capabilities.MultiResults
         | Capabilities.PreparedMultiResults | Capabilities.LocalFiles;
 
+    private const Capabilities WithoutPlugins = Capabilities.Protocol41 | Capabilities.SecureConnection | Capabilities.DeprecateEof;
     private const byte Utf8 = 255;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
@@ -30,24 +31,29 @@ internal sealed class RawClient(ServerLink link) : IDisposable
         string host, SandboxStatus.Account account, string schema = "", int port = Port, Capabilities capabilities = Modern,
         string from = "127.0.0.1")
     {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Parse(from), 0));
-        await socket.ConnectAsync(host, port);
-        var wire = new Wire(socket);
-        var link = new ServerLink(wire, new RouteTarget(default, host, host, port), Greeting.Read(await wire.ReadAsync(1024)));
+        var client = new RawClient(await ConnectAsync(host, port, from));
+        await client.LoginAsync(account, schema, capabilities);
+        return client;
+    }
+
+    /// <summary>The second time it sends COM_CHANGE_USER.</summary>
+    public async Task LoginAsync(SandboxStatus.Account account, string schema = "", Capabilities capabilities = Modern)
+    {
         var request = new LoginRequest(capabilities, Utf8, Bytes(account.User), [], Bytes(schema), [], []);
         var password = new Credential(Bytes(account.Password));
         _ = await link.LoginAsync(request, password, Authorities.Verifying("", _ => true)).WaitAsync(Patience);
-        return new RawClient(link);
     }
 
-    /// <summary>Logs in as the npm package mysql does: by mysql_native_password, without TLS and without naming a plugin.</summary>
-    public static async Task<RawClient> OpenWithoutPluginsAsync(string host, SandboxStatus.Account account)
+    /// <summary>Logs in without TLS and without naming a plugin, as the npm package mysql does.</summary>
+    /// <param name="capabilities">With plugins, only an empty password works.</param>
+    public static async Task<RawClient> OpenPlainAsync(
+        string host, SandboxStatus.Account account, string schema = "", int port = Port, Capabilities capabilities = WithoutPlugins,
+        string from = "127.0.0.1")
     {
-        const Capabilities Few = Capabilities.Protocol41 | Capabilities.SecureConnection | Capabilities.DeprecateEof;
-        var link = await ServerLink.ConnectAsync(new RouteTarget(default, host, host, Port), CancellationToken.None);
+        var link = await ConnectAsync(host, port, from);
         var proof = PasswordProof.Of(PasswordProof.NativePlugin, link.Greeting.Nonce, Bytes(account.Password))!;
-        new LoginRequest(Few, Utf8, Bytes(account.User), proof, [], [], []).Write(link.Wire.Output);
+        new LoginRequest(capabilities & ~Capabilities.Tls, Utf8, Bytes(account.User), proof, Bytes(schema), [.. Greeting.Plugin], [])
+            .Write(link.Wire.Output);
         await link.Wire.FlushAsync();
         var answer = await link.Wire.ReadAsync(1024);
         return answer[0] == Packet.Ok ? new RawClient(link) : throw new RefusedException(new SqlError(answer));
@@ -133,7 +139,14 @@ internal sealed class RawClient(ServerLink link) : IDisposable
 
     public async Task<uint> PrepareAsync(string sql) => BitConverter.ToUInt32((await ExchangeAsync(Prepare(sql)))[0].Payload, 1);
 
-    public Task QuitAsync() => link.QuitAsync();
-
     public void Dispose() => link.Dispose();
+
+    private static async Task<ServerLink> ConnectAsync(string host, int port, string from)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(IPAddress.Parse(from), 0));
+        await socket.ConnectAsync(host, port);
+        var wire = new Wire(socket);
+        return new ServerLink(wire, new RouteTarget(default, host, host, port), Greeting.Read(await wire.ReadAsync(1024)));
+    }
 }

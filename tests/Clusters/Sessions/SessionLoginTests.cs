@@ -89,35 +89,38 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
             "CREATE ROLE php_role", "CREATE USER php IDENTIFIED BY 'p'", $"GRANT CREATE TEMPORARY TABLES, SELECT ON {Schema}.* TO php",
             $"GRANT INSERT ON {Schema}.t TO php_role", "GRANT php_role TO php");
         var (php, ids) = (new Account("php", "p"), new List<string>());
-        var expected = await VisitAsync(3306);
+        string expected;
+        using (var direct = await RawClient.OpenAsync(Leader, php, port: 3306))
+        {
+            expected = await VisitAsync(direct);
+        }
+
+        // To the proxy, a change of user is a logout and a login.
+        var proxied = await OpenAsync(schema: "", account: php);
         for (var until = DateTime.UtcNow.AddMinutes(2); ids.Count - ids.Distinct().Count() < 5;)
         {
             Assert.True(DateTime.UtcNow < until, "no connection was reused");
-            var states = await Task.WhenAll(Enumerable.Range(0, 2 * FreeLinks.Often).Select(_ => VisitAsync(Port)));
-            Assert.All(states, state => Assert.Equal(expected, state));
+            var crowd = Enumerable.Range(0, 2 * FreeLinks.Often).Select(async _ => (await RawClient.OpenAsync(Leader, php)).Dispose());
+            await Task.WhenAll(crowd);
+            await proxied.LoginAsync(php);
+            Assert.Equal(expected, await VisitAsync(proxied));
         }
 
         await Admin.DoAsync("ALTER USER php ACCOUNT LOCK");
-        Assert.Equal(await RefusalAsync(php), await RefusalAsync(php, 3306));
+        var refusal = await Assert.ThrowsAsync<RefusedException>(() => proxied.LoginAsync(php));
+        Assert.Equal(await RefusalAsync(php, 3306), refusal.Error.Number);
         await UntilAsync("SELECT COUNT(*) FROM performance_schema.processlist WHERE USER = 'php'", "0");
         await Admin.DoAsync("DROP USER php", "DROP ROLE php_role");
 
-        async Task<string> VisitAsync(int port)
+        async Task<string> VisitAsync(RawClient client)
         {
-            using var client = await RawClient.OpenAsync(Leader, php, port: port);
             var state = await client.AskAsync("SELECT FOUND_ROWS(), ROW_COUNT(), LAST_INSERT_ID(), DATABASE(), CURRENT_ROLE(), @a,"
                 + $" @@collation_connection, @@collation_database, @@autocommit, RELEASE_ALL_LOCKS(), COUNT(*) FROM {Schema}.t");
             state += await client.AskAsync($"INSERT {Schema}.t () VALUES ()");
             await client.DoAsync(
                 $"USE {Schema}", "SET ROLE ALL", "SET NAMES latin1, autocommit = 0, @a = GET_LOCK(UUID(), 0)", "INSERT t () VALUES ()",
                 "CREATE TEMPORARY TABLE x (n INT)");
-            var id = await client.AskAsync("SELECT CONNECTION_ID()");
-            await client.QuitAsync();
-            lock (ids)
-            {
-                ids.Add(id);
-            }
-
+            ids.Add(await client.AskAsync("SELECT CONNECTION_ID()"));
             return state;
         }
     }
@@ -126,7 +129,7 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
     [Trait(Tier.Name, Tier.Full)]
     public async Task A_client_without_plugins_is_told_the_other_port_for_an_account_that_needs_one()
     {
-        var refusal = await Assert.ThrowsAsync<RefusedException>(() => OpenWithoutPluginsAsync(Leader, App));
+        var refusal = await Assert.ThrowsAsync<RefusedException>(() => OpenPlainAsync(Leader, App));
         Assert.True(refusal.Error.Payload.IndexOf("6446"u8) > 0);
     }
 
@@ -140,7 +143,7 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
             "ALTER USER old IDENTIFIED BY 'zwö' RETAIN CURRENT PASSWORD WITH MAX_QUERIES_PER_HOUR 100");
         const string Plain = "SslMode=None;AllowPublicKeyRetrieval=false";
         var (right, wrong) = (new Account("old", "zwö"), new Account("old", "wrong"));
-        using var client = await OpenWithoutPluginsAsync(Leader, new Account("old", "one"));
+        using var client = await OpenPlainAsync(Leader, new Account("old", "one"));
         await client.DoAsync("SET @a = 1.5", "SELECT 1 UNION SELECT 2");
         await SwitchOverAsync();
 

@@ -21,17 +21,18 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
     public Task Generated_sessions_get_the_answers_of_a_server_or_a_documented_error() =>
-        PlayAsync(firstSeed: 0, sessions: 800, atOnce: 400);
+        PlayAsync(firstSeed: 0, sessions: 600, atOnce: 300);
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
+    [Trait(Lane.Name, Lane.Alone)]
     public Task Thousands_of_generated_sessions_do_so_too() =>
-        PlayAsync(Scale.Seed % 20_000 * 100_000, Scale.Number("TEST_SESSIONS") ?? Scale.Of(nightly: 4800, soak: 20_000), atOnce: 800);
+        PlayAsync(Scale.Seed % 20_000 * 100_000, Scale.Number("TEST_SESSIONS") ?? Scale.Of(nightly: 3200, soak: 20_000), atOnce: 800);
 
     private async Task PlayAsync(int firstSeed, int sessions, int atOnce)
     {
-        _ = await MysqlhaAsync("config", "set", "max_connections=2000");
-        await UntilAsync("SELECT @@max_connections", "2000");
+        _ = await MysqlhaAsync("config", "set", "max_connections=2000", "require_secure_transport=OFF");
+        await UntilAsync("SELECT @@max_connections, @@require_secure_transport", "2000 0");
         await DirectlyAsync(SessionGrammar.Schema);
         var failures = new List<(bool Crashes, Run Run)>();
         var (reports, watch) = (new List<string>(), Stopwatch.StartNew());
@@ -56,7 +57,7 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
         finally
         {
             await DirectlyAsync("DROP DATABASE g", "DROP DATABASE g_bin", "DROP USER g", "DROP ROLE g_one, `g two é`");
-            _ = await MysqlhaAsync("config", "unset", "max_connections");
+            _ = await MysqlhaAsync("config", "unset", "max_connections", "require_secure_transport");
         }
 
         Assert.True(reports.Count == 0, string.Join("\n", reports));

@@ -22,12 +22,12 @@ internal sealed partial class ScriptClient(RawClient client, int session, string
     public static string SqlOf(string step) => Command().Match(step) is not { Success: true } command ? step
         : command.Groups["verb"].Value == "execute" ? command.Groups["text"].Value : "";
 
-    /// <summary>Each session has an address of its own, so it is a job of its own.</summary>
+    /// <summary>Each session has an address of its own, so it is a job of its own. TLS would cost more than its steps.</summary>
     public static async Task<ScriptClient> OpenAsync(string host, int port, SessionScript script, int session)
     {
         var capabilities = RawClient.Modern | (script.IgnoresSpace ? Capabilities.IgnoreSpace : 0);
         var from = $"127.{100 + (session / 62500 % 100)}.{session / 250 % 250}.{1 + (session % 250)}";
-        var client = await RawClient.OpenAsync(host, new("g", "g"), "g", port, capabilities, from);
+        var client = await RawClient.OpenPlainAsync(host, new("g", ""), "g", port, capabilities, from);
         return new ScriptClient(client, session, port == RawClient.Port && !script.Waits ? "0.3" : "0.0");
     }
 

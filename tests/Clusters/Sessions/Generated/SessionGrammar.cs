@@ -10,7 +10,7 @@ internal static partial class SessionGrammar
     public static readonly string[] Schema =
     [
         "CREATE DATABASE g CHARSET utf8mb4", "CREATE DATABASE g_bin COLLATE utf8mb4_bin", "USE g",
-        "CREATE ROLE g_one, `g two é`", "CREATE USER g IDENTIFIED BY 'g' DEFAULT ROLE g_one", "GRANT `g two é` TO g",
+        "CREATE ROLE g_one, `g two é`", "CREATE USER g DEFAULT ROLE g_one", "GRANT `g two é` TO g",
         .. new[] { "g", "g_bin" }.Select(name => $"GRANT SELECT, INSERT, EXECUTE, LOCK TABLES, CREATE TEMPORARY TABLES ON {name}.* TO g"),
         "CREATE TABLE parent (id BIGINT AUTO_INCREMENT PRIMARY KEY, s INT, n INT, v VARCHAR(5), KEY (s))",
         "CREATE TABLE child (k CHAR(36) DEFAULT (UUID()) PRIMARY KEY, s INT, n INT, parent BIGINT, KEY (s))",
@@ -149,10 +149,9 @@ internal static partial class SessionGrammar
                     var both = $"{step.Text}; {(random.Next(4) == 0 ? "DO SLEEP($t); " : "")}{other.Text}";
                     steps.Add(new(both, step.Excuse | other.Excuse | (SetsSomething().IsMatch(both) ? Crash : 0)));
                     break;
-                case 2 when areSql && !step.Text.Contains("-$s", StringComparison.Ordinal):
-                    // Its settings may be unconfirmed.
-                    var excuse = steps.LastOrDefault()?.Text.Contains("INSERT", StringComparison.Ordinal) == true ? Excuse.Pins : 0;
-                    steps.Add(new($"prepare {prepared.Count}: {step.Text}", excuse));
+                case 2 when areSql && !NotPrepared().IsMatch(step.Text):
+                    var mayBeUnconfirmed = steps.Any(earlier => earlier.Excuse != 0) && CountsRows().IsMatch(steps[^1].Text);
+                    steps.Add(new($"prepare {prepared.Count}: {step.Text}", mayBeUnconfirmed ? Excuse.Pins : 0));
                     prepared.Add(step with { Text = $"execute {prepared.Count}: {step.Text}" });
                     break;
                 case 3 or 4 when prepared.Count > 0:
@@ -197,6 +196,13 @@ internal static partial class SessionGrammar
 
     [GeneratedRegex(@"\{([^{}]*)\}")]
     private static partial Regex Choice();
+
+    /// <summary>A given key would be inserted twice, and a statement keeps the types that user variables had at its preparation.</summary>
+    [GeneratedRegex(@"-\$s|SELECT @a, @b|gives")]
+    private static partial Regex NotPrepared();
+
+    [GeneratedRegex("INSERT|GET DIAGNOSTICS|p_|gives")]
+    private static partial Regex CountsRows();
 
     [GeneratedRegex(@"\b(SET|USE)\b", RegexOptions.IgnoreCase)]
     private static partial Regex SetsSomething();
