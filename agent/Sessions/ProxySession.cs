@@ -233,7 +233,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
 
     private static async Task<string> FindOnServerAsync(ServerLink link, SessionState state, uint target)
     {
-        _ = await StateReader.ReadAsync(link, state); // saves FOUND_ROWS()
+        _ = await StateReader.ConfirmAsync(link, state); // saves FOUND_ROWS()
         var found = await link.Add("SELECT CAST(PROCESSLIST_ID AS BINARY) FROM performance_schema.session_account_connect_attrs"
             + $" WHERE ATTR_NAME = '{IdAttribute}' AND ATTR_VALUE = '{target}' LIMIT 2").RunAsync();
         return found.Rows.Count == 1 ? found.Text(0) : $"{target}";

@@ -123,7 +123,7 @@ internal sealed class Attachment : IDisposable
         var isDue = State.Context.IsUnconfirmed || Clock.Now - State.Context.AssumedSince > SessionProxy.Heartbeat;
         if (isDue && State.Last.CanBeRestored && State.CanBeRead && _link is { } link && !IsLost(link, _proxy.Cluster.Gate))
         {
-            await OrLoseAsync(StateReader.ReadAsync(link, State));
+            await OrLoseAsync(StateReader.ConfirmAsync(link, State));
         }
     }
 
@@ -221,7 +221,7 @@ internal sealed class Attachment : IDisposable
 
     public async Task LogOutAsync()
     {
-        if (_link is { } link && await Login.LogOutAsync(link))
+        if (_link is { } link && await Login.LogOutAsync(link, isPinned: Obstacle is not null))
         {
             _link = null;
         }
@@ -312,7 +312,7 @@ internal sealed class Attachment : IDisposable
             kept.Epoch = gate.Epoch;
             if (State.CanBeRead)
             {
-                _ = await StateReader.ReadAsync(kept, State);
+                _ = await StateReader.ConfirmAsync(kept, State);
                 _ = await Login.IdentifyAsync(kept, gate.Epoch);
             }
 

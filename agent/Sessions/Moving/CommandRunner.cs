@@ -151,7 +151,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         // A statement keeps the settings that it is prepared with, and its preparation clears the warnings anyway.
         if (command.Code == CommandCode.Prepare && State is { Context.IsUnconfirmed: true, Last.HasRowCount: false, CanBeRead: true })
         {
-            _ = await StateReader.ReadAsync(link, State);
+            _ = await StateReader.ConfirmAsync(link, State);
         }
 
         if (State.Last.NeedsRestoring)

@@ -57,7 +57,7 @@ internal sealed class LostValues(AgentQuestions agents, Attachment attachment)
         // A later statement may have set it. Asking the server would lose a row count.
         if (values.InsertIdChanged && (State.Last.CanBeRestored || !command.Has(SqlTraits.ReadsDiagnostics)))
         {
-            _ = await StateReader.ReadAsync(link, State);
+            _ = await StateReader.ConfirmAsync(link, State);
         }
         else if (values.InsertIdChanged && _lastInsert is { } insert && await GenerateIdsAsync([insert]))
         {

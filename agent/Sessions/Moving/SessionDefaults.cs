@@ -30,7 +30,7 @@ internal sealed class SessionDefaults
         }
 
         context.Inherit(_last, isAssumed: true); // equal values share their memory
-        if (await StateReader.ReadAsync(link, state))
+        if (await StateReader.ConfirmAsync(link, state))
         {
             context.Inherit(context.Settings, isAssumed: false);
             _last = context.Settings;

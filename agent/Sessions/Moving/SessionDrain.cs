@@ -76,7 +76,7 @@ internal sealed class SessionDrain(SessionProxy proxy, Attachment attachment)
         State.Review(proxy.Agents);
         if (!IsSaved || State.Values.VariablesChanged || State.Context.IsUnconfirmed)
         {
-            IsSaved = State.Obstacle is null && await StateReader.ReadAsync(link, State, withVariables: true);
+            IsSaved = State.Obstacle is null && await StateReader.ConfirmAsync(link, State, withVariables: true);
         }
     }
 

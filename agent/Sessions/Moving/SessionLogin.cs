@@ -90,12 +90,12 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     }
 
     /// <summary>Ends the session on the server. True: the connection is kept for another client.</summary>
-    public async Task<bool> LogOutAsync(ServerLink link)
+    public async Task<bool> LogOutAsync(ServerLink link, bool isPinned)
     {
         // The server applies these flags only to the first session of a connection.
         var hasFlags = (Request.Capabilities & (Capabilities.Interactive | Capabilities.IgnoreSpace)) != 0;
         var kind = KindIn(link.Epoch);
-        if (hasFlags || !_facts.MayReuseLinks || !proxy.FreeLinks.Wants(kind))
+        if (hasFlags || isPinned || !_facts.MayReuseLinks || !proxy.FreeLinks.Wants(kind))
         {
             await link.QuitAsync();
             return false;
@@ -103,7 +103,8 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
 
         try
         {
-            _ = await link.Add(CommandCode.ResetConnection).RunAsync(); // releases the session's locks now
+            // The reset releases the session's locks now. A change of user would keep its roles.
+            _ = await link.Add(CommandCode.ResetConnection).Add("SET ROLE NONE").RunAsync();
         }
         catch (Exception e) when (e is WireEndedException or RefusedException)
         {

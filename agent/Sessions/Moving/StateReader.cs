@@ -22,7 +22,7 @@ internal sealed record RealState(long FoundRows, string InsertId, string Schema,
 internal static class StateReader
 {
     /// <summary>False: the server has refused, so the state stays as unknown as it was.</summary>
-    public static async Task<bool> ReadAsync(ServerLink link, SessionState state, bool withVariables = false)
+    public static async Task<bool> ConfirmAsync(ServerLink link, SessionState state, bool withVariables = false)
     {
         var (context, values) = (state.Context, state.Values);
         try

@@ -31,7 +31,7 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBo
         var context = state.Context;
         var changesSchema = schema.Length > 0 && schema != context.Schema;
         var cannotReturn = changesSchema && (context.Schema.Length == 0 || context.LacksSchema); // no command leaves a schema
-        if (settings.Value is null || cannotReturn || (context.IsUnconfirmed && !await StateReader.ReadAsync(link, state)))
+        if (settings.Value is null || cannotReturn || (context.IsUnconfirmed && !await StateReader.ConfirmAsync(link, state)))
         {
             throw new SessionClosedException(CloseReasons.UnknownState);
         }

@@ -81,19 +81,22 @@ internal sealed class SessionValues
     private IEnumerable<string> AssignmentsIn(Result result) => Names.Select((name, i) => $"@`{name}` = {Literal(result, 3 * i)}");
 
     /// <param name="at">
-    /// The first of three columns: type, value and collation. Only the first has all digits of a double, perhaps in a wide character set.
+    /// The first of three columns: type, value and collation. Only the first has all digits of a double.
     /// </param>
     private static string Literal(Result result, int at)
     {
         var (bytes, collation) = (result.Rows[0][at + 1], result.Text(at + 2));
-        var number = bytes is null ? "NULL" : result.Text(at + 1);
+        var number = bytes is null ? "NULL" : Digits(at + 1);
         return result.Columns[at] switch
         {
             (Integer, var unsigned) => $"CAST({number} AS {(unsigned ? "UNSIGNED" : "SIGNED")})",
             _ when bytes is null => "NULL",
-            (Double, _) => $"CAST('{result.Text(at).Replace("\0", "", StringComparison.Ordinal)}' AS DOUBLE)",
+            (Double, _) => $"CAST('{Digits(at)}' AS DOUBLE)",
             (Decimal, _) => number.Contains('.', StringComparison.Ordinal) ? number : $"CAST({number} AS DECIMAL(65))",
             _ => $"_{collation.Split('_')[0]} X'{Convert.ToHexString(bytes)}' COLLATE `{collation}`",
         };
+
+        // The session's character set may be a wide one.
+        string Digits(int column) => result.Text(column).Replace("\0", "", StringComparison.Ordinal);
     }
 }

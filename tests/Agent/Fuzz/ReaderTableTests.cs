@@ -147,7 +147,6 @@ public sealed partial class ReaderTableTests
         ["Sessions/Connections/Wire"] = [Carries + "packets of a limited length to their readers", "answers of servers"],
         ["Sessions/Hosting/NodeProxy"] = [Trusted + "a private file of the node's agent"],
         ["Sessions/Hosting/ProxyControl"] = [Trusted + "one byte from a process of the same user"],
-        ["Sessions/Moving/Attachment"] = [Carries + "values from ServerLink"],
         ["Sessions/ProxySession"] = ["SQL of clients", "changes of user", "executions of statements"],
         ["Cli/Node/ProxyCommand"] = [Carries + "PEM to the runtime's reader"],
         ["Cloud/AwsApi"] = [Carries + "answers of AWS, to the runtime's JSON reader and to a person"],

@@ -86,7 +86,8 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
     public async Task A_session_on_a_reused_connection_is_like_a_new_one_and_needs_a_valid_account()
     {
         await Admin.DoAsync(
-            "CREATE ROLE php_role", "CREATE USER php IDENTIFIED BY 'p'", $"GRANT CREATE TEMPORARY TABLES, SELECT ON {Schema}.* TO php",
+            "CREATE ROLE php_role, php_default", "CREATE USER php IDENTIFIED BY 'p' DEFAULT ROLE php_default",
+            $"GRANT SELECT ON {Schema}.* TO php_default",
             $"GRANT INSERT ON {Schema}.t TO php_role", "GRANT php_role TO php");
         var (php, ids) = (new Account("php", "p"), new List<string>());
         string expected;
@@ -110,7 +111,7 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
         var refusal = await Assert.ThrowsAsync<RefusedException>(() => proxied.LoginAsync(php));
         Assert.Equal(await RefusalAsync(php, 3306), refusal.Error.Number);
         await UntilAsync("SELECT COUNT(*) FROM performance_schema.processlist WHERE USER = 'php'", "0");
-        await Admin.DoAsync("DROP USER php", "DROP ROLE php_role");
+        await Admin.DoAsync("DROP USER php", "DROP ROLE php_role, php_default");
 
         async Task<string> VisitAsync(RawClient client)
         {
@@ -118,8 +119,7 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
                 + $" @@collation_connection, @@collation_database, @@autocommit, RELEASE_ALL_LOCKS(), COUNT(*) FROM {Schema}.t");
             state += await client.AskAsync($"INSERT {Schema}.t () VALUES ()");
             await client.DoAsync(
-                $"USE {Schema}", "SET ROLE ALL", "SET NAMES latin1, autocommit = 0, @a = GET_LOCK(UUID(), 0)", "INSERT t () VALUES ()",
-                "CREATE TEMPORARY TABLE x (n INT)");
+                $"USE {Schema}", "SET ROLE ALL", "SET NAMES latin1, autocommit = 0, @a = GET_LOCK(UUID(), 0)", "INSERT t () VALUES ()");
             ids.Add(await client.AskAsync("SELECT CONNECTION_ID()"));
             return state;
         }

@@ -10,7 +10,7 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 /// <param name="isAbrupt">The leader crashed, or the switchover may have cut a command off.</param>
 internal sealed partial class ScriptJudge(ScriptClient server, SessionScript script, bool isAbrupt)
 {
-    private const string RolledBack = "error 1213", ValueLost = "error 1105", Committed = "error 1180";
+    private const string RolledBack = "error 1213", ValueLost = "error 1105", Committed = "error 1180", InReadOnly = "error 1792";
     private Excuse _excuses;
     private bool _isLost;
     private bool _wasRefused;
@@ -68,6 +68,15 @@ internal sealed partial class ScriptJudge(ScriptClient server, SessionScript scr
     private async Task<string?> DifferenceAsync(ScriptStep step, string answer)
     {
         var expected = await server.RunAsync(step.Text, step.Number);
+        var isPreparation = ScriptClient.SqlOf(step.Text).Length == 0;
+        if (expected == InReadOnly && isPreparation && answer != expected && step.Number >= script.Change && await IsOpenAsync())
+        {
+            // A preparation works in a lost transaction, also in one that was read-only. The next statement has to report the loss.
+            _ = await server.RunAsync("ROLLBACK");
+            _isLost = true;
+            expected = await server.RunAsync(step.Text, step.Number);
+        }
+
         // The flags of a lost transaction still show it.
         var shown = _isLost ? answer.Replace("InTransaction, ", "").Replace("InTransaction", "None") : answer;
         return shown == expected ? null : $"a server gives '{expected}'";

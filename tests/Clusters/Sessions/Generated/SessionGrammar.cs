@@ -126,7 +126,7 @@ internal static partial class SessionGrammar
             + " @@foreign_key_checks, @@unique_checks, @@div_precision_increment, @@sql_big_selects, @@max_join_size, @@collation_server,"
             + " @@collation_database, @@transaction_isolation, @@transaction_read_only, @@long_query_time, CRC32(@@optimizer_switch)", 0),
         new("SELECT DATABASE(), CURRENT_ROLE(), @a, @b, IF(ISNULL(@a), 0, COLLATION(@a)), NOW() > 20200101, RELEASE_ALL_LOCKS()", 0),
-        new("TABLE g.x", 0),
+        new("TABLE g.x", 0), new("TABLE g.v_id", Excuse.AsksInCrash),
     ];
 
     public static SessionScript Draw(int seed)
