@@ -50,7 +50,7 @@ internal sealed partial class ScriptJudge(ScriptClient server, SessionScript scr
                 var hasState = (_excuses & (isAbrupt ? Excuse.Pins | Excuse.ClosesInCrash : Excuse.Pins)) != 0;
                 return mayBeCut || hasState || _isLost || _wasRefused ? null : "the session has no state that cannot move";
             case RolledBack when _isLost || await IsOpenAsync():
-                _ = await server.RunAsync(_isLost ? "ping" : "ROLLBACK");
+                _ = await server.RunAsync(_isLost && !server.Status.HasFlag(ServerStatus.InTransaction) ? "ping" : "ROLLBACK");
                 _isLost = sql != "COMMIT";
                 return await FailAsync();
             case ValueLost when (step.Excuse & (isAbrupt ? Excuse.Asks | Excuse.AsksInCrash : Excuse.Asks)) != 0:
@@ -75,6 +75,7 @@ internal sealed partial class ScriptJudge(ScriptClient server, SessionScript scr
             _ = await server.RunAsync("ROLLBACK");
             _isLost = true;
             expected = await server.RunAsync(step.Text, step.Number);
+            _ = await server.RunAsync("START TRANSACTION READ ONLY");
         }
 
         // The flags of a lost transaction still show it.

@@ -19,8 +19,10 @@ internal static partial class SessionGrammar
         .. Code("mode", "SET sql_mode = ''"),
         .. Code("names", "SET NAMES latin1 COLLATE latin1_bin"),
         .. Code("zone", "SET time_zone = '+03:00', foreign_key_checks = 0, div_precision_increment = 7"),
-        .. Code("set", "SET @a = IFNULL(@a, 0) + 1"),
-        .. Code("into", "DO 'it''s'; SELECT CONCAT(IFNULL(@b, ''), 'x') INTO @b"),
+
+        // A server caches stored code with the types of the variables that it reads, so those keep one type.
+        .. Code("set", "SET @a = 2, @c = CONCAT(IFNULL(@c, ''), 'x')"),
+        .. Code("into", "DO 'it''s'; SELECT 3, CONCAT(IFNULL(@d, ''), 'x') INTO @b, @d"),
         .. Code("lock", "DO GET_LOCK(CONCAT('a', s), 0)"),
         .. Code("table", "CREATE TEMPORARY TABLE IF NOT EXISTS g.x (n INT)"),
         .. Code("tidy", "CREATE TEMPORARY TABLE g.own (n INT); DROP TEMPORARY TABLE g.own"),
@@ -125,7 +127,8 @@ internal static partial class SessionGrammar
         new("SELECT @@sql_mode, @@time_zone, @@character_set_client, @@collation_connection, @@character_set_results, @@lc_time_names,"
             + " @@foreign_key_checks, @@unique_checks, @@div_precision_increment, @@sql_big_selects, @@max_join_size, @@collation_server,"
             + " @@collation_database, @@transaction_isolation, @@transaction_read_only, @@long_query_time, CRC32(@@optimizer_switch)", 0),
-        new("SELECT DATABASE(), CURRENT_ROLE(), @a, @b, IF(ISNULL(@a), 0, COLLATION(@a)), NOW() > 20200101, RELEASE_ALL_LOCKS()", 0),
+        new("SELECT DATABASE(), CURRENT_ROLE(), @a, @b, @c, @d, IF(ISNULL(@a), 0, COLLATION(@a)), NOW() > 20200101,"
+            + " RELEASE_ALL_LOCKS()", 0),
         new("TABLE g.x", 0), new("TABLE g.v_id", Excuse.AsksInCrash),
     ];
 
