@@ -31,8 +31,10 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
 
     private async Task PlayAsync(int firstSeed, int sessions, int atOnce)
     {
-        _ = await MysqlhaAsync("config", "set", "max_connections=2000", "require_secure_transport=OFF");
-        await UntilAsync("SELECT @@max_connections, @@require_secure_transport", "2000 0");
+        // With gap locks, one session's partial rollback would block the inserts of all others.
+        _ = await MysqlhaAsync(
+            "config", "set", "max_connections=2000", "require_secure_transport=OFF", "transaction_isolation=READ-COMMITTED");
+        await UntilAsync("SELECT @@max_connections, @@require_secure_transport, @@global.transaction_isolation", "2000 0 READ-COMMITTED");
         await DirectlyAsync(SessionGrammar.Schema);
         var failures = new List<(bool Crashes, Run Run)>();
         var (reports, watch) = (new List<string>(), Stopwatch.StartNew());
@@ -57,7 +59,7 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
         finally
         {
             await DirectlyAsync("DROP DATABASE g", "DROP DATABASE g_bin", "DROP USER g", "DROP ROLE g_one, `g two é`");
-            _ = await MysqlhaAsync("config", "unset", "max_connections", "require_secure_transport");
+            _ = await MysqlhaAsync("config", "unset", "max_connections", "require_secure_transport", "transaction_isolation");
         }
 
         Assert.True(reports.Count == 0, string.Join("\n", reports));

@@ -76,7 +76,7 @@ internal static partial class SessionGrammar
         [
             new("{BEGIN|START TRANSACTION{| READ ONLY| WITH CONSISTENT SNAPSHOT}}", 0), new("{COMMIT|ROLLBACK}{||| AND CHAIN}", 0),
             new(Set + "autocommit = {0|OFF|1}", 0), new(Insert, 0), new(Reach("write"), Crash),
-            new("SET {|SESSION }TRANSACTION {READ ONLY|READ WRITE|ISOLATION LEVEL READ COMMITTED}", 0),
+            new("SET {|SESSION }TRANSACTION {READ ONLY|READ WRITE|ISOLATION LEVEL READ UNCOMMITTED}", 0),
         ],
         [
             new("{SET autocommit = 0|SET autocommit = 0|BEGIN|COMMIT}", 0), new("SAVEPOINT {a|a|b}", 0), new("CALL g.saves()", Crash),
