@@ -56,7 +56,7 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
             "-3.5000 18446744073709551614 1.50 1 0.30000000000000004 E9 latin1_bin 00FF binary NULL", Closed),
         ("SET @f = -1.5522042769493574e-201", "SELECT @f", "-1.5522042769493574e-201", Closed),
         ("SELECT @a := 5 | SELECT 6 INTO @`B c`", "SELECT @a, @`b C`", "5 6", Closed),
-        ("SET collation_connection = utf16_bin, @i = 7, @d = 1.5", "SELECT @i + @d", "8.5", Closed),
+        ("SET collation_connection = utf16_bin, @i = 7, @d = 1.5", "SELECT @i, @d", "7 1.5", Closed),
         ("LOCK TABLES fixed READ | DROP TEMPORARY TABLE IF EXISTS x | BEGIN | COMMIT", "SELECT 1", "1", null),
         ("CALL gives(@out)", "SELECT @out", "7", Closed),
         ("CALL sets()", "SELECT @set", "9", Closed),
