@@ -82,7 +82,8 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Nightly)]
+    [Trait(Lane.Name, Lane.Alone)]
     public async Task A_session_on_a_reused_connection_is_like_a_new_one_and_needs_a_valid_account()
     {
         await Admin.DoAsync(
