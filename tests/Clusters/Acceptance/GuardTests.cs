@@ -22,7 +22,7 @@ public sealed class GuardTests(SandboxCluster cluster)
     {
         var leader = (await cluster.ReadyAsync()).LeaderNumber;
         var mysqld = (await cluster.StatusAsync()).Nodes[leader - 1].MysqldPid;
-        _ = await cluster.DoAsync(leader, "CREATE DATABASE IF NOT EXISTS g");
+        _ = await cluster.DoAsync(leader, "CREATE DATABASE IF NOT EXISTS guarded");
         await SandboxCluster.RunAsync("kill", Text(leader), what, "--freeze");
         var next = (await cluster.OtherLeaderAsync(leader, within: 20)).LeaderNumber;
         await UntilAsync(
@@ -46,7 +46,7 @@ public sealed class GuardTests(SandboxCluster cluster)
         var second = await GuardAsync(leader, than: first);
         await SandboxCluster.RunAsync("kill", Text(leader), "--guard", "--freeze");
         _ = await GuardAsync(leader, than: second);
-        _ = await cluster.DoAsync(leader, "CREATE DATABASE IF NOT EXISTS g");
+        _ = await cluster.DoAsync(leader, "CREATE DATABASE IF NOT EXISTS guarded");
         var after = (await cluster.StatusAsync()).Nodes[leader - 1];
         Assert.Equal((before.AgentPid, before.MysqldPid), (after.AgentPid, after.MysqldPid));
         Assert.Equal(epoch, await cluster.EpochAsync(leader));

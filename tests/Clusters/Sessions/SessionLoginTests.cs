@@ -82,8 +82,7 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Nightly)]
-    [Trait(Lane.Name, Lane.Alone)]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_session_on_a_reused_connection_is_like_a_new_one_and_needs_a_valid_account()
     {
         await Admin.DoAsync(
@@ -98,21 +97,35 @@ public sealed class SessionLoginTests(SandboxCluster cluster) : SessionStory(clu
         }
 
         // To the proxy, a change of user is a logout and a login.
-        var proxied = await OpenAsync(schema: "", account: php);
+        var crowd = new List<RawClient>();
+        while (crowd.Count < 3 * FreeLinks.Often)
+        {
+            crowd.Add(await OpenAsync(schema: "", account: php));
+        }
+
         for (var until = DateTime.UtcNow.AddMinutes(2); ids.Count - ids.Distinct().Count() < 5;)
         {
             Assert.True(DateTime.UtcNow < until, "no connection was reused");
-            var crowd = Enumerable.Range(0, 2 * FreeLinks.Often).Select(async _ => (await RawClient.OpenAsync(Leader, php)).Dispose());
-            await Task.WhenAll(crowd);
-            await proxied.LoginAsync(php);
-            Assert.Equal(expected, await VisitAsync(proxied));
+            await Task.WhenAll(crowd.Select(LoginInTurnAsync));
+            foreach (var client in crowd)
+            {
+                Assert.Equal(expected, await VisitAsync(client));
+            }
         }
 
         await Admin.DoAsync("ALTER USER php ACCOUNT LOCK");
-        var refusal = await Assert.ThrowsAsync<RefusedException>(() => proxied.LoginAsync(php));
-        Assert.Equal(await RefusalAsync(php, 3306), refusal.Error.Number);
+        var locked = await RefusalAsync(php, 3306);
+        var refusals = crowd.Select((client, turn) => Assert.ThrowsAsync<RefusedException>(() => LoginInTurnAsync(client, turn)));
+        Assert.All(await Task.WhenAll(refusals), refusal => Assert.Equal(locked, refusal.Error.Number));
         await UntilAsync("SELECT COUNT(*) FROM performance_schema.processlist WHERE USER = 'php'", "0");
         await Admin.DoAsync("DROP USER php", "DROP ROLE php_role, php_default");
+
+        // The logins begin at a fixed rate, however long each takes.
+        async Task LoginInTurnAsync(RawClient client, int turn)
+        {
+            await Task.Delay(30 * turn);
+            await client.LoginAsync(php);
+        }
 
         async Task<string> VisitAsync(RawClient client)
         {
