@@ -20,8 +20,6 @@ internal sealed class DumpImport(DumpSource source, string? schema, FindLeader f
     /// <summary>How long the next leader is waited for. It may have many rows to apply first.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(10);
 
-    public bool MayBeEmpty { get; init; }
-
     /// <summary>Gets the number of the source's bytes that the current pass has read.</summary>
     public Action<long> Progress { get; set; } = _ => { };
 
@@ -124,7 +122,7 @@ internal sealed class DumpImport(DumpSource source, string? schema, FindLeader f
             await CollectAsync(() => FileAsync(file));
         }
 
-        if (plan.Schemas.Count == 0 && plan.Obstacles.Count == 0 && !MayBeEmpty)
+        if (plan.Schemas.Count == 0 && plan.Obstacles.Count == 0)
         {
             plan.Obstacles.Add(Whole, "it has no table, row or routine; check its name, and the command that wrote it");
         }
@@ -138,14 +136,30 @@ internal sealed class DumpImport(DumpSource source, string? schema, FindLeader f
         {
             var (stream, wasUtf16) = file.Unpack(count => Progress(read += count), cancellation);
             await using var opened = stream;
-            var (reader, planner) = (new DumpReader(stream, file, server.Limit, server.Version), new Planner(plan, file, wasUtf16));
+            var planner = new Planner(plan, file, wasUtf16);
+            planner.Finish(await StatementsAsync(planner, file, stream, depth: 0));
+        }
+
+        // Returns the end of the file. One that it includes runs in the same session.
+        async Task<Place> StatementsAsync(Planner planner, DumpFile file, Stream stream, int depth)
+        {
+            var reader = new DumpReader(stream, file, server.Limit, server.Version);
             while (plan.Obstacles.Count <= Findings.Limit && reader.Next(planner.Settings.Dialect) is { } statement)
             {
                 cancellation.ThrowIfCancellationRequested();
-                await CollectAsync(() => StatementAsync(planner, statement));
+                if (statement.Includes is { } path)
+                {
+                    var included = source.Include(statement.Place, path, depth);
+                    await using var text = included.Unpack(cancellation: cancellation).Text;
+                    _ = await StatementsAsync(planner, included, text, depth + 1);
+                }
+                else
+                {
+                    await CollectAsync(() => StatementAsync(planner, statement));
+                }
             }
 
-            planner.Finish(reader.Place);
+            return reader.Place;
         }
 
         async Task StatementAsync(Planner planner, Statement statement)

@@ -1,18 +1,22 @@
 using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
-/// <summary>Compares all rows and definitions of both sides in the background, and again from time to time.</summary>
+/// <summary>Compares both sides in the background: at first, again from time to time, and after statements.</summary>
 /// <param name="isWayIn">The source takes the writes.</param>
 /// <param name="equalAt">A clean result in the other direction, which counts until there is a new one.</param>
+/// <param name="start">The place in the writable side's log from which on statements count.</param>
 internal sealed class LinkComparison(
-    ILinkNode node, LinkSource source, bool isWayIn, DateTimeOffset? equalAt, CancellationToken cancellation)
+    ILinkNode node, LinkSource source, bool isWayIn, DateTimeOffset? equalAt, LinkPosition start, CancellationToken cancellation)
 {
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(30);
     private readonly ServerAccess _source = LinkSessions.AccessTo(source, node.OnSource);
     private readonly Dictionary<SchemaObject, (int Times, string What)> _faults = [];
+    private ReplayedStatements.Doubts _doubts = new();
+    private long _coveredStatements;
     private Queue<SchemaObject>? _left;
     private TablePosition? _position;
     private RowCount _rows = new(0);
@@ -21,14 +25,23 @@ internal sealed class LinkComparison(
 
     public bool IsWayIn => isWayIn;
 
-    public DateTimeOffset? EqualAt => _result.EqualAt;
+    public ReplayedStatements Statements { get; } = new(start);
+
+    /// <summary>Statements have run whose results are not compared yet.</summary>
+    public bool IsOutdated => Statements.Count > Volatile.Read(ref _coveredStatements);
+
+    public DateTimeOffset? EqualAt => IsOutdated ? null : _result.EqualAt;
+
+    private string Unfinished => Statements.LastWrite > Volatile.Read(ref _coveredStatements)
+        ? "rows that were logged as statements are still being compared; set binlog_format=ROW, and let the clients reconnect"
+        : "the rows are still being compared";
 
     /// <summary>Adds the state of the comparison to that of a channel.</summary>
     public LinkProgress AddTo(LinkProgress channel)
     {
-        var result = _result;
+        var result = IsOutdated ? _result with { EqualAt = null } : _result;
         var interruption = channel.WaitsFor.IsEmpty ? _interruption : null; // otherwise the channel is its cause
-        var waits = result.EqualAt is not null ? null : result.Problem ?? interruption ?? "the rows are still being compared";
+        var waits = result.EqualAt is not null ? null : result.Problem ?? interruption ?? Unfinished;
         return channel with
         {
             Compared = result.Compared ?? _rows.Share,
@@ -41,13 +54,22 @@ internal sealed class LinkComparison(
 
     public async Task<Nothing> RunAsync()
     {
+        var (clock, nextWhole, wholeAt) = (Stopwatch.StartNew(), TimeSpan.Zero, DateTimeOffset.UtcNow);
         while (true)
         {
-            var begun = Stopwatch.GetTimestamp();
+            var begun = clock.Elapsed;
+            (_doubts, var statements) = Statements.Take();
+            _doubts.All |= begun >= nextWhole;
             while (await LinkRunner.OutcomeAsync(ContinueAsync) is var outcome and not Outcome<Nothing>.Done)
             {
                 _interruption = $"the comparison is interrupted: {ServerCalls.Sentence(outcome)}";
                 await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
+            }
+
+            var took = clock.Elapsed - begun;
+            if (_doubts.All)
+            {
+                (nextWhole, wholeAt) = (clock.Elapsed + Every + (took * 10), DateTimeOffset.UtcNow);
             }
 
             // Definitions are read without a lock, so only a fault that is found twice counts.
@@ -56,12 +78,21 @@ internal sealed class LinkComparison(
             _result = new LinkProgress
             {
                 Compared = 1,
-                EqualAt = _faults.Count == 0 ? DateTimeOffset.UtcNow : null,
+                EqualAt = _faults.Count == 0 ? wholeAt : null,
                 Problem = sure.Count == 0 ? null : $"{NewNames.List(sure)}; {remedy}",
             };
-            _left = _faults.Count == 0 ? null : new Queue<SchemaObject>(_faults.Keys);
-            var rest = sure.Count < _faults.Count ? TimeSpan.Zero : Stopwatch.GetElapsedTime(begun) * 10;
-            await Task.Delay(rest + (_left is null ? Every : TimeSpan.FromSeconds(2)), cancellation);
+            Volatile.Write(ref _coveredStatements, statements);
+            _left = null;
+            var rest = TimeSpan.FromSeconds(2) + (sure.Count < _faults.Count ? TimeSpan.Zero : took * 10);
+            var due = _faults.Count == 0 ? nextWhole : clock.Elapsed + rest;
+
+            // Writes that are logged as statements may never pause.
+            await Task.Delay(Statements.LastWrite > statements ? took : TimeSpan.Zero, cancellation);
+            do
+            {
+                await Task.Delay(250, cancellation);
+            }
+            while (!IsOutdated && clock.Elapsed < due);
         }
     }
 
@@ -77,13 +108,15 @@ internal sealed class LinkComparison(
         if (_left is null)
         {
             await using var counted = new TableReader(writable, cancellation);
-            (_rows, _left) = (await RowCount.OfAsync(counted), new Queue<SchemaObject>(await comparer.ObjectsAsync(null, null)));
+            _rows = _result.Compared is null ? new RowCount(await RowCount.EstimateAsync(counted)) : _rows;
+            _left = new Queue<SchemaObject>(_doubts.Among(await comparer.ObjectsAsync(null, null)).Union(_faults.Keys));
         }
 
-        var before = _rows.Done;
+        var reported = 0L;
         comparer.Pause = _ =>
         {
-            (_rows.Done, _position, _interruption) = (before + comparer.Rows, comparer.Position, null);
+            _rows.Add(comparer.Rows - reported);
+            (reported, _position, _interruption) = (comparer.Rows, comparer.Position, null);
             return Task.CompletedTask;
         };
         while (_left.TryPeek(out var what))

@@ -1,6 +1,6 @@
-using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
@@ -15,9 +15,9 @@ internal sealed class LinkSessions(ILinkNode node, LinkSource source, MysqlAccou
 
     public CancellationToken Cancellation => cancellation;
 
-    public TableReader Source { get; } = new(AccessTo(source, account), cancellation);
+    public TableReader Source { get; } = new(AccessTo(source, account), cancellation) { LimitsScans = false };
 
-    public TableReader Cluster { get; } = new(node.Agent, cancellation);
+    public TableReader Cluster { get; } = new(node.Agent, cancellation) { LimitsScans = false };
 
     public static ServerAccess AccessTo(LinkSource source, MysqlAccount account) =>
         ServerAccess.At(source.Host, source.Port, account) with { Authority = source.Authority };
@@ -50,30 +50,5 @@ internal sealed class LinkSessions(ILinkNode node, LinkSource source, MysqlAccou
     {
         await Source.DisposeAsync();
         await Cluster.DisposeAsync();
-    }
-}
-
-/// <summary>Short forms of <see cref="TableReader.RunAsync"/>.</summary>
-internal static class Queries
-{
-    public static async Task<Row> RowAsync(this TableReader server, string sql) => (await server.RunAsync(sql))[0];
-
-    public static async Task<List<string>> ColumnAsync(this TableReader server, string sql) =>
-        [.. (await server.RunAsync(sql)).Select(row => row.First)];
-
-    public static Task<GtidSet> ExecutedAsync(this TableReader server) => server.UseAsync(ServerFacts.ExecutedAsync);
-
-    /// <summary>False: it ended with one of these errors.</summary>
-    public static async Task<bool> TryAsync(this TableReader server, string sql, params int[] errors)
-    {
-        try
-        {
-            _ = await server.RunAsync(sql);
-            return true;
-        }
-        catch (DbException e) when (errors.Contains(MysqlDriver.ErrorNumber(e)))
-        {
-            return false;
-        }
     }
 }

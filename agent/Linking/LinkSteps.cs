@@ -1,5 +1,6 @@
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
@@ -7,12 +8,18 @@ namespace MySqlHa.Linking;
 internal sealed class LinkSteps(ILinkNode node, LocalServer server, CancellationToken leads, CancellationToken life)
 {
     private const string NoWayBack = "the switch was made without a way back; run 'mysqlha link end'";
+    private const int Interrupted = 1317;
     private readonly WayIn _in = new(server);
     private readonly WayBack _back = new();
     private (CancellationTokenSource Stop, Task Running)? _job;
     private (long Revision, FirstCopy Copy, Task<Outcome<LinkRecord>> Result)? _copy;
     private LinkComparison? _comparison;
     private ServerProfile? _facts;
+    private bool _replayAlike;
+    private bool _goesBackUnverified;
+
+    /// <summary>The end of the other side's log at the last drain.</summary>
+    private LinkPosition? _drainedAt;
 
     /// <summary>The events for which the last preparation of a switch has decided whether they start.</summary>
     private HashSet<string> _settledEvents = [];
@@ -61,15 +68,22 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
                     throw LinkSessions.Refused("an event of the source has just changed; try again");
                 }
 
+                await RequireStillEqualAsync(both.Source);
+                _drainedAt = await SourceLog.EndAsync(both.Cluster);
                 return link with { Shared = link.Shared is null ? null : await both.Cluster.ExecutedAsync() };
             case LinkStep.PrepareBack:
-                Require(link.Shared is null ? [NoWayBack] : (await BackProgressAsync(both, link, compares: !request!.Force)).WaitsFor);
+                _goesBackUnverified = request!.Force;
+                Require(link.Shared is null ? [NoWayBack] : []);
+                await AwaitComparisonAsync(both, link, isWayIn: false);
+                Require((await BackProgressAsync(both, link, compares: !request.Force)).WaitsFor);
                 return link with { Locks = link.Locks! with { Events = [.. await ScheduledEvents.ObserveClusterAsync(both.Cluster)] } };
             case LinkStep.DrainCluster:
                 await Writers.CloseClusterAsync(both);
                 Require(await Writers.LongWorkAsync(both.Cluster, both.Cluster)); // read_only would not prevent XA COMMIT
                 Require(await WayBack.CatchUpAsync(both) ? [] : ["the source did not catch up within a second; try again"]);
-                return link with { Position = await SourceLog.EndAsync(both.Source) };
+                await (_goesBackUnverified ? Task.CompletedTask : RequireStillEqualAsync(both.Cluster));
+                _drainedAt = await SourceLog.EndAsync(both.Source);
+                return link with { Position = _drainedAt };
             case LinkStep.UnlockSource:
                 await Writers.UnlockSourceAsync(both, link.Locks!);
                 return link;
@@ -82,6 +96,23 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
                 await EndAsync(both, link);
                 return new LinkRecord(link.Source with { Authority = null });
         }
+    }
+
+    /// <summary>Gives the comparison a moment for the newest statements.</summary>
+    private async Task AwaitComparisonAsync(LinkSessions both, LinkRecord link, bool isWayIn)
+    {
+        var comparison = await ComparisonAsync(both, link, isWayIn);
+        for (var tenths = 0; tenths < 30 && comparison.IsOutdated; tenths++)
+        {
+            await Task.Delay(100, both.Cancellation);
+        }
+    }
+
+    /// <summary>Call it when no client can write any more.</summary>
+    private async Task RequireStillEqualAsync(TableReader drained)
+    {
+        await (_comparison?.Statements.AdvanceAsync(drained, _replayAlike) ?? Task.CompletedTask);
+        Require(_comparison?.EqualAt is null ? ["a statement has just run whose result is not compared yet; try again"] : []);
     }
 
     /// <summary>Positions mean nothing on another server that has taken the source's name.</summary>
@@ -108,24 +139,32 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
             _job = (stop, _copy.Value.Result);
         }
 
-        // A copy that failed is not repeated by itself, because each one fills the binary logs and the backups.
         var (_, copy, result) = _copy.Value;
-        return !result.IsCompleted
-            ? new LinkResult
-            {
-                Progress = new LinkProgress
-                {
-                    Copied = copy.Rows.Share, SecondsLeft = copy.Rows.SecondsLeft, WaitsFor = ["the copy is not complete"],
-                },
-            }
-            : await result is Outcome<LinkRecord>.Done done ? new LinkResult { Link = done.Value }
-            : throw LinkSessions.Refused(
-                $"the copy failed: {ServerCalls.Sentence(await result).TrimEnd('.')}; then run 'mysqlha link start --again'");
+        if (!result.IsCompleted)
+        {
+            var progress = new LinkProgress { Copied = copy.Rows.Share, SecondsLeft = copy.Rows.SecondsLeft, WaitsFor = [copy.WaitsFor] };
+            return new LinkResult { Progress = progress };
+        }
+
+        var outcome = await result;
+        if (outcome is Outcome<LinkRecord>.Done done)
+        {
+            return new LinkResult { Link = done.Value };
+        }
+
+        var why = ServerCalls.Sentence(outcome).TrimEnd('.');
+        var hasLostSession = outcome is Outcome<LinkRecord>.Unknown or Outcome<LinkRecord>.Failed { ErrorNumber: Interrupted }
+            or Outcome<LinkRecord>.Refused { Refusal.Reason: RefusalReason.NotInForce };
+        _copy = hasLostSession ? null : _copy;
+        throw LinkSessions.Refused(hasLostSession
+            ? $"the copy was interrupted, and goes on from where it was: {why}"
+            : $"the copy failed: {why}; then run 'mysqlha link start --again'");
     }
 
     private async Task<LinkResult> FollowAsync(LinkSessions both, LinkRecord link)
     {
         await WayBack.RemoveAsync(both);
+        await CopiedObjects.ForgetAsync(both.Cluster);
         var next = link with
         {
             Source = link.Source with { Address = await Enrolment.ResolveAsync(link.Source.Host, link.Source.Address, both.Cancellation) },
@@ -137,8 +176,10 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
     private async Task<LinkProgress> InProgressAsync(LinkSessions both, LinkRecord link, bool withWayBack)
     {
         _facts = await ServerProfile.ReadAsync(both.Source);
+        var cluster = await ServerProfile.ReadAsync(both.Cluster);
+        _replayAlike = SettingDifferences.ReplayAlike(_facts, cluster);
         await ScheduledEvents.ObserveAsync(both, _facts);
-        var seen = (await ComparisonAsync(link, isWayIn: true)).AddTo(await WayIn.ProgressAsync(both, link));
+        var seen = (await ComparisonAsync(both, link, isWayIn: true)).AddTo(await WayIn.ProgressAsync(both, link));
         var noWayBack = withWayBack ? await WayBack.ObstaclesAsync(both, _facts) : [];
         return seen with
         {
@@ -146,14 +187,17 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
             WaitsFor =
             [
                 .. seen.WaitsFor, .. await Writers.LongWorkAsync(both.Source, both.Cluster),
-                .. await SourceCheck.BeforeSwitchAsync(both, _facts), .. noWayBack.Select(why => $"{why}, or switch with --no-way-back"),
+                .. await SourceCheck.BeforeSwitchAsync(both, _facts, cluster),
+                .. noWayBack.Select(why => $"{why}, or switch with --no-way-back"),
             ],
         };
     }
 
     private async Task<LinkResult> PrepareSwitchAsync(LinkSessions both, LinkRecord link, bool withWayBack)
     {
+        await AwaitComparisonAsync(both, link, isWayIn: true);
         Require((await InProgressAsync(both, link, withWayBack)).WaitsFor);
+        await Counters.RaiseAsync(both);
         await (withWayBack ? WayBack.ProveAsync(both) : Task.CompletedTask);
         var accounts = await SourceAccount.ReadAllAsync(both.Source);
         _settledEvents = await ScheduledEvents.NamesAsync(both.Cluster);
@@ -167,6 +211,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
                 [.. accounts.Where(a => a.MustBeLocked).Select(a => a.Name)],
                 _facts!.CanNameDefiners ? [.. await ScheduledEvents.EnabledAsync(both.Source)] : []),
         };
+        await AwaitComparisonAsync(both, link, isWayIn: true); // leaves little of the log to read while clients wait
         Require((await WayIn.ProgressAsync(both, link)).WaitsFor);
         var findings = note is null ? null : new LinkFindings([], [], [], [note]);
         var answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("link", "")) { Findings = findings };
@@ -189,7 +234,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
 
     private async Task<LinkProgress> BackProgressAsync(LinkSessions both, LinkRecord link, bool compares)
     {
-        var (comparison, seen) = (await ComparisonAsync(link, isWayIn: false), await WayBack.ProgressAsync(both));
+        var (comparison, seen) = (await ComparisonAsync(both, link, isWayIn: false), await WayBack.ProgressAsync(both));
         seen = compares ? comparison.AddTo(seen) : seen;
         return seen with { WaitsFor = [.. seen.WaitsFor, .. await Writers.LongWorkAsync(both.Cluster, both.Cluster)] };
     }
@@ -212,6 +257,7 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
             node.ReportEvent(new Reason("link", $"{link.Source} did not answer, and may still follow the cluster; stop its replication"));
         }
 
+        await CopiedObjects.ForgetAsync(both.Cluster);
         _ = await both.Cluster.RunAsync($"DROP USER IF EXISTS {AccountStatements.Account(node.WayBack.User, "%")}");
         await (link is { Phase: LinkPhase.Copying } && (removed is Outcome<Nothing>.Done || link.Position is null)
             ? FirstCopy.ClearAsync(both.Cluster) : Task.CompletedTask);
@@ -226,17 +272,20 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
     }
 
     /// <summary>A result counts only for this leader, and until a transaction is skipped.</summary>
-    private async Task<LinkComparison> ComparisonAsync(LinkRecord link, bool isWayIn)
+    private async Task<LinkComparison> ComparisonAsync(LinkSessions both, LinkRecord link, bool isWayIn)
     {
+        var writable = isWayIn ? both.Source : both.Cluster;
         if (_comparison?.IsWayIn != isWayIn)
         {
-            var equalAt = _comparison?.EqualAt;
+            var equalAt = isWayIn && _goesBackUnverified ? null : _comparison?.EqualAt;
+            var start = (equalAt is null ? null : _drainedAt) ?? await SourceLog.EndAsync(writable);
             await EndJobAsync();
             var stop = CancellationTokenSource.CreateLinkedTokenSource(leads, life);
-            _comparison = new LinkComparison(node, link.Source, isWayIn, equalAt, stop.Token);
+            _comparison = new LinkComparison(node, link.Source, isWayIn, equalAt, start, stop.Token);
             _job = (stop, LinkRunner.OutcomeAsync(_comparison.RunAsync));
         }
 
+        await _comparison.Statements.AdvanceAsync(writable, _replayAlike);
         return _comparison;
     }
 

@@ -24,6 +24,7 @@ public sealed record DataDefect(string What)
     /// <summary>Copying <see cref="Tables"/> from the leader does not repair it.</summary>
     public bool NeedsClone { get; init; }
 
+    /// <summary>A name also stands for views, routines and events, and an empty one for the collation of its schema.</summary>
     public ImmutableArray<TableName> Tables { get => field.IsDefault ? [] : field; init; }
 
     /// <summary>The damaged file, relative to the data directory; null: unknown.</summary>

@@ -48,15 +48,6 @@ public static partial class MysqlWords
         return number == 0 && said.Length == 0 ? "" : $"MySQL's error {number}{meaning}{place}{transaction}";
     }
 
-    /// <summary>The table at which an applier stopped; null: the message does not tell.</summary>
-    public static TableName? TableOfApplier(string said) => FailedAt().Match(said) switch
-    {
-        { Success: false } => null,
-        var found when found.Groups["query"].Success =>
-            TableStatement.Read(found.Groups["schema"].Value, found.Groups["query"].Value)?.Table,
-        var found => new TableName(found.Groups["schema"].Value, found.Groups["table"].Value),
-    };
-
     /// <summary>
     /// Replaces applier errors within a text by the result of <see cref="OfApplier"/>. Agents of early versions quote them in full.
     /// </summary>
@@ -109,10 +100,4 @@ public static partial class MysqlWords
     [GeneratedRegex(@"(?<=Event Scheduler: \[[^\]]*\]\[[^\]]*\]).|(?<=error-log instead: MY-[0-9]+) |\b[Qq]uery(?: \(\w+\))?: "
         + @"|(?<=syntax to use near ).|\b(?:TUPLE|RECORD) ?\(|\bPHYSICAL RECORD")]
     private static partial Regex Data();
-
-    // A name with a dot in it is ambiguous here, and does not match.
-    [GeneratedRegex(@"\A[^;]*; (?:Could not execute \w+ event on table (?<schema>[^.;]+)\.(?<table>[^.;]+);"
-        + @"|(?:Column [0-9]+ of table|Error executing row event: 'Table) '(?<schema>[^.']+)\.(?<table>[^.']+)'"
-        + @"|Error '.*?' on query\. Default database: '(?<schema>[^']*)'\. Query: '(?<query>.*))", RegexOptions.Singleline)]
-    private static partial Regex FailedAt();
 }

@@ -1,3 +1,6 @@
+using MySqlHa.Model;
+using MySqlHa.Packets;
+
 namespace MySqlHa.Sessions;
 
 /// <summary>Why the proxy closes a session. These are labels of a metric, and never change.</summary>

@@ -1,6 +1,7 @@
 using System.Security.Authentication;
 using System.Text;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.SqlText;
 using MySqlHa.Supervision;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 
@@ -54,7 +56,7 @@ internal sealed class AlteredTables(IVerifiedNode node, CheckLedger ledger)
 
         _definedAt = null;
         await using var server = new TableReader(node.Agent, cancellation);
-        if (_withoutKey.Among((await server.UseAsync(Catalog.WithoutKeyAsync)).Select(t => t.ToString())) is { } tables)
+        if (_withoutKey.Among((await server.UseAsync(UserSchemas.WithoutKeyAsync)).Select(t => t.ToString())) is { } tables)
         {
             node.ReportEvent(new Reason("no-key", KeyAdvice.For(tables)));
         }
@@ -63,10 +65,10 @@ internal sealed class AlteredTables(IVerifiedNode node, CheckLedger ledger)
     internal static ImmutableArray<AlteredTable> With(ImmutableArray<AlteredTable> listed, TableStatement statement)
     {
         // A table that is not compared yet may get another name.
-        ImmutableArray<TableName> tables = statement.ComputesRows ? [statement.Table, .. statement.NewNames] : listed.IsEmpty ? []
-            : statement.NewNames;
+        var tables = statement.ComputesRows ? statement.Tables : listed.IsEmpty ? [] : statement.NewNames;
+        var isNameUnknown = tables.Any(table => $"{table}".Contains(SqlDialect.Undecoded));
         var all = listed.RemoveAll(a => a.Table is { } table && tables.Contains(table))
-            .AddRange(tables.Where(t => Catalog.IsUsers(t.Schema)).Select(t => new AlteredTable(Random.Shared.Next(), t)));
-        return all.Length > MaxListed ? [new AlteredTable(Random.Shared.Next())] : all;
+            .AddRange(tables.Where(t => UserSchemas.Include(t.Schema)).Select(t => new AlteredTable(Random.Shared.Next(), t)));
+        return isNameUnknown || all.Length > MaxListed ? [new AlteredTable(Random.Shared.Next())] : all;
     }
 }

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 

@@ -1,6 +1,7 @@
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 

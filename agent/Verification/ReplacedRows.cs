@@ -1,8 +1,8 @@
 using System.IO.Compression;
 using System.Text;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 

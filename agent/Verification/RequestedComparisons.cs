@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 

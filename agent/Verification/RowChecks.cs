@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using MySqlHa.Model;
-using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Verification;
 

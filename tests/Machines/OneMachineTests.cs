@@ -1,5 +1,6 @@
 using System.Globalization;
 using MySqlHa.Machines.Hosts;
+using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;
 

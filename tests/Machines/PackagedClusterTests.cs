@@ -1,5 +1,6 @@
 using System.Data.Common;
 using MySqlHa.Replication;
+using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;
 

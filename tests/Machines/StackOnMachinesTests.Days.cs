@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using MySqlHa.Machines.Commands;
 using MySqlHa.Machines.Hosts;
+using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;
 

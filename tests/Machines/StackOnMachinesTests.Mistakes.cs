@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MySqlHa.Machines.Hosts;
+using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;
 

@@ -1,3 +1,4 @@
+using MySqlHa.SqlText;
 using MySqlHa.Tests.Support;
 using Xunit;
 

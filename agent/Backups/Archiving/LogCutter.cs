@@ -1,3 +1,4 @@
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 

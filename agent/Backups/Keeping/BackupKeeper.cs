@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Model;
@@ -20,6 +21,9 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private readonly BackupLoop _loop;
     private readonly SemaphoreSlim _copyDue = new(0);
     private readonly SemaphoreSlim _surveyDue = new(0);
+    private readonly SemaphoreSlim _stopDue = new(0);
+    private readonly ConcurrentQueue<GtidSet> _stops = [];
+    private GtidSet? _lastStop;
     private Task _cleared = Task.CompletedTask;
 
     public BackupKeeper(IBackupNode node, Func<Task> compareWithLeader, ILogger logger)
@@ -53,6 +57,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
             "supply transactions that the leader has to archive", TimeSpan.FromSeconds(1), _filling!.SupplyAsync, null, cancellation),
         _loop.RunAsync("check whether a base copy is due", Minute, _copies!.CheckAsync, _copyDue, cancellation),
         _loop.RunAsync("survey and retire the backups", Minute, _surveys!.CheckAsync, _surveyDue, cancellation),
+        _loop.RunAsync("record where its applier failed", Minute, RecordStopsAsync, _stopDue, cancellation),
         Task.Run(_proofs!.RemoveLeftovers, CancellationToken.None),
         _loop.RunAsync("check whether the backups were compared", Minute, _proofs.CheckAsync, null, cancellation));
 
@@ -60,6 +65,17 @@ internal sealed class BackupKeeper : IAsyncDisposable
     /// A replay of the archived log may go wrong as this node's applier did, so a new base copy is due if it is this node's job.
     /// </summary>
     public void RequestCopy() => _copies?.NeededAfter = DateTimeOffset.UtcNow;
+
+    /// <summary>Tells all nodes, through the backups, that a base copy with more than these transactions is due.</summary>
+    public void ApplierFailedAfter(GtidSet applied)
+    {
+        if (_backups is not null && !applied.Equals(_lastStop))
+        {
+            _lastStop = applied;
+            _stops.Enqueue(applied);
+            Wake(_stopDue);
+        }
+    }
 
     /// <summary>Waits for a base copy or a proof, because a server makes only one clone at a time.</summary>
     public async Task<UpgradeCheck> RehearseAsync(string program, UpgradeCheck check, Action<string> report, CancellationToken cancellation)
@@ -125,6 +141,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
     {
         _copyDue.Dispose();
         _surveyDue.Dispose();
+        _stopDue.Dispose();
         if (_log is not null)
         {
             await _log.DisposeAsync();
@@ -142,6 +159,15 @@ internal sealed class BackupKeeper : IAsyncDisposable
 
     /// <summary>If that fails, the next rehearsal tries again and reports why.</summary>
     private Task ClearRehearsalAsync() => _cleared = Task.Run(() => Rehearsal.Clear(_node)).ContinueWith(_ => { }, TaskScheduler.Default);
+
+    private async Task RecordStopsAsync(CancellationToken cancellation)
+    {
+        while (_stops.TryPeek(out var applied) && _backups!.Vault is { } vault)
+        {
+            await ApplierStop.WriteAsync(vault, applied, cancellation);
+            _ = _stops.TryDequeue(out _);
+        }
+    }
 
     private async Task<OperatorAnswer> ListAsync(BackupVault vault, CancellationToken cancellation)
     {

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using MySqlHa.Model;
-using MySqlHa.Replication;
 
 namespace MySqlHa.Backups;
 
@@ -72,8 +70,12 @@ internal sealed class BackupProving(
         if (node.View is not { Established: true } view || BaseCopying.Copier(view) != view.Self
             || backups.Vault is not { } vault)
         {
-            Report(""); // another node is responsible
-            ReportShortage("");
+            if (BaseCopying.IsAnotherNodesJob(node.View))
+            {
+                Report("");
+                ReportShortage("");
+            }
+
             return false;
         }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 
@@ -24,7 +25,7 @@ internal sealed class BackupSurveying(
 
     /// <summary>Whether an object's minute of the week is after the first of these, and not after the second.</summary>
     internal static bool IsAudited(string name, long after, long until) =>
-        (until + Supervision.Crc32.Append(Supervision.Crc32.Start, Encoding.ASCII.GetBytes(name))) % AuditMinutes < until - after;
+        (until + Crc32.Append(Crc32.Start, Encoding.ASCII.GetBytes(name))) % AuditMinutes < until - after;
 
     public async Task CheckAsync(CancellationToken cancellation)
     {
@@ -32,7 +33,11 @@ internal sealed class BackupSurveying(
         var minute = now.ToUnixTimeSeconds() / 60;
         if (node.View is not { Established: true } view || BaseCopying.Copier(view) != view.Self || backups.Vault is not { } vault)
         {
-            conditions.SetProblem("survey", "");
+            if (BaseCopying.IsAnotherNodesJob(node.View))
+            {
+                conditions.SetProblem("survey", "");
+            }
+
             return;
         }
 
@@ -40,6 +45,7 @@ internal sealed class BackupSurveying(
         [
             .. await BaseCopies.IdsAsync(vault, cancellation),
             .. await vault.ListAsync(ObjectNames.Suspects, "", cancellation).Select(o => o.Name).ToListAsync(cancellation),
+            .. await vault.ListAsync(ObjectNames.Stops, "", cancellation).Select(o => o.Name).ToListAsync(cancellation),
         ];
         if (now < _next && seen.SequenceEqual(_seen))
         {

@@ -103,9 +103,9 @@ internal sealed class BaseCopying(
     {
         if (node.View is not { Established: true } view || Copier(view) != view.Self || backups.Vault is not { } vault)
         {
-            if (node.View is { Established: true } other && Copier(other) is { } copier && copier != other.Self)
+            if (IsAnotherNodesJob(node.View))
             {
-                ClearProblems(); // another node is responsible
+                ClearProblems();
                 conditions.SetProblem("copy-room", "");
             }
 
@@ -192,6 +192,10 @@ internal sealed class BaseCopying(
     public static NodeId? Copier(ClusterView view) => view.Standalone ? view.Self
         : view.Members.Where(m => m is { Role: MemberRole.Follower, Health: MemberHealth.Ok })
             .MaxBy(m => (HasLeadersSeries(view, m.Id), m.Number))?.Id;
+
+    /// <summary>While no node can make copies, the last one that could keeps reporting their problems.</summary>
+    public static bool IsAnotherNodesJob(ClusterView? view) =>
+        view is { Established: true } && Copier(view) is { } copier && copier != view.Self;
 
     /// <summary>A server restores only copies and logs of its own series or an older one, so each change needs a new copy.</summary>
     internal static bool HasLeadersSeries(ClusterView view, NodeId member) => view.Leader is not { } leader

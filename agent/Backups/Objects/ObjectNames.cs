@@ -15,6 +15,9 @@ public static class ObjectNames
     /// <summary>'suspect/NAME' is an empty object that makes every reader examine the object NAME.</summary>
     public const string Suspects = "suspect/";
 
+    /// <summary>See <see cref="ApplierStop"/>.</summary>
+    public const string Stops = "stop/";
+
     public static string Log(long epoch, long number) => string.Create(CultureInfo.InvariantCulture, $"{Logs}{epoch:D10}/{number:D10}");
 
     /// <summary>Returns null if this is not the name of a log object.</summary>

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
@@ -97,10 +98,11 @@ public sealed class BackupProof
         return record with { Ended = DateTimeOffset.UtcNow };
     }
 
-    private static async Task<(ImmutableArray<TableShape>, ImmutableDictionary<SchemaObject, string>)> CatalogAsync(DbConnection control)
+    private static async Task<(ImmutableArray<TableShape>, ImmutableDictionary<SchemaObject, DefinitionSums>)> CatalogAsync(
+        DbConnection control)
     {
         await control.ExecuteAsync(TableReader.Settings);
-        return (await Catalog.ShapesAsync(control, null), await Catalog.DefinitionsAsync(control, null, texts: true));
+        return (await Catalog.ShapesAsync(control, null), await Catalog.DefinitionsAsync(control, null));
     }
 
     /// <summary>Checks disk and memory before the proof causes any load.</summary>
@@ -148,7 +150,7 @@ public sealed class BackupProof
     }
 
     private async Task<ProofRecord> RestoreAsync(
-        ArchiveReader archive, RestorePlan plan, ProofRecord record, ImmutableDictionary<SchemaObject, string> definitions,
+        ArchiveReader archive, RestorePlan plan, ProofRecord record, ImmutableDictionary<SchemaObject, DefinitionSums> definitions,
         ImmutableArray<SummedTable> tables, CancellationToken cancellation)
     {
         RequireSpace(plan.CopyBytes);

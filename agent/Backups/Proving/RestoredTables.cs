@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
@@ -16,11 +17,11 @@ internal sealed class RestoredTables(TableReader restored, Action<int> report)
 
     /// <summary>Returns the record with the results of the comparison.</summary>
     public async Task<ProofRecord> CompareAsync(
-        ProofRecord record, ImmutableDictionary<SchemaObject, string> definitions, ImmutableArray<SummedTable> tables,
+        ProofRecord record, ImmutableDictionary<SchemaObject, DefinitionSums> definitions, ImmutableArray<SummedTable> tables,
         CancellationToken cancellation)
     {
         var there =
-            await SummedTables.RequireAsync(() => restored.UseAsync(c => Catalog.DefinitionsAsync(c, null, texts: true)), cancellation);
+            await SummedTables.RequireAsync(() => restored.UseAsync(c => Catalog.DefinitionsAsync(c, null)), cancellation);
         var unequal =
             definitions.Keys.Union(there.Keys).Where(o => definitions.GetValueOrDefault(o) != there.GetValueOrDefault(o)).ToHashSet();
         var (compared, bytes, done, left, differences) = (0, 0L, 0, new List<UncomparedTable>(), new List<string>());

@@ -10,8 +10,10 @@ internal sealed class ArchiveSurvey
 
     private readonly ArchiveReader _reader;
     private readonly LogSets _sets;
+    private readonly List<ApplierStop> _stops;
 
-    private ArchiveSurvey(ArchiveReader reader, Archive archive) => (_reader, Archive, _sets) = (reader, archive, new LogSets(archive.Log));
+    private ArchiveSurvey(ArchiveReader reader, Archive archive, List<ApplierStop> stops) =>
+        (_reader, Archive, _sets, _stops) = (reader, archive, new LogSets(archive.Log), stops);
 
     public Archive Archive { get; }
 
@@ -20,13 +22,19 @@ internal sealed class ArchiveSurvey
 
     public bool IsComplete => _reader.HasExamined(Archive.Copies, Archive.Log);
 
-    public IEnumerable<string> Faults => new ArchiveFaults(Archive).All().Concat(_sets.Gaps().Select(gap => gap.Text));
+    public IEnumerable<string> Faults => new ArchiveFaults(Archive).All().Concat(_sets.Gaps().Select(gap => gap.Text)).Concat(
+        from stop in _stops.Where(IsReachable)
+        let place = stop.In(Archive.Log)?.Head
+        where place is not null
+        select $"A follower could not apply a transaction of about {RestorePoint.TextOf(place.First ?? place.Until)},"
+            + " so later moments need a newer base copy");
 
     /// <summary>The newest base copy is damaged, or the log does not lead from it to the end of the archive.</summary>
     public bool NeedsCopy =>
         Archive.Copies.LastOrDefault(
             c => c.Copy.Begun <= DateTimeOffset.UtcNow + BaseCopies.MaxClockSkew) is not { MissingParts: [] } newest
         || _reader.Copies.Unusable.Any(u => string.CompareOrdinal(u.Name, ObjectNames.Manifest(newest.Id)) > 0)
+        || _stops.Exists(stop => stop.IsAfter(newest.Copy) && stop.In(Archive.Log) is not null)
         || !newest.Copy.Transactions.Common(_sets.Undone(Archive.Log.Length - 1)).IsEmpty
         || (!Archive.Log.IsEmpty && !_sets.Stored.Union(newest.Copy.Transactions).Contains(_sets.After(Archive.Log.Length - 1)));
 
@@ -46,7 +54,14 @@ internal sealed class ArchiveSurvey
             _ = await reader.ReadAsync([.. names.Concat(archive.Copies.SelectMany(CopyMap.PartsOf)).Where(audits)], cancellation);
         }
 
-        return new ArchiveSurvey(reader, await reader.KnownAsync(cancellation));
+        var stops = await ApplierStop.AllAsync(reader.Vault, cancellation);
+        foreach (var stop in stops)
+        {
+            _ = await reader.SplitAsync(stop.In, cancellation);
+            _ = await reader.SplitAsync(stop.Before, cancellation);
+        }
+
+        return new ArchiveSurvey(reader, await reader.KnownAsync(cancellation), stops);
     }
 
     /// <summary>Makes every later reader examine an object.</summary>
@@ -60,7 +75,9 @@ internal sealed class ArchiveSurvey
         foreach (var copy in Usable.Select(c => c.Copy).OrderBy(c => c.Ended))
         {
             var reachable = _sets.Stored.Union(copy.Transactions);
-            var until = Archive.Log.Select((o, index) => (Until: (DateTimeOffset?)o.Head.Until, Held: _sets.After(index)))
+            var stops = _stops.Where(stop => stop.IsAfter(copy)).Select(stop => stop.In(Archive.Log)).ToList();
+            var until = Archive.Log.TakeWhile(o => !stops.Contains(o))
+                .Select((o, index) => (Until: (DateTimeOffset?)o.Head.Until, Held: _sets.After(index)))
                 .SkipWhile(o => !o.Held.Contains(copy.Transactions))
                 .TakeWhile(o => o.Held.Contains(copy.Transactions) && reachable.Contains(o.Held)).LastOrDefault().Until;
             if (periods is [.., var last] && last.Until >= copy.Ended)
@@ -88,5 +105,11 @@ internal sealed class ArchiveSurvey
         await ArchiveAccess.EachAsync(faults.Except(_reader.Suspects), 8, name => SuspectAsync(_reader.Vault, name, cancellation));
         await ArchiveAccess.EachAsync(
             _reader.Suspects.Except(faults), 8, name => _reader.Vault.DeleteAsync(ObjectNames.Suspects + name, cancellation));
+
+        // Without a copy, the first one may be under way.
+        var passed = _stops.Where(stop => IsComplete && !Archive.Copies.IsEmpty && !IsReachable(stop)).Select(stop => stop.Name);
+        await ArchiveAccess.EachAsync(passed, 8, name => _reader.Vault.DeleteAsync(name, cancellation));
     }
+
+    private bool IsReachable(ApplierStop stop) => Archive.Copies.Any(stored => stop.IsAfter(stored.Copy));
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;
+using MySqlHa.Tables;
 using static System.FormattableString;
 
 namespace MySqlHa.Backups;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 

@@ -1,58 +1,45 @@
-using System.Text.RegularExpressions;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.SqlText;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
 /// <summary>
 /// The triggers of restored tables. One that may reach into another schema is not created, because it would change live data.
 /// </summary>
-internal sealed partial class RestoredTriggers(SchemaOrder order)
+internal sealed class RestoredTriggers(SchemaOrder order)
 {
     private readonly List<Trigger> _all = [];
     private List<string> _reaching = [];
 
-    /// <summary>Reads the triggers, and drops them on the temporary server.</summary>
-    public async Task TakeAsync(TableReader backup, IReadOnlyList<string> tables)
+    public IEnumerable<Definition> Restored => _all.Where(t => t.IsRestored).Select(t => t.Definition);
+
+    public async Task FindAsync(TableReader backup)
     {
-        var own = Sql.Quoted(order.Schema);
-        var schemas = (await backup.RunAsync("SHOW SCHEMAS")).Select(r => r.Text("Database")).Where(Catalog.IsUsers).ToList();
-        bool Reaches(string body) => schemas.Exists(schema => SqlNames.Has(body, schema, asSchema: true));
+        var schemas = (await backup.RunAsync("SHOW SCHEMAS")).Select(r => r.Text("Database")).Where(UserSchemas.Include).ToList();
+        var objects = await backup.UseAsync(c => Catalog.ObjectsAsync(c, order.Schema, null));
 
-        // A dump removes the own schema's name from a view.
-        var others = await backup.RunAsync(
-            $"""
-            SELECT ROUTINE_NAME AS name, ROUTINE_DEFINITION AS body FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = {own} UNION ALL
-            SELECT TABLE_NAME, VIEW_DEFINITION FROM information_schema.VIEWS WHERE TABLE_SCHEMA = {own} AND TABLE_NAME IN
-                (SELECT VIEW_NAME FROM information_schema.VIEW_TABLE_USAGE WHERE VIEW_SCHEMA = {own} AND TABLE_SCHEMA <> {own})
-            """);
-        bool Leads(Row code) => Reaches(code.Text("body")) || _reaching.Exists(name => SqlNames.Has(code.Text("body"), name));
-        while (others.Where(Leads).Select(r => r.Text("name")).ToList() is var more && more.Count > _reaching.Count)
+        // A view that uses only its own schema is printed without that name.
+        var others = await backup.DefinitionsAsync(objects.Where(what => what.Kind is "view" or "function" or "procedure"));
+        var bodies = others.ConvertAll(code => (code.What.Name, Body: code.ToTokens()));
+        for (var before = -1; _reaching.Count > before;)
         {
-            _reaching = more;
+            before = _reaching.Count;
+            _reaching = [.. bodies.Where(code => Reaches(code.Body, 0)).Select(code => code.Name)];
         }
 
-        var found = await backup.RunAsync("SELECT TRIGGER_NAME, EVENT_OBJECT_TABLE, ACTION_STATEMENT AS body"
-            + $" FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = {own} ORDER BY ACTION_ORDER");
-        foreach (var row in found.Where(r => tables.Contains(r.Text("EVENT_OBJECT_TABLE"))))
+        var found = await backup.UseAsync(c => Catalog.TriggersAsync(c, order.Schema, null));
+        foreach (var (trigger, table) in found.Where(f => order.Tables.IsEmpty || order.Tables.Contains(f.Table.Name)))
         {
-            var name = new TableName(order.Schema, row.Text("TRIGGER_NAME"));
-            var shown = (await backup.RunAsync($"SHOW CREATE TRIGGER {Sql.Name(name)}"))[0];
-            _ = await backup.RunAsync($"DROP TRIGGER {Sql.Name(name)}");
-            _all.Add(new Trigger(
-                name.Name, row.Text("EVENT_OBJECT_TABLE"), order.Tables.IsEmpty && !Leads(row),
-                $"SET SESSION sql_mode = '{shown.Text("sql_mode")}', collation_connection = '{shown.Text("collation_connection")}'",
-                Definer().Replace(shown.Text("SQL Original Statement"), "")));
+            var definition = (await backup.DefinitionAsync(trigger))!;
+            var tokens = definition.ToTokens();
+            _all.Add(new Trigger(definition, table.Name, order.Tables.IsEmpty && !Reaches(tokens, tokens.Find("EACH"))));
         }
-    }
 
-    public async Task CreateAsync(TableReader leader)
-    {
-        foreach (var trigger in _all.Where(t => t.IsRestored))
-        {
-            _ = await leader.RunAsync($"USE {Sql.Name(order.As)}; {trigger.Settings}");
-            _ = await leader.RunAsync(trigger.Create);
-        }
+        bool Reaches(SqlTokens t, int from) => Enumerable.Range(from, t.Count - from)
+            .Any(at => (t[at + 1] == "." ? schemas : _reaching).Contains(t.Name(at), StringComparer.OrdinalIgnoreCase)
+                || (t[at] is "'" or "\"" && t.Has("PREPARE") && Reaches(new SqlTokens(t.Name(at)), 0)));
     }
 
     /// <summary>Returns warnings, and the SQL that moves each table with triggers back. MySQL cannot move a trigger.</summary>
@@ -77,13 +64,14 @@ internal sealed partial class RestoredTriggers(SchemaOrder order)
                 $"USE {Sql.Name(order.Schema)};",
                 .. table.Where(t => t.IsRestored).Select(t => $"DROP TRIGGER {from}.{Sql.Name(t.Name)};"),
                 $"RENAME TABLE {from}.{name} TO {name};",
-                .. table.Select(t => $"{t.Settings};\nDELIMITER ;;\n{t.Create}\n;;\nDELIMITER ;"),
+                .. table.Select(t => $"{t.Definition.Session};\nDELIMITER ;;\n{t.Definition.WithoutDefiner().Create}\n;;\nDELIMITER ;"),
+                "SET NAMES utf8mb4, sql_mode = DEFAULT, time_zone = DEFAULT;",
             ]);
         }
     }
 
-    [GeneratedRegex("""(?<=\ACREATE) DEFINER=([`"])(?:(?!\1).|\1\1)*\1@\1(?:(?!\1).|\1\1)*\1""")]
-    private static partial Regex Definer();
-
-    private sealed record Trigger(string Name, string Table, bool IsRestored, string Settings, string Create);
+    private sealed record Trigger(Definition Definition, string Table, bool IsRestored)
+    {
+        public string Name => Definition.What.Name;
+    }
 }

@@ -1,9 +1,9 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Data.Common;
-using System.Globalization;
-using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
@@ -15,13 +15,12 @@ public sealed record SchemaOrder(string Schema, ImmutableArray<string> Tables, s
 
 /// <summary>
 /// Copies one schema from a temporary server with restored data into a running cluster. Existing data is never changed, because the copy
-/// goes into a new schema. At the end every table is compared.
+/// goes into a new schema. Every table is read back.
 /// </summary>
-/// <param name="dump">The program that reads the data.</param>
 /// <param name="order">What to restore.</param>
 /// <param name="cluster">The leader.</param>
 /// <param name="progress">Receives how much was copied.</param>
-public sealed class SchemaRestore(Mysqldump dump, SchemaOrder order, ServerAccess cluster, IProgress<RestoreProgress> progress)
+public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProgress<RestoreProgress> progress)
 {
     /// <summary>The maximum number of names in a message.</summary>
     private const int Limit = 20;
@@ -34,9 +33,8 @@ public sealed class SchemaRestore(Mysqldump dump, SchemaOrder order, ServerAcces
     /// </summary>
     public async Task RequireFreeAsync(CancellationToken cancellation)
     {
-        var there = await AskAsync(
-            cluster, $"SELECT 1 FROM information_schema.SCHEMATA WHERE {Is("SCHEMA_NAME", order.As)}", cancellation);
-        if (there.Count > 0)
+        await using var leader = new TableReader(cluster, cancellation);
+        if ((await leader.ColumnAsync(Statements.Schemas)).Contains(order.As))
         {
             throw new RestoreRefusedException($"the cluster has a schema {Quoted.Of(order.As)} already; name another one with --as");
         }
@@ -50,149 +48,127 @@ public sealed class SchemaRestore(Mysqldump dump, SchemaOrder order, ServerAcces
     /// <param name="cancellation">Ends the copying.</param>
     public async Task<int> RunAsync(ServerAccess restored, CancellationToken cancellation)
     {
-        var (tables, bytes) = await TablesAsync(restored, cancellation);
-        var defaults = await AskAsync(
-            restored,
-            "SELECT DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA"
-                + $" WHERE {Is("SCHEMA_NAME", order.Schema)}",
-            cancellation);
-        var sums = await SumsAsync(restored, order.Schema, tables, cancellation);
-        _ = await AskAsync(
-            cluster, $"CREATE SCHEMA {Sql.Name(order.As)} CHARACTER SET {defaults[0][0]} COLLATE {defaults[0][1]}", cancellation);
+        await using var backup = new TableReader(restored, cancellation) { LimitsScans = false };
+        await using var leader = new TableReader(cluster, cancellation) { LimitsScans = false };
+        var objects = await ObjectsAsync(backup);
+        List<string> different;
+        _ = await leader.RunAsync($"{DefinitionWriter.Session}, wait_timeout = 31536000; CREATE SCHEMA {Sql.Name(order.As)}");
         try
         {
-            string[] what = ["--", order.Schema, .. order.Tables];
-            string[] routines = order.Tables.IsEmpty ? ["--routines"] : [];
-            await CopyAsync([.. routines, "--no-data", .. what]);
-            await using var backup = new TableReader(restored, cancellation);
-            await using var leader = new TableReader(cluster, cancellation);
+            var originals = await backup.DefinitionsAsync(objects);
             var triggers = new RestoredTriggers(order);
-            await triggers.TakeAsync(backup, tables);
-            foreach (var table in tables)
-            {
-                await LongRows.MoveAsync(backup, new TableName(order.Schema, table), leader, order.As);
-                await MoveJsonAsync(backup, new TableName(order.Schema, table), leader);
-            }
-
-            await WidenAsync(restored, tables, cancellation);
-            await CopyAsync(["--no-create-info", .. what]);
-            await using var later = new TableReader(cluster, cancellation); // an idle session may have timed out
-            await triggers.CreateAsync(later);
+            await triggers.FindAsync(backup);
+            await leader.CreateAllAsync(originals.ConvertAll(Detach));
+            different = await CopyRowsAsync(backup, leader, originals.FindAll(original => original.What.Kind == "table"));
+            await leader.CreateAllAsync(triggers.Restored.Select(Detach));
             Notes.AddRange(triggers.Notes());
         }
-        catch (Exception e) when (e is RestoreFailedException or IOException or DbException or OperationCanceledException)
+        catch (RefusedException e)
+        {
+            await DropAsync(e);
+            throw new RestoreFailedException($"{e.Message}, or restore only tables with --table", e);
+        }
+        catch (Exception e) when (e is IOException or DbException or OperationCanceledException)
         {
             await DropAsync(e);
             throw;
         }
 
-        // An exit code of 0 does not prove that every row was copied.
-        var copied = await SumsAsync(cluster, order.As, tables, cancellation);
-        var different = tables.Where(t => sums[t] is null || sums[t] != copied[t]).ToList();
-        return different.Count == 0 ? tables.Count : throw new RestoreFailedException(
+        return different.Count == 0 ? objects.Count(what => what.Kind == "table") : throw new RestoreFailedException(
             $"the schema {Quoted.Of(order.As)} was restored, but these tables differ from the backup: {Listed(different)}. "
                 + "Compare the rows before you use them")
         {
             LeftSomething = true,
         };
-
-        Task CopyAsync(string[] arguments) => dump.CopyAsync(
-            restored, arguments, cluster, order.As,
-            done => progress.Report(new RestoreProgress(RestoreStep.Load, Math.Min(done, bytes), bytes)), cancellation);
     }
 
-    /// <summary>Moves the rows to the cluster whose JSON values a dump would change.</summary>
-    private async Task MoveJsonAsync(TableReader backup, TableName name, TableReader leader)
+    /// <summary>Returns the definition for the new schema. A foreign key to a live table would hold or delete rows of the other.</summary>
+    private Definition Detach(Definition original)
     {
-        if (await backup.ShapeAsync(name) is { } table
-            && string.Join(" OR ", table.Columns.Where(c => c is { Kind: "json", IsGenerated: false }).Select(JsonLiteral.ChangesAsText))
-                is { Length: > 0 } changed)
+        var moved = original with { What = original.What with { Schema = order.As } };
+        if (moved.What.AsTable() is not { } name)
         {
-            _ = await leader.RunAsync("SET SESSION foreign_key_checks = OFF");
-            _ = await TableCopier.ReadAsync(backup, table, changed, leader.RunAsync, insertInto: name with { Schema = order.As });
-            _ = await backup.RunAsync($"SET SESSION foreign_key_checks = OFF; DELETE FROM {Sql.Name(name)} WHERE {changed}");
+            return moved.WithoutDefiner();
         }
+
+        var table = new ShownTable(original.Create);
+        if (table.IndexesByZone)
+        {
+            Notes.Add($"warning: an index of {Quoted.Of(name.Name)} depends on the time zone, and was computed in UTC; create it again");
+        }
+
+        foreach (var key in table.RemoveOutsideKeys())
+        {
+            Notes.Add($"warning: a foreign key of {Quoted.Of(name.Name)} to a live schema was left out. After moving the table back, run:");
+            Notes.Add(PlainText.OneLine($"ALTER TABLE {Sql.Name(original.What.FullName())} ADD {key};"));
+        }
+
+        table.RemoveStorage();
+        return moved with { Create = table.Tokens.ToString() };
     }
 
-    /// <summary>
-    /// Changes FLOAT columns of the temporary server to DOUBLE, because mysqldump writes only six digits of a FLOAT. The new schema has the
-    /// original definitions already, and gets the same values.
-    /// </summary>
-    private async Task WidenAsync(ServerAccess restored, IReadOnlyList<string> tables, CancellationToken cancellation)
+    /// <summary>Returns the tables whose rows differ afterwards.</summary>
+    private async Task<List<string>> CopyRowsAsync(TableReader backup, TableReader leader, List<Definition> tables)
     {
-        var columns = await AskAsync(
-            restored,
-            "SELECT TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS"
-                + $" WHERE {Is("TABLE_SCHEMA", order.Schema)} AND DATA_TYPE = 'float' AND GENERATION_EXPRESSION = ''",
-            cancellation);
-        foreach (var table in columns.GroupBy(row => row[0]).Where(group => tables.Contains(group.Key)))
+        var sizes = (await backup.RunAsync("SELECT TABLE_NAME, IFNULL(DATA_LENGTH, 0) AS bytes, IFNULL(AVG_ROW_LENGTH, 0) AS width"
+            + $" FROM information_schema.TABLES WHERE TABLE_SCHEMA = {Sql.Quoted(order.Schema)}")).ToDictionary(row => row.First);
+        var total = Math.Max(1, tables.Sum(table => sizes[table.What.Name].Number("bytes")));
+        var (different, done, gate) = (new ConcurrentBag<string>(), 0L, new Lock());
+        await CopySessions.EachAsync(backup, leader, tables.ToAsyncEnumerable(), async (table, from, to) =>
         {
-            var changes = string.Join(", ", table.Select(row => $"MODIFY {Sql.Name(row[1])} DOUBLE"));
-            _ = await AskAsync(
-                restored,
-                "SET SESSION sql_mode = '', foreign_key_checks = OFF; "
-                    + $"ALTER TABLE {Sql.Name(order.Schema)}.{Sql.Name(table.Key)} {changes}",
-                cancellation);
-        }
-    }
-
-    /// <summary>
-    /// Returns the tables to copy, and their size in bytes. Throws <see cref="RestoreFailedException"/> if the backup lacks a wanted one.
-    /// </summary>
-    private async Task<(IReadOnlyList<string> Tables, long Bytes)> TablesAsync(ServerAccess restored, CancellationToken cancellation)
-    {
-        var found = await AskAsync(
-            restored,
-            "SELECT TABLE_NAME, TABLE_TYPE, COALESCE(DATA_LENGTH, 0) FROM information_schema.TABLES"
-                + $" WHERE {Is("TABLE_SCHEMA", order.Schema)}",
-            cancellation);
-        var names = found.Select(row => row[0]).ToList();
-        if (found.Count == 0)
-        {
-            var schemas = await AskAsync(
-                restored,
-                "SELECT DISTINCT TABLE_SCHEMA FROM information_schema.TABLES"
-                    + " WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
-                    + " AND TABLE_SCHEMA NOT LIKE 'mysqlha%'",
-                cancellation);
-            throw new RestoreFailedException(
-                $"there was no table in a schema {Quoted.Of(order.Schema)} at that moment; there were: "
-                    + Listed(schemas.Select(row => row[0])));
-        }
-
-        if (order.Tables.FirstOrDefault(t => !names.Contains(t)) is { } missing)
-        {
-            throw new RestoreFailedException(
-                $"{Quoted.Of(order.Schema)} had no table {Quoted.Of(missing)} at that moment; it had: {Listed(names)}");
-        }
-
-        var wanted = found.Where(row => row[1] == "BASE TABLE" && (order.Tables.IsEmpty || order.Tables.Contains(row[0]))).ToList();
-        return ([.. wanted.Select(row => row[0])], Math.Max(1, wanted.Sum(row => long.Parse(row[2], CultureInfo.InvariantCulture))));
-    }
-
-    /// <summary>Returns the checksum of each table; null for one that does not exist.</summary>
-    private static async Task<Dictionary<string, RowsSum?>> SumsAsync(
-        ServerAccess access, string schema, IEnumerable<string> tables, CancellationToken cancellation)
-    {
-        await using var server = new TableReader(access, cancellation) { LimitsScans = false };
-        var sums = new Dictionary<string, RowsSum?>();
-        try
-        {
-            foreach (var table in tables)
+            var name = table.What.FullName();
+            var copier = new TableCopier(from, to, (await from.ShapeAsync(name))!)
             {
-                sums[table] = await server.ShapeAsync(new TableName(schema, table)) is { } shape
-                    ? await server.SumAsync(shape, KeyRange.All) : null;
+                To = name with { Schema = order.As }, Report = rows => Report(rows * sizes[name.Name].Number("width")),
+            };
+            try
+            {
+                await copier.EqualiseAsync(table);
+            }
+            catch (InexactCopyException)
+            {
+                different.Add(name.Name);
+            }
+        });
+        return [.. different];
+
+        void Report(long bytes)
+        {
+            lock (gate)
+            {
+                done += bytes;
+                progress.Report(new RestoreProgress(RestoreStep.Load, Math.Min(done, total), total));
             }
         }
-        catch (DbException e)
+    }
+
+    /// <summary>Returns the objects to copy. Throws <see cref="RestoreFailedException"/> if the backup lacks a wanted one.</summary>
+    private async Task<List<SchemaObject>> ObjectsAsync(TableReader backup)
+    {
+        var all = await backup.UseAsync(c => Catalog.ObjectsAsync(c, null, null));
+        var tables = all.Where(what => what.Kind is "table" or "view").ToLookup(what => what.Schema, what => what.Name);
+        if (!tables.Contains(order.Schema))
         {
-            throw new RestoreFailedException($"the tables of {Quoted.Of(schema)} cannot be compared: {Quoted.Of(e.Message)}", e)
-            {
-                LeftSomething = true,
-            };
+            throw new RestoreFailedException(
+                $"there was no table in a schema {Quoted.Of(order.Schema)} at that moment; there were: "
+                    + Listed(tables.Select(schema => schema.Key)));
         }
 
-        return sums;
+        if (order.Tables.Except(tables[order.Schema]).FirstOrDefault() is { } missing)
+        {
+            throw new RestoreFailedException(
+                $"{Quoted.Of(order.Schema)} had no table {Quoted.Of(missing)} at that moment; it had: {Listed(tables[order.Schema])}");
+        }
+
+        return [.. all.Where(what => what.Schema == order.Schema && IsWanted(what))];
+
+        bool IsWanted(SchemaObject what) => what.Kind switch
+        {
+            "schema" => true,
+            "event" => false,
+            "table" or "view" => order.Tables.IsEmpty || order.Tables.Contains(what.Name),
+            _ => order.Tables.IsEmpty,
+        };
     }
 
     private async Task DropAsync(Exception why)
@@ -200,7 +176,8 @@ public sealed class SchemaRestore(Mysqldump dump, SchemaOrder order, ServerAcces
         try
         {
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-            _ = await AskAsync(cluster, $"DROP SCHEMA IF EXISTS {Sql.Name(order.As)}", timeout.Token);
+            await using var leader = new TableReader(cluster, timeout.Token);
+            await leader.DropAsync(new SchemaObject("schema", order.As, ""));
         }
         catch (Exception e) when (e is DbException or OperationCanceledException)
         {
@@ -211,30 +188,6 @@ public sealed class SchemaRestore(Mysqldump dump, SchemaOrder order, ServerAcces
             };
         }
     }
-
-    private static async Task<List<string[]>> AskAsync(ServerAccess server, string sql, CancellationToken cancellation)
-    {
-        await using var connection = MysqlDriver.To(server);
-        await connection.OpenAsync(cancellation);
-        await using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        await using var reader = await command.ExecuteReaderAsync(cancellation);
-        var rows = new List<string[]>();
-        do
-        {
-            while (await reader.ReadAsync(cancellation))
-            {
-                rows.Add([.. Enumerable.Range(0, reader.FieldCount).Select(column => $"{reader[column]}")]);
-            }
-        }
-        while (await reader.NextResultAsync(cancellation));
-
-        return rows;
-    }
-
-    /// <summary>Returns a condition that is case-sensitive, and that works whatever the server's sql_mode says about backslashes.</summary>
-    private static string Is(string column, string text) =>
-        $"CAST({column} AS BINARY) = 0x{Convert.ToHexString(Encoding.UTF8.GetBytes(text))}";
 
     private static string Listed(IEnumerable<string> names)
     {

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Backups;
 

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
@@ -11,7 +12,7 @@ internal static class ChangedRows
 
     /// <summary>Returns the names of these rows, and the changes of all others.</summary>
     public static async Task<(List<string> Changed, List<RowChange> Others)> FindAsync(
-        DbConnection leader, Dictionary<TableName, UndoTable> tables, List<RowChange> changes)
+        DbConnection leader, Dictionary<TableName, UndoTable> tables, List<RowChange> changes, bool withGenerated = false)
     {
         var (states, moves) = (new Dictionary<string, State>(), new List<(State, State)>());
         var owners = changes.ConvertAll(change =>
@@ -63,7 +64,7 @@ internal static class ChangedRows
         }
 
         // If the transaction wrote rows too, one of them may rightly have the unique values of a deleted one.
-        string Condition(State s) => s.Count > 0 ? $"({s.Table.Exactly(s.Image, s.Table.Written)})"
+        string Condition(State s) => s.Count > 0 ? $"({s.Table.Exactly(s.Image, withGenerated ? s.Table.Stored : s.Table.Written)})"
             : written.Contains(s.Table.Name) ? $"({s.Table.Exactly(s.Image, s.Table.Key)})"
             : $"({string.Join(" OR ", s.Table.Unique.Select(index => s.Table.Like(s.Image, index)))})";
     }

@@ -1,8 +1,11 @@
 using System.Data.Common;
 using System.Text;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.SqlText;
 using MySqlHa.Supervision;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
@@ -37,10 +40,15 @@ internal sealed class Undo
     public IEnumerable<TableName> WithoutKey =>
         _tables.Values.Where(t => !t.HasKey && Content.Counts[t.Name].Deleted > 0).Select(t => t.Name);
 
+    /// <summary>Tables whose generated columns may get other values. Only <see cref="ApplyAsync"/> checks them.</summary>
+    public IEnumerable<TableName> ComputedByZone => _tables.Values.Where(t => t.Shown.StoresByZone).Select(t => t.Name);
+
+    private bool MayHaveCascaded => Content.MayHaveCascaded && Content.Counts.Values.Any(rows => rows.Deleted + rows.Changed > 0);
+
     /// <summary>Writes nothing. Throws <see cref="NotReversibleException"/> and <see cref="RestoreRefusedException"/>.</summary>
     public static async Task<Undo> PrepareAsync(BackupVault vault, DbConnection leader, GtidSet gtid, CancellationToken cancellation)
     {
-        await leader.ExecuteAsync($"{TableReader.Settings}; {Settings}");
+        await leader.ExecuteAsync($"{TableReader.Settings}, transaction_isolation = 'REPEATABLE-READ'; {Settings}");
         var (reader, executed) = await CatchUpAsync(vault, leader, cancellation);
         var rowBytes = Math.Min(1L << 30, MachineMemory.Available() / 4 ?? long.MaxValue);
         var found = executed.Contains(gtid) ? await new ArchivedTransactions(reader, _ => { }).OneAsync(gtid, rowBytes, cancellation)
@@ -73,38 +81,29 @@ internal sealed class Undo
     /// <summary>Returns the statements, and how many rows each has to meet. None of them overwrites a row that has changed.</summary>
     public IEnumerable<(string Sql, int Rows)> Statements()
     {
-        var (insert, into, count) = (new StringBuilder(), default(UndoTable), 0);
-        foreach (var (logged, before, after) in Enumerable.Reverse(Rows))
+        var writer = new RowWriter();
+        for (var at = Rows.Count - 1; at >= 0; at--)
         {
-            var (table, prepare) = (_tables[logged.Name], new List<string>());
-            var sql = after is not { } now ? table.Values(before!.Value, prepare)
-                : (before is { } old ? $"UPDATE {Sql.Name(table.Name)} SET {table.Assignments(old, now, prepare)}"
-                    : $"DELETE FROM {Sql.Name(table.Name)}")
-                    + $" WHERE {table.Exactly(now, table.Written)} LIMIT 1";
-            if (count > 0 && (after is not null || into != table || prepare.Count > 0 || insert.Length + sql.Length > Batches.Length))
+            var (logged, before, after) = Rows[at];
+            var table = _tables[logged.Name];
+            if (after is { } now)
             {
-                yield return (insert.ToString(), count);
-                (_, count) = (insert.Clear(), 0);
-            }
-
-            foreach (var statement in prepare)
-            {
-                yield return (statement, 0);
-            }
-
-            if (after is null)
-            {
-                (into, _) = (table, insert.Append(count++ == 0 ? table.Insert : ",").Append('\n').Append(sql));
+                writer.Change(cells => before is { } old ? table.Update(old, now, cells) : table.Delete(now));
             }
             else
             {
-                yield return (sql, 1);
+                writer.Insert(table.Insert, table.Values(before!.Value));
             }
-        }
 
-        if (count > 0)
-        {
-            yield return (insert.ToString(), count);
+            if (at == 0)
+            {
+                writer.Flush();
+            }
+
+            while (writer.Ready.TryDequeue(out var statement))
+            {
+                yield return statement;
+            }
         }
     }
 
@@ -126,8 +125,16 @@ internal sealed class Undo
             cancellation.ThrowIfCancellationRequested();
             if (await _leader.CountAsync(string.Join(";\n", batch.Select(s => s.Sql))) != batch.Sum(s => s.Rows))
             {
-                throw new RestoreRefusedException("a row changed while the undo ran; run the command again to see which");
+                throw new RestoreRefusedException(
+                    "a row changed while the undo ran, or newer rows refer to it by a cascade; run the command again to see which");
             }
+        }
+
+        var reversed = Enumerable.Reverse(Rows).Select(row => new RowChange(row.Table, row.After, row.Before)).ToList();
+        var (wrong, _) = await ChangedRows.FindAsync(_leader, _tables, reversed, withGenerated: true);
+        if (wrong.Count > 0)
+        {
+            throw Refusal($"{wrong[0]} would get other values than it had, as when a generated column depends on the time zone");
         }
 
         try
@@ -168,6 +175,7 @@ internal sealed class Undo
     private async Task RequireUnalteredAsync(ArchiveReader reader, GtidSet executed, CancellationToken cancellation)
     {
         var later = new ArchivedTransactions(reader, gap => throw Refusal($"it is unknown whether its tables were altered since. {gap}"));
+        var created = new HashSet<TableName>();
         foreach (var (by, statement) in await later.DdlAsync(executed.Minus(_checked), cancellation))
         {
             if (Content.Counts.Keys.FirstOrDefault(table => statement.Alters(table)) is { } altered)
@@ -175,11 +183,20 @@ internal sealed class Undo
                 throw Refusal($"{altered} was altered since, by {by.Gtid}: {Quoted.Of(statement.Shown(100))}");
             }
 
-            if (statement.DropsConstraint
-                && Content.Counts.Any(c => c.Key.Schema == statement.Target.Schema && c.Value.Deleted + c.Value.Changed > 0))
+            var mayDropCascade = statement.DropsSchema || statement.Ddl is { DropsConstraint: true } or { Verb: "DROP TABLE" };
+            var isNew = statement.Ddl is { } ddl && ddl.Tables.All(created.Contains);
+            if (mayDropCascade && !isNew && MayHaveCascaded)
             {
-                throw Refusal($"{statement.Target} has lost a constraint since, by {by.Gtid}, which may have been a cascade");
+                var what = statement.Ddl is { DropsConstraint: true } ? "has lost a constraint" : "was dropped";
+                throw Refusal($"{statement.Target} {what} since, by {by.Gtid}, so a cascade to its rows cannot be ruled out");
             }
+
+            if (statement.Ddl is { Verb: "CREATE TABLE" } && !statement.Tokens.Has("EXISTS"))
+            {
+                _ = created.Add(statement.Target);
+            }
+
+            created.ExceptWith(statement.Ddl?.NewNames ?? []);
         }
 
         _checked = executed;

@@ -1,8 +1,7 @@
 using System.Data.Common;
-using System.Text.RegularExpressions;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Replication;
-using MySqlHa.Supervision;
 
 namespace MySqlHa.Backups;
 
@@ -21,7 +20,7 @@ internal static class UndoObstacles
     {
         if (content.Statements is [var statement, ..])
         {
-            var dropsSeveral = TableStatement.Read(statement.Schema, statement.Text) is { Verb: "DROP TABLE", Words: [',', ..] };
+            var dropsSeveral = statement.Ddl is { Verb: "DROP TABLE", Tables.Length: > 1 };
             var target = dropsSeveral ? statement.Target with { Name = "" } : statement.Target;
             throw new NotReversibleException(
                 $"it is DDL, whose rows are in no log: {Quoted.Of(statement.Shown(100))}", [target]);
@@ -30,7 +29,7 @@ internal static class UndoObstacles
         var why = content.IsXa ? "it is a part of an XA transaction"
             : content.IsPartial ? "the log has only partial images of its rows (binlog_row_image, binlog_row_value_options)"
             : content.Rows is null ? "its rows are too large for the memory of this command"
-            : content.Counts.Keys.FirstOrDefault(table => !Catalog.IsUsers(table.Schema)) is { } own
+            : content.Counts.Keys.FirstOrDefault(table => !UserSchemas.Include(table.Schema)) is { } own
                 ? $"it changed the system's table {own}"
             : null;
         if (why is not null)
@@ -47,7 +46,7 @@ internal static class UndoObstacles
             $"""
             SELECT TRIGGER_NAME, EVENT_MANIPULATION FROM information_schema.TRIGGERS
                 WHERE EVENT_OBJECT_SCHEMA = {schema} AND EVENT_OBJECT_TABLE = {name};
-            SELECT k.TABLE_SCHEMA, k.TABLE_NAME, REFERENCED_COLUMN_NAME, UPDATE_RULE, DELETE_RULE
+            SELECT k.TABLE_SCHEMA, k.TABLE_NAME, CONSTRAINT_NAME, COLUMN_NAME, REFERENCED_COLUMN_NAME, UPDATE_RULE, DELETE_RULE
                 FROM information_schema.REFERENTIAL_CONSTRAINTS
                   JOIN information_schema.KEY_COLUMN_USAGE k USING (CONSTRAINT_SCHEMA, CONSTRAINT_NAME)
                 WHERE k.REFERENCED_TABLE_SCHEMA = {schema} AND k.REFERENCED_TABLE_NAME = {name}
@@ -59,8 +58,22 @@ internal static class UndoObstacles
                 $"{table.Name} has the trigger {Quoted.Of(trigger.Text("TRIGGER_NAME"))}", content.Counts.Keys);
         }
 
+        if (table.Shown.IndexesByZone)
+        {
+            throw new NotReversibleException($"an index of {table.Name} depends on the time zone of its writers", content.Counts.Keys);
+        }
+
+        table.Cascades =
+        [
+            .. from row in answers[1]
+               where Acts(row["DELETE_RULE"])
+               group row by (Child: UserSchemas.TableOf(row), Name: row["CONSTRAINT_NAME"]) into key
+               select new UndoTable.Cascade(
+                   key.Key.Child, key.ToDictionary(r => table.IndexOf(r.Text("REFERENCED_COLUMN_NAME")), r => r.Text("COLUMN_NAME"))),
+        ];
+        await RequireNoNewChildrenAsync(leader, table, content);
         var children = answers[1].Where(
-            r => (deletes && Acts(r["DELETE_RULE"])) || (Acts(r["UPDATE_RULE"]) && Changes(r.Text("REFERENCED_COLUMN_NAME"))))
+            r => (counts.Deleted > 0 && Acts(r["DELETE_RULE"])) || (Acts(r["UPDATE_RULE"]) && Changes(r.Text("REFERENCED_COLUMN_NAME"))))
             .Select(r => new TableName(r.Text("TABLE_SCHEMA"), r.Text("TABLE_NAME"))).ToList();
         if (children.Count > 0)
         {
@@ -73,5 +86,27 @@ internal static class UndoObstacles
 
         bool Changes(string column) => content.Rows!.Exists(row => row.Table.Name == table.Name
             && row is { Before: { } before, After: { } after } && table.Changed(before, after).Contains(table.IndexOf(column)));
+    }
+
+    /// <summary>The rows that the transaction itself gave to its new parents are reversed before these.</summary>
+    private static async Task RequireNoNewChildrenAsync(DbConnection leader, UndoTable table, TransactionContent content)
+    {
+        var inserted = content.Rows!.Where(row => row.Table.Name == table.Name && row.Before is null);
+        foreach (var key in table.Cascades)
+        {
+            var children = 0L;
+            foreach (var conditions in inserted.Select(row => $"({table.ChildrenOf(row.After!.Value, key)})").Chunk(500))
+            {
+                var query = $"SELECT COUNT(*) AS n FROM {Sql.Name(key.Child)} WHERE {string.Join(" OR ", conditions)}";
+                children += (await leader.RowAsync(query)).Number("n");
+            }
+
+            var own = content.Counts.GetValueOrDefault(key.Child);
+            if (children > own.Inserted + own.Changed)
+            {
+                throw new NotReversibleException(
+                    $"a foreign key cascades from {table.Name} to {key.Child}, which has newer rows", [.. content.Counts.Keys, key.Child]);
+            }
+        }
     }
 }

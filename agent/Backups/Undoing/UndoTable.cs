@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Security.Cryptography;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.SqlText;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Backups;
 
@@ -21,6 +24,7 @@ internal sealed class UndoTable
         _columns =
             [.. columns.Select(r => (Catalog.ColumnOf(r), r.Text("EXTRA").Contains("on update", StringComparison.OrdinalIgnoreCase)))];
         Written = [.. _columns.Index().Where(c => !c.Item.Column.IsGenerated).Select(c => c.Index)];
+        Stored = [.. columns.Index().Where(c => !c.Item.Text("EXTRA").Contains("VIRTUAL", StringComparison.Ordinal)).Select(c => c.Index)];
         var unique = indexed.GroupBy(r => r.Text("INDEX_NAME"))
             .Select(parts =>
                 (Columns: parts.Select(p => IndexOf(p.Text("COLUMN_NAME"))).ToList(), Nulls: parts.Any(p => p["NULLABLE"] == "YES")))
@@ -32,6 +36,14 @@ internal sealed class UndoTable
 
     /// <summary>The columns that are not generated.</summary>
     public List<int> Written { get; }
+
+    /// <summary>These, and the stored generated ones.</summary>
+    public List<int> Stored { get; }
+
+    public required ShownTable Shown { get; init; }
+
+    /// <summary>The foreign keys by which deleting a row would change other rows.</summary>
+    public List<Cascade> Cascades { get; set; } = [];
 
     /// <summary>The columns that identify a row; all of them if no index does.</summary>
     public List<int> Key { get; }
@@ -53,7 +65,13 @@ internal sealed class UndoTable
             SELECT INDEX_NAME, COLUMN_NAME, NULLABLE FROM information_schema.STATISTICS
                 WHERE NON_UNIQUE = 0 AND {which} ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX
             """);
-        return answers[0].Length == logged.Columns.Length ? new UndoTable(logged, answers[0], answers[1]) : null;
+        if (answers[0].Length != logged.Columns.Length)
+        {
+            return null;
+        }
+
+        var create = (await leader.RowAsync($"SHOW CREATE TABLE {Sql.Name(logged.Name)}")).Text("Create Table");
+        return new UndoTable(logged, answers[0], answers[1]) { Shown = new ShownTable(create) };
     }
 
     public int IndexOf(string column) => _columns.FindIndex(c => c.Column.Name.Equals(column, StringComparison.OrdinalIgnoreCase));
@@ -77,15 +95,32 @@ internal sealed class UndoTable
         return string.Join(" AND ", new[] { HasKey ? Like(row, Key) : "", Each(row, rest, " AND ", Equal) }.Where(part => part.Length > 0));
     }
 
-    /// <param name="prepare">Receives the statements that have to run first.</param>
-    public string Values(ReadOnlyMemory<byte> row, List<string> prepare) =>
-        $"({Each(row, Written, ", ", (n, cell) => Value(n, cell, prepare))})";
+    public IEnumerable<Cell> Values(ReadOnlyMemory<byte> row)
+    {
+        var cells = Cells(row);
+        return Written.Select(n => CellOf(n, cells[n]));
+    }
 
-    /// <summary>The assignments that reverse an update.</summary>
-    public string Assignments(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, List<string> prepare) => Each(
-        before, Changed(before, after).Intersect(Written).Union(Written.Where(n => _columns[n].SetsItself)).DefaultIfEmpty(Written[0]),
-            ", ",
-        (n, cell) => $"{Quoted(n)} = {Value(n, cell, prepare)}");
+    /// <summary>The statement that reverses an update.</summary>
+    public string Update(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, CellWriter writer)
+    {
+        var columns = Changed(before, after).Intersect(Written).Union(Written.Where(n => _columns[n].SetsItself))
+            .DefaultIfEmpty(Written[0]);
+        var assignments = Each(before, columns, ", ", (n, cell) => $"{Quoted(n)} = {writer.Write(CellOf(n, cell))}");
+        return $"UPDATE {Sql.Name(Name)} SET {assignments} WHERE {Exactly(after, Written)} LIMIT 1";
+    }
+
+    /// <summary>The statement that reverses an insert, unless that would cascade.</summary>
+    public string Delete(ReadOnlyMemory<byte> row)
+    {
+        var guards = Cascades.Select(key =>
+            $" AND NOT EXISTS (SELECT 1 FROM (SELECT 1 FROM {Sql.Name(key.Child)} WHERE {ChildrenOf(row, key)} LIMIT 1 FOR SHARE) child)");
+        return $"DELETE FROM {Sql.Name(Name)} WHERE {Exactly(row, Written)}{string.Concat(guards)} LIMIT 1";
+    }
+
+    /// <summary>A condition for the rows that refer to this one.</summary>
+    public string ChildrenOf(ReadOnlyMemory<byte> row, Cascade key) =>
+        Each(row, key.Columns.Keys, " AND ", (n, cell) => $"{Sql.Name(key.Columns[n])} = {Literal(n, cell)}");
 
     private static string Hash(ReadOnlyMemory<byte> value) => Convert.ToHexStringLower(SHA256.HashData(value.Span));
 
@@ -109,24 +144,15 @@ internal sealed class UndoTable
         : value.Length > LongestCompared ? $"SHA2(CAST({Quoted(number)} AS BINARY), 256) = '{Hash(value)}'"
         : $"CAST({Quoted(number)} AS BINARY) = {Literal(number, cell)}";
 
-    private string Value(int number, ReadOnlyMemory<byte>? cell, List<string> prepare)
-    {
-        if (cell is not { Length: > LongRows.Piece / 4 } value || !IsString(number))
-        {
-            return Literal(number, cell);
-        }
+    private string Literal(int number, ReadOnlyMemory<byte>? cell) => CellWriter.Literal(CellOf(number, cell));
 
-        prepare.AddRange(LongRows.Assign($"@undo{number}", value));
-        return $"@undo{number}";
+    private Cell CellOf(int number, ReadOnlyMemory<byte>? cell)
+    {
+        var column = _columns[number].Column;
+        var isUnsigned = column.Type.Contains("unsigned", StringComparison.Ordinal);
+        return cell is { } value ? LoggedCell.Of(_logged[number], value, isUnsigned, column.CharacterSet) : Cell.Null;
     }
 
-    /// <summary>The log leaves out the zeros at the end of a BINARY.</summary>
-    private string Literal(int number, ReadOnlyMemory<byte>? cell) => (cell, _columns[number].Column) switch
-    {
-        (null, _) => "NULL",
-        ({ } value, { Kind: "binary" }) =>
-            CellText.String([.. value.Span, .. new byte[Math.Max(0, _logged[number].Size - value.Length)]], null),
-        ({ } value, var column) => CellText.Of(_logged[number], column.Type.Contains("unsigned", StringComparison.Ordinal), value)
-            ?? CellText.String(value.Span, column.CharacterSet),
-    };
+    /// <param name="Columns">For the number of each referred column, the name of the child's.</param>
+    public sealed record Cascade(TableName Child, Dictionary<int, string> Columns);
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using MySqlHa.ApiClient;
 using MySqlHa.Backups;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 
@@ -87,7 +88,7 @@ internal static class FindCommand
         var touched = content.Counts.Keys.Concat(content.Statements.Select(s => s.Target)).ToList();
         if (table is null)
         {
-            return touched.Exists(t => Catalog.IsUsers(t.Schema));
+            return touched.Exists(t => UserSchemas.Include(t.Schema));
         }
 
         var bare = table.Replace("`", "", StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using MySqlHa.Backups;
+using MySqlHa.Binlogs;
 
 namespace MySqlHa.Cli;
 

@@ -72,7 +72,7 @@ internal static class RestoreSchemaCommand
         var account = ElectionAccount.Of(parse, leader, ElectionAccount.Application);
         var cluster = ServerAccess.At(leader.Address.Host, leader.Address.MysqlPort, new MysqlAccount(account.User, account.Password));
         var progress = new RestoreProgressText(output, TimeProvider.System);
-        var restore = new SchemaRestore(await Mysqldump.FindAsync(mysqld, cancellation), order, cluster, progress);
+        var restore = new SchemaRestore(order, cluster, progress);
         await restore.RequireFreeAsync(cancellation);
         await using var source = await BackupSource.OpenAsync(parse, view, cancellation);
         var (archive, tables) = (new ArchiveReader(source.Vault), 0);

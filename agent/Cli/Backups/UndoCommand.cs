@@ -90,6 +90,12 @@ internal static class UndoCommand
         var what = PlainText.OneLine($"{undo.Transaction}: {FoundTransaction.Of(undo.Transaction, undo.Content).Summary()}");
         if (!parse.GetValue(Apply))
         {
+            foreach (var table in undo.ComputedByZone)
+            {
+                await error.WriteLineAsync(PlainText.OneLine(
+                    $"warning: this SQL computes the generated columns of {table} in UTC; use --apply, which checks their values"));
+            }
+
             await output.WriteLineAsync($"-- Reverses {what}\n{Undo.Settings};\nSTART TRANSACTION;");
             foreach (var (sql, _) in undo.Statements())
             {
@@ -122,7 +128,7 @@ internal static class UndoCommand
         error.WriteLine(PlainText.OneLine($"mysqlha: {gtid} cannot be reversed exactly: {refusal.Message}. Nothing was changed"));
         string[] where = isSandbox ? ["--base-ip", parse.GetRequiredValue<string>("--base-ip")]
             : ["--temp", "/var/tmp/mysqlha-restore", .. BackupSource.Given(parse)];
-        foreach (var schema in refusal.Tables.Where(t => t.Schema.Length > 0 && Catalog.IsUsers(t.Schema)).GroupBy(t => t.Schema))
+        foreach (var schema in refusal.Tables.Where(t => t.Schema.Length > 0 && UserSchemas.Include(t.Schema)).GroupBy(t => t.Schema))
         {
             error.WriteLine("Restore the data from before it into a new schema:");
             error.WriteLine("  " + PlainText.OneLine(ShellWords.Of(

@@ -48,7 +48,7 @@ internal static class ImportCommand
         {
             BackupSource.Check(result, Jobs, text =>
                 int.TryParse(text, out var jobs) && jobs is >= 1 and <= MaxJobs ? null : $"is not allowed; allowed: 1 to {MaxJobs}");
-            BackupSource.Check(result, Schema, name => name is { Length: <= 64 } and [.., not ' '] && Catalog.IsUsers(name)
+            BackupSource.Check(result, Schema, name => name is { Length: <= 64 } and [.., not ' '] && UserSchemas.Include(name)
                 ? null : "is not allowed; allowed: a name of 1 to 64 characters that is not a system schema's");
         });
         return command;

@@ -1,11 +1,13 @@
 using System.Diagnostics;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 using MySqlHa.Replication;
-using MySqlHa.Sessions;
-using RefusedException = MySqlHa.Sessions.RefusedException;
+using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;
 
@@ -22,7 +24,7 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
     private const int MaxAttempts = 20;
     private static readonly TimeSpan Glance = TimeSpan.FromSeconds(3);
     private readonly Guid _id = Guid.NewGuid();
-    private ServerLink? _link;
+    private ServerConnection? _link;
     private DumpSettings? _settings;
     private string? _schema;
 
@@ -166,12 +168,17 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
         var (host, port) = access.Remote!.Value;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(4 * Glance);
-        _link = await ServerLink.ConnectAsync(new RouteTarget(default, host, host, port), limit.Token);
+        _link = await ServerConnection.OpenAsync(new RouteTarget(default, host, host, port), limit.Token);
         await using var abort = limit.Token.Register(_link.Wire.Abort);
         _ = await _link.LoginAsync(
             new LoginRequest(Capabilities.OfProxy, Utf8mb4, Encoding.UTF8.GetBytes(access.User), [], [], [], []),
             new Credential(Encoding.UTF8.GetBytes(access.Password)),
-            Authorities.Verifying(host, _ => true)); // as MysqlDriver.Remote
+            new SslClientAuthenticationOptions
+            {
+                TargetHost = host,
+                CertificateChainPolicy = new() { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true },
+                RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null, // as MysqlDriver.Remote
+            });
         _ = await OwnAsync("SET NAMES utf8mb4, autocommit = ON, completion_type = 0, sql_notes = OFF, max_execution_time = 0,"
             + " wait_timeout = 86400, transaction_isolation = 'READ-COMMITTED', default_tmp_storage_engine = InnoDB");
 

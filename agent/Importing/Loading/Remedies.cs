@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
-using MySqlHa.Sessions;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Importing;
 

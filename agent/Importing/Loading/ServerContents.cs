@@ -18,8 +18,12 @@ internal sealed record ServerContents(int Limit, int Version, Inventory Inventor
 
     public static async Task<ServerContents> ReadAsync(LeaderSession session)
     {
-        var server = await session.AskAsync("SELECT @@max_allowed_packet - 2, @@version, @@lower_case_table_names, @@collation_server");
-        var inventory = new Inventory(server.Text(2) != "0") { DefaultCharacters = $"COLLATE {server.Text(3)}" };
+        var server = await session.AskAsync(
+            "SELECT @@max_allowed_packet - 2, @@version, @@lower_case_table_names, @@collation_server, @@global.sql_mode");
+        var inventory = new Inventory(server.Text(2) != "0")
+        {
+            DefaultCharacters = $"COLLATE {server.Text(3)}", DefaultMode = server.Text(4),
+        };
         foreach (var row in await UsersAsync(session, "SELECT DEFAULT_COLLATION_NAME, SCHEMA_NAME FROM information_schema.SCHEMATA"))
         {
             inventory.Schemas[row[1]] = $"COLLATE {row[0]}";
@@ -43,6 +47,6 @@ internal sealed record ServerContents(int Limit, int Version, Inventory Inventor
     {
         var result = await session.AskAsync(query);
         return result.Rows.Select((row, n) => row.Select((_, column) => result.Text(column, n)).ToArray())
-            .Where(r => Catalog.IsUsers(r[1]));
+            .Where(r => UserSchemas.Include(r[1]));
     }
 }

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 using MySqlHa.Replication;
-using MySqlHa.Sessions;
-using RefusedException = MySqlHa.Sessions.RefusedException;
+using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;
 

@@ -1,7 +1,7 @@
 using MySqlHa.Model;
+using MySqlHa.Packets;
 using MySqlHa.Replication;
-using MySqlHa.Sessions;
-using RefusedException = MySqlHa.Sessions.RefusedException;
+using RefusedException = MySqlHa.Packets.RefusedException;
 
 namespace MySqlHa.Importing;
 

@@ -1,4 +1,4 @@
-using MySqlHa.Sessions;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Importing;
 
@@ -20,10 +20,13 @@ internal sealed record DumpSettings
 
     public bool ChecksForeignKeys { get; init; } = true;
 
+    /// <summary>A program has written the rows, whose own loader takes a key of 0 for a value.</summary>
+    public bool HasAllKeys { get; init; }
+
     public SqlDialect Dialect => new(HasMode("NO_BACKSLASH_ESCAPES"), HasMode("ANSI"), CharacterSet);
 
     /// <summary>Tables may come in any order, and have zero dates as defaults.</summary>
-    public DumpSettings ForTables() => this with { Mode = Mode ?? "NO_AUTO_VALUE_ON_ZERO", ChecksForeignKeys = false };
+    public DumpSettings ForTables() => this with { Mode = Mode ?? "", ChecksForeignKeys = false };
 
     /// <summary>Dates are stored as they are written. In strict mode the server refuses every other value that it would change.</summary>
     public DumpSettings ForRows(bool isStrict, bool checksForeignKeys) => this with
@@ -37,7 +40,7 @@ internal sealed record DumpSettings
 
     public bool IsUtf8 => CharacterSet is "utf8" or "utf8mb3" or "utf8mb4";
 
-    public bool KeepsZero => Mode is null || HasMode("NO_AUTO_VALUE_ON_ZERO");
+    public bool KeepsZero => (HasAllKeys && Mode is null) || HasMode("NO_AUTO_VALUE_ON_ZERO");
 
     public string ToSql() =>
         $"SET sql_mode = {Value(Mode)}, time_zone = {Value(TimeZone)}, foreign_key_checks = {(ChecksForeignKeys ? 1 : 0)},"

@@ -45,6 +45,9 @@ internal sealed class KnownObject(string kind, TableName name)
     /// <summary>The rows that were read from the dump.</summary>
     public long Rows { get; set; }
 
+    /// <summary>The first file with rows for it; null: none.</summary>
+    public string? FilledBy { get; set; }
+
     /// <summary>The rows that are known to be committed.</summary>
     public long Loaded => Interlocked.Read(ref _loaded);
 
@@ -66,6 +69,8 @@ internal sealed class Inventory(bool ignoresCase)
 
     /// <summary>The table option for the server's default character set.</summary>
     public string DefaultCharacters { get; init; } = "";
+
+    public string DefaultMode { get; init; } = "";
 
     /// <summary>The table of each named constraint of the dump.</summary>
     public Dictionary<(string Schema, string Kind, string Name), TableName> Constraints { get; } = [];

@@ -5,7 +5,7 @@ using MySqlHa.Replication;
 namespace MySqlHa.Importing;
 
 /// <summary>Plans the statements that name one schema or object, and notes what they overwrite.</summary>
-internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step> steps, bool isMydumper)
+internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step> steps, bool isByProgram)
 {
     private readonly Inventory _inventory = plan.Inventory;
 
@@ -59,7 +59,7 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
 
     private bool IsLoaded(string schema, Place place)
     {
-        if (!Catalog.IsUsers(schema))
+        if (!UserSchemas.Include(schema))
         {
             plan.Adapted.Add(place, $"left out the schema {schema}; the cluster has its own, and accounts have to be created anew");
             return false;
@@ -158,8 +158,25 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
             ? true : throw new ImportException(t.Place, "more than names follows DROP; end the statement with the current delimiter");
     }
 
+    /// <summary>Files of different schemas may have tables of the same name, so one file needs consent to drop another's rows.</summary>
+    private void NoteLostRows(KnownObject table, Place place)
+    {
+        if (table.FilledBy is not { } file)
+        {
+            return;
+        }
+
+        var loss = $"{table} loses the rows that {Quoted.Of(file)} has loaded";
+        plan.Warnings.Add(place, $"{loss}; if these are dumps of different schemas, import each with its own --schema");
+        if (file != place.File)
+        {
+            plan.Overwrites.Add(place, loss);
+        }
+    }
+
     private void Forget(KnownObject dropped, Place place)
     {
+        NoteLostRows(dropped, place);
         _inventory.Remove(dropped);
         if (dropped.IsOld)
         {
@@ -173,7 +190,7 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
 
     private bool Create(Tokens t, string kind, int at)
     {
-        var keepsExisting = t[at - 1] == "EXISTS" && !isMydumper;
+        var keepsExisting = t[at - 1] == "EXISTS" && !isByProgram;
         var name = NameAt(t, ref at);
         if (kind == "TABLE" && (t[at] != "(" || t[at + 1] == "LIKE" || t.Has("SELECT")))
         {
@@ -232,6 +249,11 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
         if (Enter(name.Schema, t.Place))
         {
             var table = Changed(name, t.Place, t[0] == "TRUNCATE" ? "is emptied" : "is altered");
+            if (t[0] == "TRUNCATE")
+            {
+                NoteLostRows(table, t.Place);
+            }
+
             var definition = t[0] == "ALTER" ? new TableDefinition(t, at, name) : null;
             definition?.Adapt(plan);
             _inventory.KnowsRows &= !table.IsOld && !(table.Rows > 0 && (t.Has("TRUNCATE") || t.Has("PARTITION")));

@@ -15,8 +15,11 @@ internal sealed class Planner
     public Planner(Plan plan, DumpFile file, bool wasUtf16)
     {
         (_plan, _file) = (plan, file);
-        _settings = new SetStatements(plan.Adapted, _marks, wasUtf16) { Current = new() { Schema = file.Schema ?? plan.Target } };
-        _objects = new ObjectPlanner(plan, _settings, _steps, isMydumper: file.Schema is not null);
+        _settings = new SetStatements(plan.Adapted, _marks, wasUtf16, plan.Inventory.DefaultMode)
+        {
+            Current = file.Settings with { Schema = file.Schema ?? plan.Target },
+        };
+        _objects = new ObjectPlanner(plan, _settings, _steps, isByProgram: file.Schema is not null);
         if (wasUtf16)
         {
             plan.Warnings.Add(
@@ -63,7 +66,14 @@ internal sealed class Planner
             _plan.Adapted.Add(step.Place, $"the generated columns of {table} are computed again");
         }
 
+        if (rows.NumbersZero)
+        {
+            _plan.Warnings.Add(
+                step.Place, $"a key of 0 in {table} gets the next number; to keep it, begin with SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'");
+        }
+
         _plan.Appends |= table.IsOld;
+        table.FilledBy ??= step.Place.File;
         table.Rows += rows.Count;
         table.MergesRows |= rows.Merges;
         _plan.Inventory.KnowsRows &= !table.HasTriggers && table.Kind == "TABLE";
@@ -127,7 +137,7 @@ internal sealed class Planner
     private static string Refusal(Tokens t) => t[0] switch
     {
         "USE" => "USE takes one name; put it in backticks, and end the line with ';'",
-        "SOURCE" or "\\" or "SYSTEM" => "commands of the mysql client are not run; join the files into one, and remove the line",
+        "SOURCE" or "\\" or "SYSTEM" => "of the mysql client's commands only 'source FILE' is run; remove the line",
         "LOAD" => "the rows are in another file; make a dump with INSERT statements",
         "ROLLBACK" or "SAVEPOINT" or "XA" => $"{t[0]} has no effect, because each statement is committed; run this script with mysql",
         "MYSQLDUMP" or "MARIADB" or "WARNING" or "ENTER" => "a message of the dump's program is in the file; read it, and remove its line",

@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Text.Unicode;
 using MySqlHa.Model;
-using MySqlHa.Sessions;
+using MySqlHa.Replication;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Importing;
 
@@ -40,6 +41,8 @@ internal sealed class RowScanner
 
     /// <summary>The rows that ask for an AUTO_INCREMENT value.</summary>
     public long Numbered { get; set; }
+
+    public bool NumbersZero { get; private set; }
 
     /// <summary>All columns of the table.</summary>
     public KnownColumn[] Columns { get; }
@@ -176,6 +179,7 @@ internal sealed class RowScanner
             if (number is not [>= (byte)'0' and <= (byte)'9', ..] || (number[0] == '0' && !_step.Settings.KeepsZero))
             {
                 (Numbered, HasKeys) = (Numbered + 1, false);
+                NumbersZero |= number is [(byte)'0'];
             }
         }
         else if (column.IsEnum && sql[from..to].Trim(" \t\r\n'\""u8).IsEmpty)

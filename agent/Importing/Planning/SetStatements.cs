@@ -4,7 +4,7 @@ using MySqlHa.Model;
 namespace MySqlHa.Importing;
 
 /// <summary>Follows the SET statements of one file without a server.</summary>
-internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUtf16)
+internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUtf16, string defaultMode)
 {
     private static readonly string[] Modes =
     [
@@ -96,7 +96,7 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
                 CharacterSet = Characters(ValueOf(t, first, first + 1)),
                 Collation = Collation(ValueOf(t, to - 1, to)),
             },
-            "sql_mode" => Current with { Mode = Value() is { } mode ? Known(mode, t.Place) : null },
+            "sql_mode" => Current with { Mode = ModeOf(t, at + 2, to) is { } mode ? Known(mode, t.Place) : null },
             "time_zone" => Current with { TimeZone = Value() },
             "character_set_client" => Current with { CharacterSet = Characters(Value()) },
             "collation_connection" or "character_set_connection" => Current with { Collation = Collation(Value()) },
@@ -112,6 +112,34 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
 
         Current = changed ?? Current;
         return changed is not null;
+    }
+
+    /// <summary>Also computes the expressions with which scripts add or remove a mode.</summary>
+    private string? ModeOf(Tokens t, int from, int to)
+    {
+        const int MaxDepth = 20;
+        if (t[from] == "@@" && t.Skip(from + 1, "SESSION", "GLOBAL", ".") == to - 1 && t[to - 1] == "SQL_MODE")
+        {
+            return t[from + 1] == "GLOBAL" ? null : Current.Mode;
+        }
+
+        var open = t.Skip(from, "SYS", ".", "LIST_ADD", "LIST_DROP", "CONCAT", "REPLACE");
+        if (t[open] != "(" || t.Closing(open) != to - 1 || t.Depth(open) > MaxDepth)
+        {
+            return ValueOf(t, from, to);
+        }
+
+        var values = t.Items(t.Skip(open + 1, "SELECT"), to - 1).Select(item => ModeOf(t, item.From, item.To) ?? defaultMode).ToList();
+        return (open == from ? "" : t[open - 1], values) switch
+        {
+            ("", [var value]) => value,
+            ("CONCAT", _) => string.Concat(values),
+            ("LIST_ADD", [var list, var mode]) => $"{list},{mode}",
+            ("LIST_DROP", [var list, var mode]) => string.Join(',', list.Split(',').Except([mode])),
+            ("REPLACE", [var list, { Length: > 0 } old, { } mode]) when list.Length + mode.Length < 1000 =>
+                list.Replace(old, mode, StringComparison.Ordinal),
+            _ => ValueOf(t, from, to),
+        };
     }
 
     private string? ValueOf(Tokens t, int from, int to)

@@ -40,7 +40,7 @@ internal static class ViewNeeds
 
         TableName Name(int at) => new(t[at - 1] == "." ? t.Name(at - 2) : view.Name.Schema, t.Name(at));
 
-        bool IsMissing(string kind, int at) => Catalog.IsUsers(Name(at).Schema) && plan.Inventory.Find(kind, Name(at)) is null;
+        bool IsMissing(string kind, int at) => UserSchemas.Include(Name(at).Schema) && plan.Inventory.Find(kind, Name(at)) is null;
 
         void Require(string kind, int at, string remedy)
         {

@@ -11,8 +11,14 @@ internal sealed record DumpFile(string Name, long Length, Func<Stream> Open)
     /// <summary>Web servers sometimes compress a compressed export again.</summary>
     private const int MaxLayers = 2;
 
-    /// <summary>The schema of a file of mydumper; null for other files.</summary>
+    /// <summary>The schema of a file of mydumper or MySQL Shell; null for other files.</summary>
     public string? Schema { get; init; }
+
+    /// <summary>The settings with which the file begins.</summary>
+    public DumpSettings Settings { get; init; } = DumpSettings.Default;
+
+    /// <summary>Turns the unpacked content into SQL; null: it is SQL.</summary>
+    public Func<Stream, Stream>? ToSql { get; init; }
 
     public uint? Crc { get; init; }
 
@@ -42,6 +48,8 @@ internal sealed record DumpFile(string Name, long Length, Func<Stream> Open)
                     case [0x28, 0xb5, 0x2f, 0xfd, ..] or [>= 0x50 and <= 0x5f, 0x2a, 0x4d, 0x18, ..]:
                         stream = new PeekedStream(new DecompressionStream(stream, leaveOpen: false));
                         break;
+                    case var _ when ToSql is not null:
+                        return (ToSql(stream), false);
                     case var head when Unsupported(head) is { } why:
                         throw new ImportException(new Place(Name), why);
                     case [0xff, 0xfe, ..] or [> 0, 0, > 0, 0, ..]:

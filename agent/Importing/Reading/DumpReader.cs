@@ -1,12 +1,13 @@
 using System.Buffers;
 using System.Text;
-using MySqlHa.Sessions;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Importing;
 
 /// <param name="Text">Without its delimiter. It is valid until the next read.</param>
 /// <param name="IsComment">A line of comment between statements.</param>
-internal readonly record struct Statement(Place Place, ReadOnlyMemory<byte> Text, bool IsComment = false);
+/// <param name="Includes">The path in a <c>source</c> line.</param>
+internal readonly record struct Statement(Place Place, ReadOnlyMemory<byte> Text, bool IsComment = false, string? Includes = null);
 
 /// <summary>Splits a dump into statements, and holds only one at a time. Throws <see cref="ImportException"/>.</summary>
 /// <param name="limit">The longest statement, in bytes.</param>
@@ -45,9 +46,13 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
             {
                 _ = Take(CommentEnd(0));
             }
-            else if (first is 'd' or 'D' && At(9) is ' ' or '\t' && Ascii.EqualsIgnoreCase(Rest[..9], "delimiter"u8))
+            else if (first is 'd' or 'D' && HasCommand("delimiter"u8))
             {
                 ChangeDelimiter();
+            }
+            else if (first is 's' or 'S' or '\\' && (HasCommand("source"u8) || HasCommand(@"\."u8)))
+            {
+                return ReadInclude();
             }
             else
             {
@@ -57,6 +62,17 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
         }
 
         return null;
+    }
+
+    private bool HasCommand(ReadOnlySpan<byte> name) => At(name.Length) is ' ' or '\t' && Ascii.EqualsIgnoreCase(Rest[..name.Length], name);
+
+    /// <summary>The path ends with its line, or at a delimiter.</summary>
+    private Statement ReadInclude()
+    {
+        var length = Find(0, "\n"u8);
+        var delimiter = Rest[..length].IndexOf(_delimiter);
+        var words = Encoding.UTF8.GetString(Take(delimiter > 0 ? delimiter : length).Span).Split([' ', '\t'], 2);
+        return new Statement(Place, default, Includes: words[^1].Trim());
     }
 
     private void ChangeDelimiter()

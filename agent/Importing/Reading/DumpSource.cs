@@ -9,7 +9,11 @@ namespace MySqlHa.Importing;
 internal sealed partial class DumpSource(string name) : IDisposable
 {
     private const int MaxMetadata = 64 << 20;
+    private const int MaxDepth = 16;
     private Stream? _archive;
+
+    /// <summary>Finds a file by its path within the dump's folder; null: there is none.</summary>
+    private Func<string, DumpFile?> _find = _ => null;
 
     public string Name => name;
 
@@ -32,6 +36,8 @@ internal sealed partial class DumpSource(string name) : IDisposable
         var source = new DumpSource(Path.GetFileName(Path.TrimEndingDirectorySeparator(path)));
         try
         {
+            var root = Directory.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!;
+            source._find = relative => FileIn(root, relative);
             if (Directory.Exists(path))
             {
                 source.Ignored.AddRange(new DirectoryInfo(path).EnumerateDirectories().Select(folder => folder.Name));
@@ -72,13 +78,47 @@ internal sealed partial class DumpSource(string name) : IDisposable
         }
 
         Files = [.. entries.Select(entry => new DumpFile(entry.FullName, entry.Length, entry.Open) { Crc = entry.Crc32 })];
+        var all = Files;
+        var top = all.Select(file => Path.GetDirectoryName(file.Name) ?? "").MinBy(folder => folder.Length) ?? "";
+        _find = relative => all.Find(file => file.Name == Path.Combine(top, relative));
         if (Files.Count != 1)
         {
             Arrange(Files);
         }
     }
 
+    /// <summary>Returns the file that a <c>source</c> line names. Throws <see cref="ImportException"/>.</summary>
+    public DumpFile Include(Place place, string path, int depth)
+    {
+        var file = Find(path) ?? throw new ImportException(
+            place, $"{Quoted.Of(path)} is no file in the dump's folder; put it there, and name it without '..' or a symbolic link");
+        var isLoadedAnyway = Files.Exists(other => other.Name == file.Name);
+        return depth < MaxDepth && !isLoadedAnyway ? file
+            : throw new ImportException(place, $"{Quoted.Of(path)} would be loaded again; remove the line, or pass only the main file");
+    }
+
     public void Dispose() => _archive?.Dispose();
+
+    private static DumpFile? FileIn(string root, string relative)
+    {
+        for (var part = relative; part.Length > 0; part = Path.GetDirectoryName(part)!)
+        {
+            if (!Path.Exists(Path.Combine(root, part)) || new FileInfo(Path.Combine(root, part)).LinkTarget is not null)
+            {
+                return null;
+            }
+        }
+
+        var file = new FileInfo(Path.Combine(root, relative));
+        return file.Exists ? new DumpFile(relative, file.Length, file.OpenRead) : null;
+    }
+
+    private DumpFile? Find(string path)
+    {
+        var parts = path.Split('/', '\\').Where(part => part != ".").ToList();
+        var staysWithin = parts.TrueForAll(part => part is not ("" or ".."));
+        return staysWithin ? _find(string.Join('/', parts)) : null;
+    }
 
     /// <summary>The name without its folder and the ending of its compression.</summary>
     private static string Plain(DumpFile file) =>
@@ -110,14 +150,21 @@ internal sealed partial class DumpSource(string name) : IDisposable
     private void Arrange(IEnumerable<DumpFile> found)
     {
         var all = found.Where(file => !Plain(file).StartsWith('.')).ToList();
+        if (all.Exists(file => Plain(file) == ShellDump.Index))
+        {
+            Files = new ShellDump(all, TextOf).Files();
+            return;
+        }
+
         Files =
         [
             .. all.Where(file => Plain(file).EndsWith(".sql", StringComparison.OrdinalIgnoreCase)).OrderBy(Rank)
                 .ThenBy(file => Digits().Replace(file.Name, number => number.Value.PadLeft(20, '0')), StringComparer.Ordinal),
         ];
         var (others, names) = (all.Except(Files).ToList(), Files.Select(Plain).ToHashSet());
-        bool HasRows(string file) => file == "@.json"
-            || (Path.GetExtension(file) is ".txt" or ".dat" or ".csv" && names.Contains(Path.ChangeExtension(file, ".sql")));
+        bool HasRows(string file) =>
+            (Path.GetExtension(file) is ".txt" or ".dat" or ".csv" && names.Contains(Path.ChangeExtension(file, ".sql")))
+            || (Path.GetExtension(file) == ".tsv" && file.Contains('@'));
         if (others.Find(file => HasRows(Plain(file))) is { } rows)
         {
             throw new ImportException(new Place(rows.Name), "the rows of this dump are not SQL; make a dump with INSERT statements");
@@ -132,7 +179,13 @@ internal sealed partial class DumpSource(string name) : IDisposable
         if (others.Exists(file => Plain(file) is "metadata" or "metadata.partial") || Files.Exists(file => Rank(file) == 0))
         {
             ReadMydumper(others.Find(file => Plain(file) == "metadata") is { } metadata ? TextOf(metadata) : "");
+            return;
         }
+
+        var outlines = Files.ConvertAll(file => new FileOutline(file));
+        var included = outlines.SelectMany(outline => outline.Includes).Select(path => Find(path)?.Name).OfType<string>().ToHashSet();
+        _ = Ignored.RemoveAll(ignored => included.Any(path => path == ignored || path.Split('/')[0] == ignored));
+        Files = FileOutline.InOrder(outlines.FindAll(outline => !included.Contains(outline.File.Name)));
     }
 
     private void ReadMydumper(string metadata)
@@ -158,7 +211,7 @@ internal sealed partial class DumpSource(string name) : IDisposable
                 schemas[key] = created.Groups[1].Value.Replace("``", "`", StringComparison.Ordinal);
             }
 
-            Files[number] = file with { Schema = schemas.GetValueOrDefault(key, key) };
+            Files[number] = file with { Schema = schemas.GetValueOrDefault(key, key), Settings = new() { HasAllKeys = true } };
         }
     }
 

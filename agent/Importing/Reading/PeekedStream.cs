@@ -1,9 +1,9 @@
-using MySqlHa.Supervision;
+using MySqlHa.Binlogs;
 
 namespace MySqlHa.Importing;
 
 /// <summary>A stream whose first bytes can be inspected before it is read.</summary>
-internal sealed class PeekedStream(Stream inner) : Stream
+internal sealed class PeekedStream(Stream inner) : FilterStream(inner)
 {
     private ReadOnlyMemory<byte> _head;
     private uint _crc = Crc32.Start;
@@ -16,16 +16,6 @@ internal sealed class PeekedStream(Stream inner) : Stream
 
     /// <summary>Ends the wait for a silent pipe.</summary>
     public CancellationToken Cancellation { get; init; }
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public ReadOnlySpan<byte> Peek()
     {
@@ -44,27 +34,11 @@ internal sealed class PeekedStream(Stream inner) : Stream
             return count;
         }
 
-        var read = Cancellation.CanBeCanceled && !inner.CanSeek
-            ? inner.ReadAsync(buffer, offset, count, Cancellation).WaitAsync(Cancellation).GetAwaiter().GetResult()
-            : inner.Read(buffer, offset, count);
+        var read = Cancellation.CanBeCanceled && !Inner.CanSeek
+            ? Inner.ReadAsync(buffer, offset, count, Cancellation).WaitAsync(Cancellation).GetAwaiter().GetResult()
+            : Inner.Read(buffer, offset, count);
         Counter?.Invoke(read);
         _crc = Crc is null ? 0 : Crc32.Append(_crc, buffer.AsSpan(offset, read));
         return read > 0 || Crc is null || ~_crc == Crc ? read : throw new InvalidDataException("the checksum is wrong");
-    }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    protected override void Dispose(bool disposing)
-    {
-        inner.Dispose();
-        base.Dispose(disposing);
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
@@ -31,7 +32,8 @@ internal static class AccountCopy
             orderby account.Create.Contains(" DEFAULT ROLE ", StringComparison.Ordinal)
             let create = plugins.Contains(account.Plugin) ? account.Create : $"CREATE ROLE {account.Name}"
             let grants = account.Grants.SelectMany(line => Grant.Read(line)?.For(account.Name, schemas)
-                ?? (line.StartsWith("GRANT `", StringComparison.Ordinal) ? [line] : [])).ToList()
+                ?? (line.StartsWith("GRANT `", StringComparison.Ordinal) ? [line] : []))
+                .Concat(source.ActivatesAllRoles ? [$"SET DEFAULT ROLE ALL TO {account.Name}"] : []).ToList()
             select (account.Name, account.IsLocked, Create: create, Grants: grants, Sum: Sum(both, grants.Append(create)))).ToList();
         var changed = wanted.FindAll(a => before.GetValueOrDefault(a.Name) != a.Sum);
         changed = changed.Exists(a => a.IsLocked) ? [.. wanted] : changed; // its users lose a role that is dropped

@@ -15,7 +15,7 @@ internal sealed partial record Grant(bool Revokes, string List, string Kind, str
 
     /// <summary>What no application's account may have in the cluster.</summary>
     public IEnumerable<string> Dropped => Schema is null ? Privileges.Except(Rights.OfApplications).Except(["USAGE"])
-        : Revokes || Catalog.IsUsers(Schema) || OnlyMonitors ? [] : [$"{List} on {Schema}"];
+        : Revokes || UserSchemas.Include(Schema) || OnlyMonitors ? [] : [$"{List} on {Schema}"];
 
     private bool OnlyMonitors => Schema is "performance_schema" or "sys" && Privileges.All(p => p is "SELECT" or "EXECUTE");
 
@@ -41,7 +41,7 @@ internal sealed partial record Grant(bool Revokes, string List, string Kind, str
         }
 
         return (Object == "*" && schemas is not null ? Matching(Schema, schemas) : [Schema])
-            .Where(schema => Catalog.IsUsers(schema) || (OnlyMonitors && !Revokes))
+            .Where(schema => UserSchemas.Include(schema) || (OnlyMonitors && !Revokes))
             .Select(schema => Revokes ? $"REVOKE {List} ON {Sql.Name(schema)}.* FROM {user}"
                 : $"GRANT {List} ON {Kind}{Sql.Name(schema)}.{Object} TO {user}{option}");
     }

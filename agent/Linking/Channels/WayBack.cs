@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 using static System.FormattableString;
 
 namespace MySqlHa.Linking;
@@ -10,7 +11,11 @@ internal sealed class WayBack
 {
     private const string Channel = "mysqlha", For = $"FOR CHANNEL '{Channel}'";
     private const string SetSource = "rds_set_external_source_with_auto_position", AddPurged = "rds_set_external_source_gtid_purged";
+    private const int ProcedureFailed = 1644;
     private static readonly TimeSpan Reconnect = TimeSpan.FromSeconds(5);
+    private static readonly string NeedsFilter = "the source would apply the cluster's own tables and accounts;"
+        + $" set its parameter replicate-wild-ignore-table={string.Join(',', LinkSessions.OwnTables)}";
+
     private readonly Stopwatch _sinceStart = new();
 
     public static async Task<List<string>> ObstaclesAsync(LinkSessions both, ServerProfile source)
@@ -20,7 +25,8 @@ internal sealed class WayBack
             return [limit];
         }
 
-        var filter = source.CanReplicate ? LinkSessions.OwnTables : (await both.Source.ColumnAsync(
+        // Without performance_schema, the filter shows only once the source has a channel.
+        var filter = source.CanReplicate || source["performance_schema"] != "ON" ? LinkSessions.OwnTables : (await both.Source.ColumnAsync(
             "SELECT FILTER_RULE FROM performance_schema.replication_applier_global_filters"
             + " WHERE FILTER_NAME = 'REPLICATE_WILD_IGNORE_TABLE'"))
             .SelectMany(rule => rule.Split(','));
@@ -30,8 +36,7 @@ internal sealed class WayBack
             (!source.CanReplicate && (source.Procedure(SetSource) is null || source.Procedure(AddPurged) is null),
                 "the account cannot make the source a replica; use RDS 8.0.37 or newer, or MySQL 8.0.23 or newer with the privileges"
                 + " REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN and RELOAD"),
-            (LinkSessions.OwnTables.Except(filter).Any(), "the source would apply the cluster's own tables and accounts;"
-                + $" set its parameter replicate-wild-ignore-table={string.Join(',', LinkSessions.OwnTables)}"),
+            (LinkSessions.OwnTables.Except(filter).Any(), NeedsFilter),
             (source["rpl_semi_sync_replica_enabled"] == "ON" || source["rpl_semi_sync_slave_enabled"] == "ON",
                 "the source would acknowledge commits as if it were a member; set rpl_semi_sync_replica_enabled=OFF"),
         ];
@@ -49,14 +54,14 @@ internal sealed class WayBack
         ? await state.ProgressAsync("the source", () => CatchUpAsync(both))
         : new LinkProgress { WaitsFor = ["the source is connecting"] };
 
+    /// <summary>On RDS the reset stops the threads. Its procedure that only stops them fails if they have stopped.</summary>
     public static async Task RemoveAsync(LinkSessions both)
     {
         if (await StateAsync(both) is { } state)
         {
             await both.FenceAsync();
             _ = await both.Source.RunAsync(state.Name == Channel ? $"STOP REPLICA {For}; RESET REPLICA ALL {For}"
-                : "CALL mysql.rds_stop_replication;"
-                    + $" CALL mysql.{(await ServerProfile.ReadAsync(both.Source)).Procedure("rds_reset_external_source")}");
+                : $"CALL mysql.{(await ServerProfile.ReadAsync(both.Source)).Procedure("rds_reset_external_source")}");
         }
     }
 
@@ -136,13 +141,25 @@ internal sealed class WayBack
         }
 
         var (host, user, password) = (Sql.Quoted(from.Host), Sql.Quoted(both.Node.WayBack.User), Sql.Quoted(both.Node.WayBack.Password));
-        _ = await both.Source.RunAsync(source.CanReplicate
-            ? Invariant($"""
+        if (source.CanReplicate)
+        {
+            _ = await both.Source.RunAsync(Invariant($"""
                 CHANGE REPLICATION SOURCE TO SOURCE_HOST = {host}, SOURCE_PORT = {from.MysqlPort}, SOURCE_USER = {user}, SOURCE_SSL = 1,
                   SOURCE_AUTO_POSITION = 1, SOURCE_CONNECT_RETRY = 1 {For};
                 {LinkSessions.Filter(Channel)}; START REPLICA USER = {user} PASSWORD = {password} {For}
-                """)
-            : Invariant($"CALL mysql.{source.Procedure(SetSource)}({host}, {from.MysqlPort}, {user}, {password}, 1, 0);")
-                + " CALL mysql.rds_start_replication");
+                """));
+            return;
+        }
+
+        _ = await both.Source.RunAsync($"CALL mysql.{source.Procedure(SetSource)}({host}, {from.MysqlPort}, {user}, {password}, 1, 0)");
+        var channels = await both.Source.RunAsync("SHOW REPLICA STATUS");
+        if (LinkSessions.OwnTables.Except(channels.SelectMany(channel => channel.Text("Replicate_Wild_Ignore_Table").Split(','))).Any())
+        {
+            await RemoveAsync(both);
+            throw LinkSessions.Refused(NeedsFilter);
+        }
+
+        // It fails unless both threads run two seconds later. The channel's state tells why.
+        _ = await both.Source.TryAsync("CALL mysql.rds_start_replication", ProcedureFailed);
     }
 }

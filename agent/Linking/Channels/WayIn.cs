@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 using static System.FormattableString;
 
 namespace MySqlHa.Linking;

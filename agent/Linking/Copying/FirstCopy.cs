@@ -1,157 +1,190 @@
 using System.Collections.Immutable;
-using System.Data.Common;
-using System.Diagnostics;
-using System.Threading.Channels;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
 /// <summary>
-/// Copies one snapshot of the source into the leader, as ordinary transactions that followers and backups get too. No table of the source
-/// is locked for longer than one range of rows. If one is altered before it is read completely, the copy begins again, with that table.
+/// Makes the leader equal to the source at one place of its log, by ordinary transactions that followers and backups get too. Rows are
+/// first copied without a snapshot. Then a pass compares them with a snapshot, and writes those that differ. If DDL spoils the snapshot,
+/// the next pass leaves out the tables that were done and have not changed since. A new instance keeps the rows of an earlier one.
 /// </summary>
-internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationToken cancellation)
+internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationToken cancellation) : IAsyncDisposable
 {
-    public const string Session = $"SET NAMES utf8mb4; {TableReader.Settings}, foreign_key_checks = 0, innodb_strict_mode = OFF,"
-        + " restrict_fk_on_non_standard_key = OFF, sql_generate_invisible_primary_key = OFF, explicit_defaults_for_timestamp = ON,"
-        + " transaction_isolation = 'READ-COMMITTED'";
+    public const string Session = $"{DefinitionWriter.Session}, innodb_strict_mode = OFF, transaction_isolation = 'READ-COMMITTED'";
+    private const string Stay = "SET SESSION wait_timeout = 31536000, net_write_timeout = 86400";
+    private const string Incomplete = "the copy is not complete";
+    private const int Attempts = 100;
 
-    private const int Writers = 4, Attempts = 10, Deadlock = 1213;
-    private readonly ServerAccess _source = LinkSessions.AccessTo(link.Source, node.OnSource);
-    private readonly HashSet<TableName> _altered = [];
-    private ImmutableSortedDictionary<string, string> _accounts = link.Accounts;
-    private TableName? _current;
+    /// <summary>A pass is about this many times as fast as the copy.</summary>
+    private const int PassSpeed = 4;
+    private readonly LinkSessions _both = new(node, link.Source, node.OnSource, cancellation);
+
+    /// <summary>The tables that were equal in the last snapshot.</summary>
+    private readonly HashSet<TableName> _done = [];
+
+    /// <summary>Tables that had DDL come first in a pass, because they are likely to have it again.</summary>
+    private readonly HashSet<TableName> _volatile = [];
+    private readonly HashSet<string> _errors = [];
 
     public RowCount Rows { get; private set; } = new(0);
+
+    public string WaitsFor { get; private set; } = Incomplete;
 
     /// <summary>The cluster was empty when the link began, so all of this came from the source.</summary>
     public static async Task ClearAsync(TableReader cluster)
     {
-        foreach (var schema in (await cluster.ColumnAsync(Statements.Schemas)).Where(Catalog.IsUsers))
+        foreach (var schema in (await cluster.ColumnAsync(Statements.Schemas)).Where(UserSchemas.Include))
         {
             _ = await cluster.RunAsync($"{Session}; DROP SCHEMA {Sql.Name(schema)}");
         }
     }
 
+    /// <summary>Closes the sessions at its end.</summary>
     public async Task<LinkRecord> RunAsync()
     {
+        await using var self = this;
+        _ = await Task.WhenAll(_both.Source.RunAsync(Stay), _both.Cluster.RunAsync($"{Stay}; {Session}"));
+        var (objects, changes) = (new CopiedObjects(_both), new SourceChanges(_both.Source, await SourceLog.EndAsync(_both.Source)));
+        await objects.BeginAsync();
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            (Rows, _current) = (new RowCount(0), null);
-            if (await CopyOnceAsync() is { } position)
+            if (await TryAsync(objects, changes) is { } position)
             {
-                await using var both = new LinkSessions(node, link.Source, node.OnSource, cancellation);
-                await RunningEvents.ClearAsync(both.Cluster);
-                await ScheduledEvents.ObserveAsync(both, await ServerProfile.ReadAsync(both.Source));
-                _ = await ScheduledEvents.HoldBackAsync(both.Cluster);
-                await WayBack.CreateAccountAsync(both);
-                await CopyAccountsAsync(both);
-                return link with { Position = position, Accounts = _accounts };
+                return await FinishAsync(objects.Code) with { Position = position };
             }
-
-            _ = _current is { } table && _altered.Add(table);
-            node.ReportEvent(new Reason("link", PlainText.OneLine(
-                $"{_current?.ToString() ?? "a definition"} was altered on the source before it was copied, so the copy begins again")));
         }
 
-        throw LinkSessions.Refused($"tables of the source were altered during each of {Attempts} copies; suspend changes of definitions");
+        throw LinkSessions.Refused($"definitions of the source changed during each of {Attempts} passes; suspend such changes");
     }
 
-    /// <summary>All are copied twice: a view needs its definer, and a grant needs its view.</summary>
-    private async Task CopyAccountsAsync(LinkSessions both) => _accounts = await AccountCopy.RunAsync(
-        both, await ServerProfile.ReadAsync(both.Source), await SourceAccount.ReadAllAsync(both.Source),
-        _accounts.ToImmutableSortedDictionary(a => a.Key, _ => ""));
+    public ValueTask DisposeAsync() => _both.DisposeAsync();
 
-    /// <summary>Null: a definition has changed.</summary>
-    private async Task<LinkPosition?> CopyOnceAsync()
+    /// <summary>DDL on the source can cause any error, so an error counts only if there was none, or if it comes again.</summary>
+    private async Task<LinkPosition?> TryAsync(CopiedObjects objects, SourceChanges changes)
     {
-        const string Stay = "SET SESSION wait_timeout = 31536000, net_write_timeout = 86400";
-        await using var both = new LinkSessions(node, link.Source, node.OnSource, cancellation);
-        await using var reader = new TableReader(_source, cancellation);
-        await ClearAsync(both.Cluster);
         try
         {
-            var sums = await both.Source.UseAsync(c => Catalog.DefinitionsAsync(c, null, texts: true));
-            var definitions = await Definition.ReadAllAsync(both.Source, sums.Keys);
-            var sizes = await both.Source.UseAsync(Catalog.SizesAsync);
-            var tables = (await both.Source.UseAsync(c => Catalog.ShapesAsync(c, null)))
-                .OrderBy(t => !_altered.Contains(t.Name)).ThenBy(t => sizes.GetValueOrDefault(t.Name)).ToList();
-            var position = await Snapshot.BeginAsync(reader, both.Source, _source, tables.ConvertAll(t => t.Name), cancellation);
-            if (!(await both.Source.UseAsync(c => Catalog.DefinitionsAsync(c, null, texts: true))).ToHashSet().SetEquals(sums))
-            {
-                return null;
-            }
-
-            await Definition.CreateAllAsync(both.Cluster, definitions, "schema", "table", "function", "procedure");
-            await CopyAccountsAsync(both);
-            await Definition.CreateAllAsync(both.Cluster, definitions, "view");
-            _ = await Task.WhenAll(reader.RunAsync(Stay), both.Source.RunAsync(Stay), both.Cluster.RunAsync(Stay));
-            Rows = await RowCount.OfAsync(both.Source);
-            if (!await CopyRowsAsync(reader, tables, async what => await both.Source.DefinitionAsync(what, texts: true) == sums[what]))
-            {
-                return null;
-            }
-
-            await Definition.CreateAllAsync(both.Cluster, definitions, "trigger", "event"); // the rows already show what they did
-            return position;
+            await CopyNewTablesAsync(objects, changes);
+            return await PassAsync(objects, changes);
         }
-        catch (DbException e) when (TableReader.IsAltered(e))
+        catch (Exception e) when (e is RefusedException { Refusal.Reason: RefusalReason.Unfit } || MysqlSession.IsServersAnswer(e))
         {
+            await changes.AdvanceAsync();
+            var isFirstTime = _errors.Add(e.Message);
+            var mayBeFromDdl = TableReader.IsAltered(e) || (isFirstTime && (changes.HasNewDefinitions || changes.Altered.Count > 0));
+            if (!mayBeFromDdl)
+            {
+                throw;
+            }
+
             return null;
         }
     }
 
-    private async Task<bool> CopyRowsAsync(TableReader reader, List<TableShape> tables, Func<SchemaObject, Task<bool>> isUnchanged)
+    private async Task CopyNewTablesAsync(CopiedObjects objects, SourceChanges changes)
     {
-        var statements = Channel.CreateBounded<string>(Writers);
-        var writing = Task.WhenAll(Enumerable.Range(0, Writers).Select(_ => WriteAsync(statements)));
-        try
+        if (!changes.HasNewDefinitions)
         {
-            foreach (var table in tables)
-            {
-                (_current, var rows) = (table.Name, 100L);
-                await foreach (var range in reader.RangesAsync(table, null, null, () => rows))
-                {
-                    var begun = Stopwatch.GetTimestamp();
-                    Rows.Done += await TableCopier.ReadAsync(
-                        reader, table, new TableSumStatements(table).In(range), s => statements.Writer.WriteAsync(s, cancellation).AsTask(),
-                        insertInto: table.Name);
-                    rows = TableReader.NextRows(rows, Stopwatch.GetElapsedTime(begun) / 4);
-                }
-
-                if (!await isUnchanged(SchemaObject.Of(table.Name)))
-                {
-                    return false;
-                }
-            }
-
-            return true;
+            return;
         }
-        finally
+
+        var isFirst = objects.Tables.Count == 0;
+        var fresh = await objects.RefreshAsync(changes);
+        _done.ExceptWith(fresh);
+        if (isFirst)
         {
-            _ = statements.Writer.TryComplete();
-            await writing; // a writer's error replaces the reader's
+            var rows = await RowCount.EstimateAsync(_both.Source);
+            Rows = new RowCount(rows + (rows / PassSpeed), await RowCount.EstimateAsync(_both.Cluster));
         }
+
+        await new BulkCopy(_both, changes, Rows).RunAsync(fresh);
     }
 
-    private async Task WriteAsync(Channel<string> statements)
+    /// <summary>Returns the place at which all tables are equal; null: another pass is needed.</summary>
+    private async Task<LinkPosition?> PassAsync(CopiedObjects objects, SourceChanges changes)
     {
-        try
+        var sizes = await _both.Source.UseAsync(Catalog.SizesAsync);
+        var children = (await _both.Cluster.UseAsync(Catalog.ForeignKeysAsync)).Select(key => key.Child).ToList();
+        await changes.AdvanceAsync();
+        if (changes.HasNewDefinitions)
         {
-            await using var cluster = new TableReader(node.Agent, cancellation);
-            _ = await cluster.RunAsync(Session);
-            await foreach (var statement in statements.Reader.ReadAllAsync(cancellation))
+            return null;
+        }
+
+        await using var snapshot = _both.Source.Twin();
+        var position = await BeginSnapshotAsync(snapshot, [.. objects.Tables.Keys]);
+        await changes.AdvanceAsync(position);
+        if (changes.HasNewDefinitions)
+        {
+            return null;
+        }
+
+        _volatile.UnionWith(Altered());
+        _done.ExceptWith(Altered().Concat(children)); // the log lacks the rows of cascades
+        _ = _done.RemoveWhere(changes.WasWritten);
+        changes.Restart();
+        var left = objects.Tables.Keys.Except(_done).OrderBy(name => (!_volatile.Contains(name), sizes.GetValueOrDefault(name))).ToList();
+        foreach (var name in left)
+        {
+            var table = (await _both.Cluster.ShapeAsync(name))!;
+            var copier = new TableCopier(snapshot, _both.Cluster, table) { Report = rows => Rows.Add(rows / PassSpeed) };
+            await copier.EqualiseAsync(objects.Tables[name]);
+
+            // Some DDL shows in a snapshot without an error.
+            await changes.AdvanceAsync();
+            if (changes.EndedEarlierXa || !Altered().All(_done.Contains))
             {
-                while (!await cluster.TryAsync(statement, Deadlock))
-                {
-                    await Task.Delay(10, cancellation);
-                }
+                return null;
             }
+
+            _ = _done.Add(name);
         }
-        finally
+
+        return position;
+
+        IEnumerable<TableName> Altered() => changes.Altered.SelectMany(name => SourceLog.Meanings(name, objects.Tables.Keys));
+    }
+
+    /// <summary>The rows of a prepared XA transaction would be neither in the snapshot nor in the log after it.</summary>
+    private async Task<LinkPosition> BeginSnapshotAsync(TableReader snapshot, List<TableName> tables)
+    {
+        var seesXa = (await ServerProfile.ReadAsync(_both.Source)).May("XA_RECOVER_ADMIN");
+        var access = LinkSessions.AccessTo(link.Source, node.OnSource);
+        _ = await snapshot.RunAsync(Stay);
+        while (true)
         {
-            _ = statements.Writer.TryComplete();
+            var mustWait = await HasPreparedAsync();
+            var position = mustWait ? null : await Snapshot.BeginAsync(snapshot, _both.Source, access, tables, cancellation);
+            if (position is not null && !await HasPreparedAsync())
+            {
+                WaitsFor = Incomplete;
+                return position;
+            }
+
+            WaitsFor = "an XA transaction is prepared on the source; commit it or roll it back";
+            await Task.Delay(100, cancellation);
         }
+
+        async Task<bool> HasPreparedAsync() => seesXa && await _both.Source.RunAsync("XA RECOVER") is [_, ..];
+    }
+
+    /// <summary>Accounts are copied twice: a view needs its definer, and a grant needs its view.</summary>
+    private async Task<LinkRecord> FinishAsync(List<Definition> code)
+    {
+        var (source, cluster) = (await ServerProfile.ReadAsync(_both.Source), await ServerProfile.ReadAsync(_both.Cluster));
+        var zone = source.Zone == cluster.Zone ? SystemZone.Keyword : source.Zone.Name();
+        var accounts = await CopyAccountsAsync(link.Accounts);
+        await _both.Cluster.CreateAllAsync(code.Select(one => one.TimeZone == SystemZone.Keyword ? one with { TimeZone = zone } : one));
+        await RunningEvents.ClearAsync(_both.Cluster);
+        await ScheduledEvents.ObserveAsync(_both, source);
+        _ = await ScheduledEvents.HoldBackAsync(_both.Cluster);
+        await WayBack.CreateAccountAsync(_both);
+        return link with { Accounts = await CopyAccountsAsync(accounts) };
+
+        async Task<ImmutableSortedDictionary<string, string>> CopyAccountsAsync(ImmutableSortedDictionary<string, string> before) =>
+            await AccountCopy.RunAsync(
+                _both, source, await SourceAccount.ReadAllAsync(_both.Source), before.ToImmutableSortedDictionary(a => a.Key, _ => ""));
     }
 }

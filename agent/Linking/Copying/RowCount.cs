@@ -1,34 +1,34 @@
 using System.Diagnostics;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
 /// <summary>How many of a server's rows are done, by MySQL's estimate of their number.</summary>
-internal sealed class RowCount(long estimate)
+/// <param name="before">The rows that were done earlier.</param>
+internal sealed class RowCount(long estimate, long before = 0)
 {
     private readonly Stopwatch _time = new();
+    private long _done;
+
+    /// <summary>Never 1, because the estimate may be too low.</summary>
+    public double Share => Math.Min(0.99, Math.Round((double)(before + _done) / Math.Max(1, estimate), 3));
+
+    public double? SecondsLeft =>
+        _done > estimate / 100 && Share < 0.99 ? Math.Ceiling(_time.Elapsed.TotalSeconds * (estimate - before - _done) / _done) : null;
 
     /// <summary>The time counts from the first rows, because a comparison first waits until the other side has caught up.</summary>
-    public long Done
+    public void Add(long rows)
     {
-        get;
-        set
+        _ = Interlocked.Add(ref _done, rows);
+        if (rows > 0)
         {
-            field = value;
-            if (value > 0)
-            {
-                _time.Start();
-            }
+            _time.Start();
         }
     }
 
-    /// <summary>Never 1, because the estimate may be too low.</summary>
-    public double Share => Math.Min(0.99, Math.Round((double)Done / Math.Max(1, estimate), 3));
-
-    public double? SecondsLeft => Share is > 0.01 and < 0.99 ? Math.Ceiling(_time.Elapsed.TotalSeconds * (1 - Share) / Share) : null;
-
-    public static async Task<RowCount> OfAsync(TableReader server) => new((await server.RunAsync(
+    public static async Task<long> EstimateAsync(TableReader server) => (await server.RunAsync(
         "SET SESSION information_schema_stats_expiry = 0;"
         + " SELECT TABLE_SCHEMA, SUM(TABLE_ROWS) AS n FROM information_schema.TABLES WHERE ENGINE = 'InnoDB' GROUP BY 1 HAVING n > 0"))
-        .Where(r => Catalog.IsUsers(r.First)).Sum(r => r.Number("n")));
+        .Where(r => UserSchemas.Include(r.First)).Sum(r => r.Number("n"));
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
@@ -12,6 +13,7 @@ internal static class Enrolment
     private static readonly string[] Useful =
     [
         "CONNECTION_ADMIN", "SYSTEM_USER", "SET_USER_ID", "SET_ANY_DEFINER", "REPLICATION_SLAVE_ADMIN", "SYSTEM_VARIABLES_ADMIN", "RELOAD",
+        "CREATE TEMPORARY TABLES", "XA_RECOVER_ADMIN",
     ];
 
     /// <summary>The record is null unless the request starts a link, and nothing is in its way.</summary>

@@ -1,13 +1,19 @@
-using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
 /// <summary>A server's global variables, the session's global privileges, and the procedures that RDS offers in place of others.</summary>
 internal sealed class ServerProfile(Dictionary<string, string> variables, List<Grant> grants, List<string> procedures)
 {
+    public SystemZone Zone { get; private init; } = new("0");
+
+    public IEnumerable<string> Variables => variables.Keys;
+
     public Version Version { get; } = Version.Parse(variables["version"].Split('-')[0]);
 
     public bool RunsEvents => this["event_scheduler"] == "ON";
+
+    public bool ActivatesAllRoles => this["activate_all_roles_on_login"] == "ON";
 
     public bool CanKill => May("CONNECTION_ADMIN");
 
@@ -22,7 +28,10 @@ internal sealed class ServerProfile(Dictionary<string, string> variables, List<G
     public static async Task<ServerProfile> ReadAsync(TableReader server) => new(
         (await server.RunAsync("SHOW GLOBAL VARIABLES")).ToDictionary(r => r.First, r => r.Text("Value")),
         [.. (await server.ColumnAsync("SHOW GRANTS")).Select(Grant.Read).OfType<Grant>().Where(g => g.Schema is null)],
-        await server.ColumnAsync("SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'mysql'"));
+        await server.ColumnAsync("SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'mysql'"))
+    {
+        Zone = await SystemZone.OfAsync(server),
+    };
 
     public bool May(string privilege) => grants.Exists(g => g.Privileges.Contains(privilege));
 

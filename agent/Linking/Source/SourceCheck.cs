@@ -1,5 +1,6 @@
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
@@ -12,12 +13,6 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         "REPLICATION CLIENT",
     ];
 
-    private static readonly string[] Behaviour =
-    [
-        "sql_mode", "time_zone", "transaction_isolation", "character_set_server", "collation_server", "explicit_defaults_for_timestamp",
-        "max_allowed_packet", "auto_increment_increment", "group_concat_max_len", "innodb_ft_min_token_size",
-    ];
-
     private readonly List<string> _obstacles = [], _notes = [];
 
     public static async Task<List<string>> ContentAsync(TableReader cluster) =>
@@ -27,7 +22,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         $"the cluster is not empty ({NewNames.List(content)}); drop your schemas there, or use a new cluster";
 
     /// <summary>What would be left running on the source, or be refused by the cluster.</summary>
-    public static async Task<List<string>> BeforeSwitchAsync(LinkSessions both, ServerProfile source)
+    public static async Task<List<string>> BeforeSwitchAsync(LinkSessions both, ServerProfile source, ServerProfile cluster)
     {
         var found = new List<string>();
         if (source.RunsEvents && !source.CanNameDefiners)
@@ -36,7 +31,15 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
                 "set event_scheduler=OFF on the source just before the switch");
         }
 
-        if ((await both.Cluster.RowAsync("SELECT @@global.require_secure_transport AS tls")).Flag("tls"))
+        if (source.Zone != cluster.Zone)
+        {
+            Add(found, await both.Cluster.ColumnAsync(
+                $"SELECT CONCAT(EVENT_SCHEMA, '.', EVENT_NAME) FROM information_schema.EVENTS WHERE TIME_ZONE = '{SystemZone.Keyword}'"),
+                "these events use the time zone of the source's machine, which the cluster's is not",
+                $"on the source, run SET time_zone = '{source.Zone.Name()}' and create them again");
+        }
+
+        if (cluster["require_secure_transport"] == "ON")
         {
             Add(found, await both.Source.ColumnAsync(
                 "SELECT DISTINCT PROCESSLIST_USER FROM performance_schema.threads WHERE CONNECTION_TYPE = 'TCP/IP'"
@@ -83,6 +86,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         If(!isVerified, _notes, "the source's certificate is not verified; pass --source-ca");
         await LogAsync();
         await TablesAsync();
+        await DefinitionsAsync();
         await AccountsAsync();
         if (!source.RunsEvents)
         {
@@ -90,14 +94,12 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
                 "after the switch, run ALTER EVENT … ENABLE for those that you need");
         }
 
-        Add(_notes, Behaviour.Where(v => Effective(source[v]) != Effective(cluster[v])).Select(v => $"{v}={source[v]}"),
+        Add(_notes, SettingDifferences.Of(source, cluster),
             "the cluster has other values than these of the source", "if applications rely on them, use 'mysqlha config set'");
         return new LinkFindings(
-            [.. _obstacles], [.. await BeforeSwitchAsync(both, source)], [.. await WayBack.ObstaclesAsync(both, source)], [.. _notes]);
+            [.. _obstacles], [.. await BeforeSwitchAsync(both, source, cluster)],
+            [.. await WayBack.ObstaclesAsync(both, source)], [.. _notes]);
     }
-
-    /// <summary>The cluster lacks this part of MySQL's default sql_mode on purpose, because it has only InnoDB.</summary>
-    private static string Effective(string value) => string.Join(',', value.Split(',').Except(["NO_ENGINE_SUBSTITUTION"]));
 
     private static void If(bool holds, List<string> list, string sentence) => list.AddRange(holds ? [sentence] : []);
 
@@ -134,8 +136,8 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
             "SELECT DISTINCT USER FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%' AND USER NOT LIKE 'mysqlha%'"),
             "the way back adds to the source's gtid_purged, which can stop the replicas of these accounts",
             "move them to the cluster, or switch with --no-way-back");
-        _notes.Add("if the source commits without a gap, the copy begins by locking all tables, for about a second at each attempt;"
-            + " start at a quiet time");
+        _notes.Add("if the source commits without a gap, the last pass of the copy begins by locking all tables,"
+            + " for about a second at each attempt");
     }
 
     private async Task RdsRetentionAsync()
@@ -157,7 +159,7 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
     {
         async Task FindAsync(string from, string where, string what, string remedy) => Add(_obstacles,
             (await both.Source.RunAsync($"SELECT DISTINCT TABLE_SCHEMA, TABLE_NAME FROM information_schema.{from} WHERE {where}"))
-            .Where(r => Catalog.IsUsers(r.First)).Select(r => $"{r.First}.{r["TABLE_NAME"]}"), what, remedy);
+            .Where(r => UserSchemas.Include(r.First)).Select(r => $"{r.First}.{r["TABLE_NAME"]}"), what, remedy);
 
         await FindAsync("TABLES", "ENGINE <> 'InnoDB'", "these tables are not InnoDB", "run ALTER TABLE … ENGINE = InnoDB");
         await FindAsync("TABLES", "TABLE_TYPE = 'VIEW' AND TABLE_COMMENT <> 'VIEW'", "these views are invalid", "correct or drop them");
@@ -178,9 +180,9 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
         Add(_obstacles, (await both.Source.ColumnAsync(
             "SELECT t.NAME FROM information_schema.INNODB_TABLES t LEFT JOIN information_schema.INNODB_DATAFILES f USING (SPACE)"
             + " WHERE t.SPACE_TYPE = 'General' OR t.SPACE_TYPE = 'Single' AND f.PATH NOT LIKE './%'"))
-            .Where(name => Catalog.IsUsers(name.Split('/')[0])),
+            .Where(name => UserSchemas.Include(name.Split('/')[0])),
             "these tables are in a general tablespace or another folder", "run ALTER TABLE … TABLESPACE = innodb_file_per_table");
-        var keyless = await both.Source.UseAsync(Catalog.WithoutKeyAsync);
+        var keyless = await both.Source.UseAsync(UserSchemas.WithoutKeyAsync);
         If(keyless.Length > 0, _notes, KeyAdvice.For(NewNames.List([.. keyless.Select(t => t.ToString())])));
         var (bytes, free) =
             ((await both.Source.UseAsync(Catalog.SizesAsync)).Values.Sum(), new DriveInfo(cluster["datadir"]).AvailableFreeSpace);
@@ -188,11 +190,43 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
             $"about {bytes >> 20} MiB of rows, with indexes and binary logs, may not fit into {free >> 20} MiB; use larger disks"));
     }
 
+    private async Task DefinitionsAsync()
+    {
+        var users = UserSchemas.Condition("TABLE_SCHEMA");
+        var computed = await both.Source.RunAsync(
+            $"SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS WHERE EXTRA LIKE '% GENERATED%' AND {users} UNION"
+            + $" SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS WHERE EXPRESSION IS NOT NULL AND {users}");
+        var keyless = await both.Source.UseAsync(UserSchemas.WithoutKeyAsync);
+        var (indexed, unfindable) = (new List<string>(), new List<string>());
+        foreach (var table in computed.Select(UserSchemas.TableOf))
+        {
+            var shown = new ShownTable((await both.Source.RowAsync($"SHOW CREATE TABLE {Sql.Name(table)}")).Text("Create Table"));
+            If(shown.IndexesByZone, indexed, table.ToString());
+            If(shown.StoresByZone && keyless.Contains(table), unfindable, table.ToString());
+        }
+
+        Add(_obstacles, unfindable, "replication cannot find rows without a key whose generated columns depend on the time zone, in",
+            "add a primary key");
+        Add(_obstacles, indexed, "an index on a virtual column or an expression depends on each writer's time zone in",
+            "drop it until the switch, or index a STORED column");
+        Add(_obstacles, await both.Source.ColumnAsync(
+            "SELECT CONCAT(ROUTINE_SCHEMA, '.', ROUTINE_NAME) FROM information_schema.ROUTINES WHERE DTD_IDENTIFIER LIKE '%?%'"),
+            "MySQL does not show the exact labels that these functions return", "let them return VARCHAR");
+        if (!source.MayGrant("CREATE TEMPORARY TABLES"))
+        {
+            Add(_obstacles, await both.Source.ColumnAsync(
+                "SELECT DISTINCT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) FROM information_schema.COLUMNS WHERE COLUMN_TYPE LIKE '%?%'"),
+                "the exact labels cannot be read in", "grant the account CREATE TEMPORARY TABLES with GRANT OPTION");
+        }
+    }
+
     private async Task AccountsAsync()
     {
         var accounts = await SourceAccount.ReadAllAsync(both.Source);
         _obstacles.AddRange(AccountObstacles(accounts, await AccountCopy.PluginsAsync(both.Cluster), both.Node.ClientUser, source));
         var copied = accounts.FindAll(a => a.IsCopied);
+        If(source.ActivatesAllRoles, _notes, "the source has activate_all_roles_on_login=ON, so all roles of a copied account become its"
+            + " default roles; run SET DEFAULT ROLE when you grant more");
         Add(_notes, copied.Where(a => a.Host != "%" && !a.IsLocked).Select(a => a.Name),
             "these accounts are limited to hosts, but clients of a proxy port come from a node's address",
             "allow the nodes' addresses with RENAME USER");

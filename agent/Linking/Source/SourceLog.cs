@@ -1,11 +1,15 @@
+using System.Text;
+using System.Text.RegularExpressions;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.SqlText;
+using MySqlHa.Tables;
 using static System.FormattableString;
 
 namespace MySqlHa.Linking;
 
 /// <summary>Finds places in the source's binary log.</summary>
-internal static class SourceLog
+internal static partial class SourceLog
 {
     private const int FirstEvent = 4;
 
@@ -44,12 +48,52 @@ internal static class SourceLog
         return FindAsync(source, start, _ => ++seen > 1);
     }
 
+    /// <summary>Passes on each event between two places.</summary>
+    public static Task<LinkPosition> VisitAsync(TableReader server, LinkPosition from, LinkPosition to, Action<Row> see) =>
+        ScanAsync(server, from, to, found =>
+        {
+            see(found);
+            return false;
+        });
+
+    /// <summary>Null: the event is no statement, or one about the system's tables.</summary>
+    public static LoggedStatement? StatementIn(Row found)
+    {
+        var info = found.Text("Info");
+        if (found["Event_type"] is not ("Query" or "Execute_load_query") || info == "BEGIN")
+        {
+            return null;
+        }
+
+        var use = Use().Match(info);
+        var statement = new LoggedStatement(use.Groups[1].Value.Replace("``", "`", StringComparison.Ordinal), info[use.Length..]);
+        var named = statement.Ddl?.Tables ?? [statement.Target];
+        return named.All(table => table.Name.Length > 0 && !UserSchemas.Include(table.Schema)) ? null : statement;
+    }
+
+    /// <summary>The tables that a name may mean. The list of events does not tell its character set.</summary>
+    public static IEnumerable<TableName> Meanings(TableName written, IEnumerable<TableName> known)
+    {
+        var text = written.ToString();
+        var equal = known.Where(table => text.Equals(table.ToString(), StringComparison.OrdinalIgnoreCase)).ToList();
+        var isCertain = equal.Count > 0 || (Ascii.IsValid(text) && !text.Contains('?'));
+        return isCertain ? equal : known.Where(table => !Ascii.IsValid(table.ToString()));
+    }
+
     /// <summary>The first transaction that is wanted, or else the end of the log.</summary>
     /// <param name="isWanted">Gets the GTID of each transaction in turn, or null.</param>
-    private static async Task<LinkPosition> FindAsync(TableReader source, LinkPosition known, Func<GtidSet?, bool> isWanted)
+    private static async Task<LinkPosition> FindAsync(TableReader source, LinkPosition known, Func<GtidSet?, bool> isWanted) =>
+        await ScanAsync(source, known, await EndAsync(source), e => e.Text("Event_type") switch
+        {
+            "Anonymous_Gtid" => isWanted(null),
+            "Gtid" or "Gtid_tagged_log_event" or "Gtid_tagged" => isWanted(GtidSet.Parse(e.Text("Info").Split('\'')[1])),
+            _ => false,
+        });
+
+    /// <summary>The place of the first event that is wanted, or else the end.</summary>
+    private static async Task<LinkPosition> ScanAsync(TableReader source, LinkPosition known, LinkPosition end, Func<Row, bool> isWanted)
     {
-        var end = await EndAsync(source);
-        var files = await source.ColumnAsync("SHOW BINARY LOGS");
+        var files = known.File == end.File ? [end.File] : await source.ColumnAsync("SHOW BINARY LOGS");
         if (!files.Contains(known.File))
         {
             throw LinkSessions.Refused($"the source has purged {known.File}, which the cluster needs; let it keep its binary logs longer,"
@@ -61,12 +105,7 @@ internal static class SourceLog
             var start = await source.UseAsync(async connection => await connection
                 .StreamAsync(Events(file, file == known.File ? known.Offset : FirstEvent))
                 .TakeWhile(e => file != end.File || e.Number("Pos") < end.Offset)
-                .FirstOrDefaultAsync(e => e.Text("Event_type") switch
-                {
-                    "Anonymous_Gtid" => isWanted(null),
-                    "Gtid" or "Gtid_tagged_log_event" or "Gtid_tagged" => isWanted(GtidSet.Parse(e.Text("Info").Split('\'')[1])),
-                    _ => false,
-                }));
+                .FirstOrDefaultAsync(isWanted));
             if (start is not null)
             {
                 return known with { File = file, Offset = start.Number("Pos") };
@@ -75,4 +114,7 @@ internal static class SourceLog
 
         return known with { File = end.File, Offset = end.Offset };
     }
+
+    [GeneratedRegex(@"\Ause `((?:[^`]|``)*)`; ")]
+    private static partial Regex Use();
 }

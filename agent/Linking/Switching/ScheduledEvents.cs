@@ -1,6 +1,7 @@
 using System.Data.Common;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 
 namespace MySqlHa.Linking;
 
@@ -83,7 +84,7 @@ internal static class ScheduledEvents
     }
 
     private static async Task<List<Row>> AllAsync(TableReader server) =>
-        [.. (await server.RunAsync(Events.All)).Where(e => Catalog.IsUsers(e.Text("event_schema")))];
+        [.. (await server.RunAsync(Events.All)).Where(e => UserSchemas.Include(e.Text("event_schema")))];
 
     private static string NameOf(Row row) => Sql.Name(new TableName(row.Text("event_schema"), row.Text("event_name")));
 }

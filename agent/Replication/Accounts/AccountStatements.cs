@@ -53,7 +53,7 @@ internal static class AccountStatements
         + $" AND EXISTS (SELECT 1 FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'SHOW DATABASES' AND {Mine})";
 
     public static string MayCompare(string user) =>
-        $"SELECT COUNT(*) AS n FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%' AND Event_priv = 'Y'";
+        $"SELECT COUNT(*) AS n FROM mysql.user WHERE User = {Sql.Quoted(user)} AND Host = '%' AND Create_tmp_table_priv = 'Y'";
 
     /// <summary>
     /// Accounts of an adopted server that have a right which the application's account must not obtain, and are not protected by

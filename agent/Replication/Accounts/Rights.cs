@@ -82,12 +82,12 @@ internal static class Rights
 
     /// <summary>
     /// Lets the account for clones, which can copy all data anyway, read it for comparisons. MySQL shows triggers and events only to
-    /// accounts that could create them.
+    /// accounts that could create them, and the exact labels of an ENUM only in a temporary table.
     /// </summary>
     public static IReadOnlyList<string> Comparing(string user) =>
     [
         $"GRANT UPDATE ON performance_schema.threads TO {user}",
-        $"GRANT SELECT, LOCK TABLES, SHOW VIEW, TRIGGER, EVENT ON *.* TO {user}",
+        $"GRANT SELECT, LOCK TABLES, SHOW VIEW, TRIGGER, EVENT, CREATE TEMPORARY TABLES ON *.* TO {user}",
     ];
 
     public static IReadOnlyList<string> Exporter(string user) =>

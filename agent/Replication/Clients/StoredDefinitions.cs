@@ -41,7 +41,7 @@ internal sealed class StoredDefinitions
             return null;
         }
 
-        if (!await Catalog.SeesAllAsync(connection))
+        if (!await UserSchemas.SeesAllAsync(connection))
         {
             await connection.CloseAsync(); // only a new session gets new privileges
             throw new RefusedException(RefusalReason.Unfit, "The agent may not read all stored code yet; wait until it has its rights.");

@@ -29,6 +29,7 @@ internal static class MysqlDriver
         var text = Common(user, password);
         text.Server = host;
         text.Port = (uint)port;
+        text.Keepalive = 10; // seconds; otherwise a query to a lost host waits for hours
         text.SslMode = MySqlSslMode.Required;
         return new MySqlConnection(text.ConnectionString) { RemoteCertificateValidationCallback = authority is null ? null : IsTrusted };
 

@@ -1,3 +1,5 @@
+using MySqlHa.Model;
+
 namespace MySqlHa.Replication;
 
 /// <summary>Why an operation was not begun.</summary>
@@ -67,7 +69,7 @@ public abstract record Outcome<T>
 public readonly record struct Nothing;
 
 /// <summary>Carries a refusal out of the middle of an operation; it becomes <see cref="Outcome{T}.Refused"/>.</summary>
-internal sealed class RefusedException(RefusalReason reason, string sentence) : Exception(sentence)
+internal class RefusedException(RefusalReason reason, string sentence) : Exception(sentence)
 {
     public Refusal Refusal { get; } = new(reason, sentence);
 }

@@ -122,7 +122,24 @@ internal static class Sql
         }
     }
 
-    /// <summary>The same, but it blocks the thread.</summary>
+    /// <summary>The same for columns that are binary strings. Other values, and NULL, are null.</summary>
+    public static async IAsyncEnumerable<byte[]?[]> StreamBytesAsync(this DbConnection connection, string sql)
+    {
+        await using var command = Command(connection, sql);
+        await using var reader = await command.ExecuteReaderAsync();
+        while (await reader.ReadAsync())
+        {
+            var row = new byte[]?[reader.FieldCount];
+            for (var i = 0; i < row.Length; i++)
+            {
+                row[i] = reader.GetValue(i) as byte[];
+            }
+
+            yield return row;
+        }
+    }
+
+    /// <summary>Like <see cref="QueryAllAsync"/>, but it blocks the thread.</summary>
     public static ImmutableArray<ImmutableArray<Row>> QueryAll(this DbConnection connection, string sql)
     {
         using var command = Command(connection, sql);

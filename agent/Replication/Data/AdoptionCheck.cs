@@ -26,7 +26,7 @@ public sealed record AdoptionCheck(ImmutableArray<string> Problems, ImmutableArr
         try
         {
             await MysqlDriver.OpenAsync(connection);
-            return await Catalog.SeesAllAsync(connection)
+            return await UserSchemas.SeesAllAsync(connection)
                 ? new Outcome<AdoptionCheck>.Done(await ReadAsync(connection, clientUser, isOwned))
                 : new Outcome<AdoptionCheck>.Failed(0, "the account does not see all tables and events; use an administrator's account");
         }

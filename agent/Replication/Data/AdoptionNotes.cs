@@ -98,7 +98,7 @@ internal static class AdoptionNotes
             notes.AddRange(found.Select(row => $"{row.Text("note")}. Remedy: {remedy}"));
         }
 
-        if (await Catalog.WithoutKeyAsync(connection) is { IsEmpty: false } tables)
+        if (await UserSchemas.WithoutKeyAsync(connection) is { IsEmpty: false } tables)
         {
             notes.Add(KeyAdvice.For(NewNames.List([.. tables.Select(t => t.ToString())])));
         }

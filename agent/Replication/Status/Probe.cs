@@ -3,6 +3,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Replication;
 
@@ -117,7 +118,7 @@ internal sealed partial class Probe(ServerAccess access) : IAsyncDisposable
         var number = (int)row.Number("error_number");
         return new(State(row.Text("state")), number, MysqlWords.OfApplier(number, row.Text("error_text")))
         {
-            Table = MysqlWords.TableOfApplier(row.Text("error_text")) is { } table && Catalog.IsUsers(table.Schema) ? table : null,
+            Table = ApplierMessage.TableIn(row.Text("error_text")) is { } table && UserSchemas.Include(table.Schema) ? table : null,
             Applying = row["applying"]?.Split('\0', 2) is [var schema, var text] && TableStatement.Read(schema, text) is { } statement
                 ? $"{statement.Verb} {statement.Table}"
                 : null,

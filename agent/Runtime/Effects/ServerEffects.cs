@@ -68,6 +68,10 @@ internal sealed class ServerEffects(
         if (seen.Status is { } status)
         {
             _ = _appliers.Update(seen.MysqldPid, status.ApplierRunning, probe.LeaderChanges);
+            if (ApplierPolicy.HasFailed(status) && status.RelayLogProblem.Length == 0)
+            {
+                backups.ApplierFailedAfter(status.Executed);
+            }
         }
 
         return seen;

@@ -2,6 +2,7 @@ using System.Data.Common;
 using MySqlHa.Configuration;
 using MySqlHa.Failover;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 using MySqlHa.Replication;
 using MySqlHa.Sessions;
 using MySqlHa.Supervision;

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using MySqlHa.Configuration;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Warming;
 
 namespace MySqlHa.Runtime;
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 

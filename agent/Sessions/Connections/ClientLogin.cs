@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 
@@ -10,9 +11,6 @@ namespace MySqlHa.Sessions;
 /// </summary>
 internal sealed class ClientLogin(SessionProxy proxy, Wire client)
 {
-    public const byte FastAuthentication = 3;
-    public const byte FullAuthentication = 4;
-
     /// <summary>MySQL allows 64 KiB of connection attributes.</summary>
     private const int LongestRequest = 66 * 1024;
     private const int LongestPassword = 1024;
@@ -86,13 +84,13 @@ internal sealed class ClientLogin(SessionProxy proxy, Wire client)
 
         if (_skippedPassword)
         {
-            client.Output.Whole([Packet.MoreAuthData, FastAuthentication]);
+            client.Output.Whole([Packet.MoreAuthData, Packet.FastAuthentication]);
         }
     }
 
     private async Task<byte[]> ReadPasswordAsync()
     {
-        var password = await AskAsync([Packet.MoreAuthData, FullAuthentication]);
+        var password = await AskAsync([Packet.MoreAuthData, Packet.FullAuthentication]);
         if (password is [AsksForKey])
         {
             var key = await PublicKeyAsync();

@@ -1,3 +1,5 @@
+using MySqlHa.Packets;
+
 namespace MySqlHa.Sessions;
 
 /// <summary>

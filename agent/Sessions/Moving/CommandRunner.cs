@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 

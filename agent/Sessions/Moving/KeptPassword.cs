@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 

@@ -1,3 +1,5 @@
+using MySqlHa.Packets;
+
 namespace MySqlHa.Sessions;
 
 /// <summary>Sends the kept reads of a session to its new server.</summary>

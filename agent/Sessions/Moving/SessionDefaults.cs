@@ -1,3 +1,5 @@
+using MySqlHa.Packets;
+
 namespace MySqlHa.Sessions;
 
 /// <summary>
@@ -20,7 +22,7 @@ internal sealed class SessionDefaults
     public async Task InheritAsync(ServerLink link, SessionState state, LoginRequest request)
     {
         var context = state.Context;
-        var kind = request.Capabilities & (Capabilities.Interactive | Capabilities.IgnoreSpace);
+        var kind = request.Capabilities & Capabilities.ChangeDefaults;
         var key = $"{link.Epoch} {(uint)kind} {request.Collation} {context.WasReset} {request.UserName}";
         var isBusy = Interlocked.Increment(ref _sessions) > ReadsPerBeat;
         if (isBusy && _recent.Find(key) is { } shared)

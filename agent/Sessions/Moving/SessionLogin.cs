@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 
@@ -93,7 +94,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     public async Task<bool> LogOutAsync(ServerLink link, bool isPinned)
     {
         // The server applies these flags only to the first session of a connection.
-        var hasFlags = (Request.Capabilities & (Capabilities.Interactive | Capabilities.IgnoreSpace)) != 0;
+        var hasFlags = (Request.Capabilities & Capabilities.ChangeDefaults) != 0;
         var kind = KindIn(link.Epoch);
         if (hasFlags || isPinned || !_facts.MayReuseLinks || !proxy.FreeLinks.Wants(kind))
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 

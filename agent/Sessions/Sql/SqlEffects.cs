@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Sessions;
 

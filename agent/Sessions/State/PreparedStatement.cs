@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 

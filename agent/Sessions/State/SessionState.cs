@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using MySqlHa.Model;
+using MySqlHa.Packets;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Sessions;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Sessions;
 

@@ -1,3 +1,5 @@
+using MySqlHa.Binlogs;
+
 namespace MySqlHa.Supervision;
 
 /// <summary>The position in a running server's binary logs at which reading resumes.</summary>

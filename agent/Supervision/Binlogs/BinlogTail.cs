@@ -1,4 +1,5 @@
 using System.Globalization;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 
 namespace MySqlHa.Supervision;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using MySqlHa.Binlogs;
 
 namespace MySqlHa.Supervision;
 

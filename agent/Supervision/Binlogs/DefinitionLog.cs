@@ -1,4 +1,6 @@
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Supervision;
 
@@ -33,7 +35,7 @@ internal sealed class DefinitionLog(string dataDirectory)
                 {
                     if (log.End > skipped && log.Type == BinlogEvent.Query
                         && BinlogQuery.Read(log.Body(LongestStatement), LongestStatement) is { Text: not "BEGIN" } query
-                        && TableStatement.Read(query.Schema, query.Text) is { } statement)
+                        && query.ToStatement().Ddl is { } statement)
                     {
                         found.Add(statement);
                     }

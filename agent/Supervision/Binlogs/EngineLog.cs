@@ -1,5 +1,5 @@
-using System.Text.RegularExpressions;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Supervision;
 
@@ -8,7 +8,7 @@ namespace MySqlHa.Supervision;
 public sealed record ReplacedEngine(string Table, string Engine);
 
 /// <summary>Finds in the binary logs of a running leader the tables for which another engine than InnoDB was requested.</summary>
-public sealed partial class EngineLog(string dataDirectory)
+public sealed class EngineLog(string dataDirectory)
 {
     private readonly DefinitionLog _log = new(dataDirectory);
 
@@ -19,15 +19,9 @@ public sealed partial class EngineLog(string dataDirectory)
     public IReadOnlyList<ReplacedEngine> ReadNew(CancellationToken cancellation) =>
         [.. _log.ReadNew(cancellation).Select(In).OfType<ReplacedEngine>()];
 
-    /// <summary>Null: the statement wants InnoDB. The last engine counts, because each partition may name one too.</summary>
+    /// <summary>Null: the statement wants InnoDB.</summary>
     internal static ReplacedEngine? In(TableStatement? statement) =>
-        statement is not null && Engine().Matches(statement.Words).LastOrDefault()?.Groups["engine"].Value is { } engine
-        && !engine.Equals("InnoDB", StringComparison.OrdinalIgnoreCase)
+        statement?.Engine is { } engine && !engine.Equals("InnoDB", StringComparison.OrdinalIgnoreCase)
             ? new ReplacedEngine($"{statement.Table.Schema}.{statement.Table.Name}", engine)
             : null;
-
-    [GeneratedRegex(@"\bENGINE\s*=\s*(?<engine>\w+)|"
-        + @"\bENGINE\s+(?<engine>MyISAM|MRG_MYISAM|MERGE|MEMORY|HEAP|ARCHIVE|CSV|BLACKHOLE|FEDERATED|EXAMPLE)\b",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex Engine();
 }

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using MySqlHa.Backups;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
-using MySqlHa.Supervision;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Backups;

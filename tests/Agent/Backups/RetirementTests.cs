@@ -76,6 +76,25 @@ public sealed class RetirementTests
     }
 
     [Fact]
+    public async Task A_failed_applier_ends_a_period_until_the_next_copy_and_is_forgotten_with_the_copies_before_it()
+    {
+        await ArchiveAsync(days: 5);
+        await ApplierStop.WriteAsync(_vault, UpTo(30), default);
+        var survey = await ArchiveSurvey.TakeAsync(Reader, null, default);
+        Assert.Equal([(Now.AddDays(-4), Now.AddHours(-90)), (Now.AddDays(-3), Now)], survey.Periods().Select(p => (p.From, p.Until)));
+        Assert.Contains("could not apply", Assert.Single(survey.Faults), StringComparison.Ordinal);
+        Assert.False(survey.NeedsCopy);
+
+        _ = await Retirement.RunAsync(Reader, TimeSpan.FromDays(1), default, Now, default);
+        await (await ArchiveSurvey.TakeAsync(Reader, null, default)).RecordAsync(default);
+        Assert.Empty(await ApplierStop.AllAsync(_vault, default));
+
+        await _vault.DeleteAsync(ObjectNames.Manifest(survey.Usable[^1].Id), default);
+        await ApplierStop.WriteAsync(_vault, UpTo(100), default);
+        Assert.True((await ArchiveSurvey.TakeAsync(Reader, null, default)).NeedsCopy);
+    }
+
+    [Fact]
     public void A_copy_from_the_future_is_not_the_newest_one()
     {
         string[] ids = ["20260629T000000Z-1", "20260630T000200Z-2", "20260730T000000Z-3"];

@@ -1,6 +1,8 @@
 using System.Text;
 using MySqlHa.Backups;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 using MySqlHa.Tests.Fixtures.Backups;
 
 namespace MySqlHa.Tests.Agent.Fuzz;
@@ -110,7 +112,7 @@ internal static class BackupTargets
             {
                 _ = LoggedTable.Cells(new ByteCursor((before ?? after)!.Value), table.Columns)
                     .Zip(table.Columns, (cell, column) => cell is null ? null
-                        : CellText.Of(column, isUnsigned: false, cell.Value)).ToList();
+                        : LoggedCell.Of(column, cell.Value, isUnsigned: false, characterSet: null)).ToList();
             }
         }, e => e is InvalidDataException);
     }
@@ -121,7 +123,7 @@ internal static class BackupTargets
         [[0, 1, 0, 32, 0, 11, 0, 1, 0, 2, 12, 0, 59, 2, 0, 20, 0, 12, 10, 0, 15, 14, 0, 3, 39, 59, 39, 246, 4, 4, 2, 129, 5], [5, 1, 0]],
         bytes =>
         {
-            var parts = JsonCell.Of(bytes).Split('\'');
+            var parts = CellWriter.Literal(JsonCell.Of(bytes)).Split('\'');
             if (parts.Length % 2 == 0 || parts.Where((part, n) => part.AsSpan().ContainsAny(n % 2 == 0 ? ";#/`\"\\" : "\\\n")).Any())
             {
                 throw new InvalidOperationException("a value became SQL");

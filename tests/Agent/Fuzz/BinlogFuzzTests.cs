@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Supervision;
 using MySqlHa.Tests.Fixtures.Fuzz;

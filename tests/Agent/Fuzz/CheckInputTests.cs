@@ -1,7 +1,9 @@
 using MySqlHa.Cli;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.SqlText;
 using MySqlHa.Supervision;
+using MySqlHa.Tables;
 using MySqlHa.Tests.Support;
 using MySqlHa.Verification;
 using Xunit;

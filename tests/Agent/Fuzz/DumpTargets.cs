@@ -1,6 +1,7 @@
 using System.Text;
 using MySqlHa.Importing;
 using MySqlHa.Tests.Agent.Importing;
+using MySqlHa.Tests.Fixtures.Importing;
 
 namespace MySqlHa.Tests.Agent.Fuzz;
 
@@ -28,5 +29,15 @@ internal static class DumpTargets
         },
         new("archives of dumps", [Dumps.Pack("zip"), Dumps.Pack("mydumper")], bytes => Dumps.Plan(bytes),
             e => e is ImportException || DumpFile.IsUnreadable(e)) { Slowness = 10 },
+        new("rows of MySQL Shell", [Encoding.UTF8.GetBytes(ShellDumps.Rows)],
+            bytes => Dumps.Plan(Dumps.Zip(ShellDumps.Files(rows: Encoding.UTF8.GetString(bytes)))), e => e is ImportException)
+        {
+            Slowness = 30,
+        },
+        new("metadata of MySQL Shell", [Encoding.UTF8.GetBytes(ShellDumps.Table)],
+            bytes => Dumps.Plan(Dumps.Zip(ShellDumps.Files(table: Encoding.UTF8.GetString(bytes)))), e => e is ImportException)
+        {
+            Slowness = 30,
+        },
     ];
 }

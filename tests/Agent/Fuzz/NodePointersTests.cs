@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using MySqlHa.Replication;
+using MySqlHa.Warming;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Fuzz;

@@ -1,5 +1,8 @@
 using System.Text.RegularExpressions;
+using MySqlHa.Binlogs;
+using MySqlHa.Tables;
 using MySqlHa.Tests.Support;
+using MySqlHa.Warming;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Fuzz;
@@ -29,11 +32,12 @@ public sealed partial class ReaderTableTests
         ["Backups/Archiving/ArchiveEnd"] = [Carries + "objects to LogObjectFormat", "objects of the archived log"],
         ["Backups/Archiving/LogArchiver"] = [Carries + "what other members wrote to LogObjectFormat", "objects of the archived log"],
         ["Backups/Archiving/LogFill"] = [Carries + "objects to LogObjectFormat", "objects of the archived log"],
-        ["Backups/Schemas/Mysqldump"] = ["dumps"],
-        ["Backups/Schemas/SchemaRestore"] = [Carries + "names and numbers from the driver"],
         ["Importing/DumpImport"] = ["dumps"],
         ["Importing/Reading/DumpSource"] = ["archives of dumps"],
         ["Importing/Reading/PeekedStream"] = ["packed dumps"],
+        ["Importing/Reading/ShellDump"] = ["metadata of MySQL Shell"],
+        ["Importing/Reading/TextRows"] = ["rows of MySQL Shell"],
+        ["Backups/Objects/ApplierStop"] = ["sealed objects", "GTID sets"],
         ["Sandbox/SpareMemory"] = [Trusted + "/proc"],
         ["Supervision/MachineMemory"] = [Trusted + "/proc and /sys"],
         ["Supervision/AdminPort"] = [Trusted + "the my.cnf that the agent wrote"],
@@ -41,7 +45,7 @@ public sealed partial class ReaderTableTests
         ["Supervision/Damage/DamageLog"] = [nameof(CheckInputTests)],
         ["Supervision/Damage/PageFile"] = [nameof(CheckInputTests)],
         ["Cli/Linking/LinkOptions"] = [Carries + "a password to the source, and certificates to the runtime's PEM reader"],
-        ["Replication/Comparing/JsonLiteral"] = [Carries + "JSON that MySQL printed to the runtime's reader"],
+        ["Tables/Reading/JsonColumn"] = [Carries + "JSON that MySQL printed to the runtime's reader"],
         ["Linking/Channels/WayBack"] = [Carries + "rows of MySQL's driver"],
         ["Linking/Channels/WayIn"] = [Carries + "rows of MySQL's driver"],
         ["Linking/Copying/FirstCopy"] = [Carries + "rows of MySQL's driver"],
@@ -50,9 +54,9 @@ public sealed partial class ReaderTableTests
         ["Linking/Switching/ScheduledEvents"] = [Carries + "rows of MySQL's driver"],
         ["Replication/Clients/SlowLogFile"] = [nameof(SlowLogFileTests)],
         ["Backups/Rehearsing/Rehearsal"] = [Carries + "rows of MySQL's driver"],
-        ["Replication/Warming/CachePublisher"] = [Trusted + "the list of pages that mysqld wrote; lines without two numbers are skipped"],
-        ["Replication/Warming/CacheWarmer"] = [Carries + "the leader's JSON to the runtime's reader", nameof(NodePointersTests)],
-        ["Replication/Warming/WorkingSetReader"] = [Carries + "pages to NodePointers", nameof(NodePointersTests)],
+        ["Warming/CachePublisher"] = [Trusted + "the list of pages that mysqld wrote; lines without two numbers are skipped"],
+        ["Warming/CacheWarmer"] = [Carries + "the leader's JSON to the runtime's reader", nameof(NodePointersTests)],
+        ["Warming/WorkingSetReader"] = [Carries + "pages to NodePointers", nameof(NodePointersTests)],
         ["Runtime/Upkeep/CertificateUpkeep"] = [Carries + "the owner's certificate, only to notice a change"],
         ["Runtime/Usage/TrendFile"] = [Carries + "lines that it wrote to the runtime's JSON reader"],
         ["Verification/CheckLedger"] = [nameof(CheckInputTests)],
@@ -66,7 +70,7 @@ public sealed partial class ReaderTableTests
         ["Backups/Restoring/RestoreSearch"] = [Carries + "names to ArchiveReader", "restore points"],
         ["Backups/Restoring/RestoredSettings"] = [Carries + "lines that it wrote, whose names are held against a list"],
         ["Backups/Undoing/ArchivedTransactions"] = [Carries + "events to TransactionContent", "rows of transactions"],
-        ["Backups/Undoing/Undo"] = [Carries + "rows to CellText", "rows of transactions", "binary JSON"],
+        ["Backups/Undoing/Undo"] = [Carries + "rows to LoggedCell", "rows of transactions", "binary JSON"],
         ["Backups/Keeping/LogArchiving"] = [Carries + "rows of MySQL's driver"],
         ["Backups/Copying/BrokenPage"] = [Carries + "pages to PageCheck, which compares numbers"],
         ["Backups/Copying/CopiedFiles"] = [Carries + "the first bytes of files to PageCheck, which compares numbers"],
@@ -142,9 +146,9 @@ public sealed partial class ReaderTableTests
         ["Sandbox/SandboxPlace"] = ["sandboxes"],
         ["Sessions/Cluster/MessageSocket"] = ["messages of proxies"],
         ["Sessions/Connections/ClientLogin"] = ["logins"],
-        ["Sessions/Connections/ReadAheadStream"] = [Carries + "bytes to TLS"],
-        ["Sessions/Connections/ServerLink"] = ["greetings"],
-        ["Sessions/Connections/Wire"] = [Carries + "packets of a limited length to their readers", "answers of servers"],
+        ["Packets/ReadAheadStream"] = [Carries + "bytes to TLS"],
+        ["Packets/ServerConnection"] = ["greetings"],
+        ["Packets/Wire"] = [Carries + "packets of a limited length to their readers", "answers of servers"],
         ["Sessions/Hosting/NodeProxy"] = [Trusted + "a private file of the node's agent"],
         ["Sessions/Hosting/ProxyControl"] = [Trusted + "one byte from a process of the same user"],
         ["Sessions/ProxySession"] = ["SQL of clients", "changes of user", "executions of statements"],
@@ -162,7 +166,7 @@ public sealed partial class ReaderTableTests
         ["Supervision/PersistedSettings"] = ["persisted settings"],
         ["Supervision/Binlogs/BinlogArchive"] = [Carries + "logs byte for byte", "binary logs"],
         ["Supervision/Binlogs/BinlogPurge"] = [Carries + "lines of the index, which it compares with the names of files"],
-        ["Supervision/Binlogs/BinlogReader"] = [nameof(BinlogFuzzTests), "binary logs"],
+        ["Binlogs/BinlogReader"] = [nameof(BinlogFuzzTests), "binary logs"],
         ["Supervision/Binlogs/BinlogRewind"] = [nameof(BinlogFuzzTests), "manifests of archives"],
         ["Sessions/Hosting/ReplacedLibraries"] = [Trusted + "/proc"],
         ["Runtime/Watches/PendingUpdates"] = [Carries + "names of packages, to a person"],

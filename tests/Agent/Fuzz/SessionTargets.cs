@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 using MySqlHa.Sessions;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Tests.Agent.Fuzz;
 

@@ -1,5 +1,5 @@
-using MySqlHa.Replication;
 using MySqlHa.Tests.Support;
+using MySqlHa.Warming;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Replication;

@@ -1,6 +1,7 @@
 using System.Text;
 using MySqlHa.Model;
 using MySqlHa.Sessions;
+using MySqlHa.SqlText;
 using Xunit;
 
 namespace MySqlHa.Tests.Agent.Sessions;

@@ -1,4 +1,5 @@
 using MySqlHa.Model;
+using MySqlHa.SqlText;
 using MySqlHa.Supervision;
 using Xunit;
 

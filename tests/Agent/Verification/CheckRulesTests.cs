@@ -4,6 +4,8 @@ using MySqlHa.Cli;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Runtime;
+using MySqlHa.SqlText;
+using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.Api;
 using MySqlHa.Tests.Support;
 using MySqlHa.Verification;

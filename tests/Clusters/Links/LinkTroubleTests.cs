@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text.RegularExpressions;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Clusters.Acceptance;
@@ -18,7 +19,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
     public async Task Each_trouble_is_named_and_its_remedy_works()
     {
         // Without ordered commits, the snapshot needs its lock.
-        await Old.StartAsync(Programs.Mysql80!, isRds: true, gtids: false, "--binlog-order-commits=OFF", "--binlog-format=MIXED");
+        await Old.StartAsync(Programs.Mysql80!, isRds: true, gtids: false, "--binlog-order-commits=OFF", "--performance-schema=ON");
         await Old.DoAsync([.. OldShop.Statements(1)]);
         await NewClusterAsync("--backup", Path.Combine(Path.GetDirectoryName(Old.PasswordFile)!, "backups"));
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("backup", "now")).Exit);
@@ -85,6 +86,30 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         _ = await LinkAsync(Refused, "back");
         Assert.Equal(256, await Cluster.DoAsync((await Cluster.HealthyAsync(within: 60)).LeaderNumber, "DELETE FROM my_shop.kinds"));
         Assert.Equal("256", await Old.AskAsync("SELECT COUNT(*) FROM my_shop.kinds"));
+    }
+
+    [Fact]
+    public async Task With_the_defaults_of_RDS_each_remedy_works_and_a_stopped_way_back_starts_again()
+    {
+        Old.IsPrepared = false;
+        await Task.WhenAll(Old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: true, gtids: false), NewClusterAsync());
+        Assert.Contains("binlog retention hours", await LinkAsync(Refused, ["check", .. Source]), StringComparison.Ordinal);
+        await Old.DoAsync(
+            "CALL mysql.rds_set_configuration('binlog retention hours', 1)", "CREATE SCHEMA s", "CREATE TABLE s.t (n SERIAL)");
+        Assert.Contains("logs for 1 h", await LinkAsync(0, ["start", .. Source]), StringComparison.Ordinal);
+        _ = await ReadyAsync();
+        var filter = Regex.Match(await LinkAsync(Refused, "switch"), "replicate-wild-ignore-table=([a-z.,%]+%)").Groups[1].Value;
+        await Old.RestartAsync([.. filter.Split(',').Select(tables => $"--replicate-wild-ignore-table={tables}")]);
+        _ = await ChangeAsync("switch");
+
+        _ = await ReadyAsync();
+        await Old.DoAsync("CALL mysql.rds_stop_replication", "SET sql_log_bin = 0", "INSERT s.t VALUES (2)");
+        await SandboxCluster.RunAsync("mysql", "--", "-e", "INSERT s.t VALUES (1); INSERT s.t VALUES (2); INSERT s.t VALUES (3)");
+        await SkipAsync();
+        await Eventually.HoldsAsync("the source has all rows", async () => await Old.AskAsync("SELECT SUM(n) FROM s.t") == "6");
+        await Old.DoAsync("STOP REPLICA");
+        _ = await LinkAsync(0, "end", "--yes");
+        Assert.Equal("0", await Old.AskAsync("SELECT COUNT(*) FROM performance_schema.replication_connection_configuration"));
     }
 
     private async Task CheckAsync()

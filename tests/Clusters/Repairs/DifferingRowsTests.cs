@@ -141,8 +141,37 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
         await cluster.SqlAsync(l, "DROP SCHEMA many");
     }
 
+    /// <summary>MySQL logs the labels of this table as question marks.</summary>
     [Fact]
-    public async Task Other_objects_that_differ_are_found_in_the_background_and_repaired_by_a_clone()
+    public async Task A_statement_that_stops_the_appliers_leaves_a_listed_gap_in_the_backups_and_causes_a_base_copy()
+    {
+        using var backups = new TemporaryDirectory();
+        await cluster.RecreateAsync("--backup", backups.Path);
+        try
+        {
+            var (l, _, _) = await cluster.RolesAsync();
+            await cluster.SqlAsync(
+                l, "CREATE SCHEMA s; CREATE TABLE s.b (id SERIAL, e ENUM('ok', '👍', '👎') COLLATE utf8mb4_bin); INSERT s.b VALUES (1, 3)");
+            _ = await CommandAsync("backup", "now", "--queue");
+            await cluster.SqlAsync(l, "INSERT s.b VALUES (2, 2); DO SLEEP(3)");
+            var servers = (await cluster.StatusAsync()).Nodes.Select(n => n.MysqldPid).ToList();
+            await cluster.SqlAsync(l, "CREATE TABLE s.c SELECT id, e FROM s.b");
+            await cluster.AllHaveAsync(await cluster.ContentsAsync(l, "s"), "s");
+            Assert.Equal(servers, (await cluster.StatusAsync()).Nodes.Select(n => n.MysqldPid));
+            Assert.Contains("could not apply", await CommandAsync("backup", "list"), StringComparison.Ordinal);
+            await cluster.UntilAsync("a second period can be restored", async () =>
+                (await CommandAsync("backup", "list")).AsSpan().Count("can be restored\n") == 2);
+            await RunAsync("restore-schema", "s");
+            Assert.Equal(await cluster.ContentsAsync(l, "s"), await cluster.ContentsAsync(l, "s_restored"));
+        }
+        finally
+        {
+            await cluster.RecreateAsync();
+        }
+    }
+
+    [Fact]
+    public async Task Other_objects_that_differ_are_found_in_the_background_and_repaired_without_a_clone()
     {
         // A pass works for 1 % of the time, so the tables of earlier tests would add minutes.
         await cluster.RecreateAsync();
@@ -151,8 +180,10 @@ public sealed class DifferingRowsTests(RepairCluster cluster, ITestOutputHelper 
         await cluster.SqlAsync(l, string.Join("; ", PlantedDifference.OfOthers.Select(p => p.CreateAll)));
         var contents = await cluster.ContentsAsync(l, schemas);
         await cluster.AllHaveAsync(contents, schemas);
+        var server = (await cluster.StatusAsync()).Nodes[f - 1].MysqldPid;
         await PlantAsync(f, PlantedDifference.OfOthers);
         await cluster.AllHaveAsync(contents, schemas);
+        Assert.Equal(server, (await cluster.StatusAsync()).Nodes[f - 1].MysqldPid);
         await cluster.UntilAsync("all nodes are verified", l, view => view.Members.All(m => m.VerifiedAt() is not null));
     }
 }

@@ -1,4 +1,4 @@
-using MySqlHa.Sessions;
+using MySqlHa.Packets;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;

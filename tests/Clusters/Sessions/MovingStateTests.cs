@@ -1,4 +1,5 @@
 using System.Text;
+using MySqlHa.Packets;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;

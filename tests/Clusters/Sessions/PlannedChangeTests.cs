@@ -1,3 +1,4 @@
+using MySqlHa.Packets;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using MySqlHa.Model;
+using MySqlHa.Packets;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Fixtures.Acceptance;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using MySqlHa.Sessions;
+using MySqlHa.Packets;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using MySqlConnector;
+using MySqlHa.Packets;
 using MySqlHa.Sessions;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MySqlHa.Backups;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Supervision;

@@ -34,6 +34,22 @@ public sealed class ImportServer : IAsyncLifetime
         using var folder = new TemporaryDirectory();
         await File.WriteAllTextAsync(folder.File("d"), dump, Encoding.Latin1);
         using var source = asPipe ? DumpSource.OfPipe("d", File.OpenRead(folder.File("d"))) : DumpSource.Open(folder.File("d"));
+        return await RunAsync(exit, source, schema, yes);
+    }
+
+    /// <param name="main">The file that is imported; empty: the folder.</param>
+    internal async Task<string> ImportFilesAsync(int exit, string main, string? schema, params (string Name, string Text)[] files)
+    {
+        using var folder = new TemporaryDirectory();
+        _ = Directory.CreateDirectory(folder.File("dump/parts"));
+        _ = Directory.CreateSymbolicLink(folder.File("dump/up"), "..");
+        Array.ForEach(files, file => File.WriteAllText(folder.File($"dump/{file.Name}"), file.Text));
+        using var source = DumpSource.Open(folder.File($"dump/{main}"));
+        return await RunAsync(exit, source, schema, yes: false);
+    }
+
+    private async Task<string> RunAsync(int exit, DumpSource source, string? schema, bool yes)
+    {
         var access = ServerAccess.At(Node.Options.Host, Node.Options.Port, MysqldTemplate.Accounts.Application!);
         using var said = new StringWriter();
         var import = new DumpImport(source, schema, _ => Task.FromResult<ServerAccess?>(access));

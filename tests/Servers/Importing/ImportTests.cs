@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using MySqlHa.ApiClient;
 using MySqlHa.Importing;
 using MySqlHa.Replication;
+using MySqlHa.Tests.Fixtures.Importing;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -119,6 +120,54 @@ public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServe
             """;
         Assert.Matches(@"e\.u +3", await server.ImportAsync(ExitCodes.Ok, script, "e"));
         Assert.Equal("11,12,4", await server.ReadAsync("GROUP_CONCAT(n ORDER BY id) FROM e.u"));
+    }
+
+    [Fact]
+    public async Task A_key_of_zero_follows_the_mode_of_the_script()
+    {
+        const string script =
+            """
+            CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY); INSERT t VALUES (0); INSERT t VALUES (NULL);
+            SET sql_mode = CONCAT(@@sql_mode, ',NO_AUTO_VALUE_ON_ZERO'); INSERT t VALUES (0);
+            SET sql_mode = sys.list_drop(@@session.sql_mode, 'NO_AUTO_VALUE_ON_ZERO'); INSERT t VALUES (0);
+            """;
+        Assert.Matches("warning: d:1, 3: a key of 0", await server.ImportAsync(ExitCodes.Ok, script, "zero"));
+        Assert.Equal("0,1,2,3", await server.ReadAsync("GROUP_CONCAT(id ORDER BY id) FROM zero.t"));
+    }
+
+    [Fact]
+    public async Task Files_are_loaded_once_and_after_their_tables_and_drop_no_rows_of_each_other()
+    {
+        const string Create = "DROP TABLE IF EXISTS t; CREATE TABLE t (n INT);", Insert = "INSERT t VALUES (1);";
+        _ = await server.ImportFilesAsync(ExitCodes.Ok, "", "ordered", ("shop-data.sql", Insert), ("shop.sql", Create));
+        (string, string)[] nested =
+            [("main.sql", $"{Create}\r\nsource ./parts/rows.dump ;\r\n\\. a.sql"), ("parts/rows.dump", Insert), ("a.sql", Insert)];
+        _ = await server.ImportFilesAsync(ExitCodes.Ok, "main.sql", "main", nested);
+        _ = await server.ImportFilesAsync(ExitCodes.Ok, "", "folder", nested);
+        Assert.Equal("4", await server.ReadAsync("COUNT(*) FROM ordered.t a, main.t b, folder.t c"));
+
+        foreach (var path in (string[])["../outside.sql", "up/outside.sql", "/dev/null", "main.sql", "missing.sql"])
+        {
+            (string, string)[] files = [("main.sql", $"{Create}\nsource {path}"), ("../outside.sql", Insert)];
+            Assert.Matches("obstacle: main.sql:2: ", await server.ImportFilesAsync(ExitCodes.Refused, "main.sql", "outside", files));
+        }
+
+        var said = await server.ImportFilesAsync(ExitCodes.Refused, "", "two", ("a_t.sql", Create + Insert), ("b_t.sql", Create + Insert));
+        Assert.Matches("b_t.sql:1: .* loses the rows that ‹a_t.sql› has loaded", said);
+    }
+
+    [Fact]
+    public async Task A_dump_of_MySQL_Shell_is_loaded_only_if_it_is_complete()
+    {
+        var files = ShellDumps.Files();
+        foreach (var missing in files)
+        {
+            _ = await Assert.ThrowsAsync<ImportException>(() => server.ImportFilesAsync(0, "", null, [.. files.Except([missing])]));
+        }
+
+        Assert.Matches("it has 0 of 5 bytes", await server.ImportFilesAsync(ExitCodes.Refused, "", null, [.. files, ("s@t@@1.tsv", "")]));
+        _ = await server.ImportFilesAsync(ExitCodes.Ok, "", null, files);
+        Assert.Equal("0|Zoë\t'\\N\n|00FF,2,3|N|", await server.ReadAsync("x FROM s.w"));
     }
 
     [Fact]

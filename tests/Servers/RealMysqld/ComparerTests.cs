@@ -1,5 +1,6 @@
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Fixtures.Repairs;
 using MySqlHa.Tests.Support;
@@ -26,10 +27,13 @@ public sealed class ComparerTests(MysqldTemplate template) : IClassFixture<Mysql
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task Each_planted_difference_is_named_and_each_table_is_repaired()
+    public async Task Each_planted_difference_is_named_and_repaired()
     {
         var planted = PlantedDifference.OfTables.Concat(PlantedDifference.OfOthers).ToList();
         await _nodes[0].ClientDoesAsync([.. planted.Select(p => p.CreateAll)]);
+        await _nodes[0].ClientDoesAsync(
+            "CREATE SCHEMA odd; USE odd; CREATE TABLE gone (n INT); CREATE VIEW invalid AS SELECT n FROM gone; DROP TABLE gone",
+            "CREATE FUNCTION f() RETURNS INT NO SQL RETURN 1", "CREATE SQL SECURITY INVOKER VIEW calling AS SELECT f() AS n");
         Assert.Empty(await CompareAsync(null));
 
         await _nodes[1].AgentDoesAsync(string.Join("; ", planted.Select(p => p.PlantOnFollower)));
@@ -41,8 +45,9 @@ public sealed class ComparerTests(MysqldTemplate template) : IClassFixture<Mysql
         });
 
         await RepairAsync(found.SelectMany(v => v.Defect!.Tables));
-        await AssertEqualAsync(PlantedDifference.OfTables.Select(p => p.Schema));
-        Assert.Contains("REPLACE INTO `changed`.`t` (`id`, `v`) VALUES (2,9)", _saved);
+        await AssertEqualAsync(planted.Select(p => p.Schema));
+        Assert.Equal("0", await _nodes[1].ClientReadsAsync("SUM(STATUS IN ('ENABLED', 'DISABLED')) FROM information_schema.EVENTS"));
+        Assert.Contains("REPLACE INTO `changed`.`t` (`id`, `v`) VALUES\n(2, 9)", _saved);
     }
 
     /// <summary>The agent grants these privileges when it first leads with the data of an earlier release.</summary>
@@ -140,7 +145,7 @@ public sealed class ComparerTests(MysqldTemplate template) : IClassFixture<Mysql
             Assert.InRange((await reader.RunAsync("SHOW SESSION STATUS LIKE 'Handler_read%'")).Sum(r => r.Number("Value")), 3000, 10_000);
 
             await using var comparer = new LiveComparer(Leader, TestNode.Access(_nodes[1].Options), TestNode.Within(120));
-            comparer.Position = new TablePosition((await reader.DefinitionAsync(SchemaObject.Of(name), texts: true))!, ranges[19].Last!);
+            comparer.Position = new TablePosition($"{(await reader.DefinitionAsync(SchemaObject.Of(name)))!.Sums.Facts}", ranges[19].Last!);
             Assert.Equal((new Verdict(SchemaObject.Of(name)), 1000), (await comparer.CompareAsync(SchemaObject.Of(name)), comparer.Rows));
         }
     }

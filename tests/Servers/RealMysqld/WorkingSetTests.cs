@@ -2,6 +2,7 @@ using System.Data.Common;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
+using MySqlHa.Warming;
 using Xunit;
 
 namespace MySqlHa.Tests.Servers.RealMysqld;

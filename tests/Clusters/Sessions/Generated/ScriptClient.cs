@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MySqlHa.Sessions;
+using MySqlHa.Packets;
 
 namespace MySqlHa.Tests.Clusters.Sessions;
 

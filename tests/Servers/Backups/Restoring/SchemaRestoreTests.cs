@@ -17,14 +17,15 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         await using var server = await ArchivedServer.StartAsync(template, 75);
         _ = await server.DoAsync(
             "SET SESSION sql_mode = ''", "CREATE DATABASE `shöp` CHARACTER SET latin1",
-            "CREATE TABLE `shöp`.customers (id INT PRIMARY KEY, name VARCHAR(40))",
+            "CREATE DATABASE live", "CREATE TABLE live.users (id INT PRIMARY KEY) SELECT 1 AS id",
+            "CREATE TABLE `shöp`.customers (id INT PRIMARY KEY, name VARCHAR(40), FOREIGN KEY (id) REFERENCES live.users (id))",
             """
             CREATE TABLE `shöp`.`or``ders` (id INT PRIMARY KEY AUTO_INCREMENT, text TEXT CHARACTER SET utf8mb4, raw BLOB, j JSON,
               twice INT AS (customer * 2) STORED, at DATE, customer INT, f FLOAT NOT NULL DEFAULT 52.520008, g FLOAT AS (f * 2),
-              FOREIGN KEY (customer) REFERENCES customers (id))
+              FOREIGN KEY (customer) REFERENCES customers (id)) TABLESPACE innodb_file_per_table
             """,
             "CREATE TRIGGER `shöp`.trimmed BEFORE INSERT ON `shöp`.`or``ders` FOR EACH ROW SET NEW.text = TRIM(NEW.text)",
-            "ALTER DATABASE `shöp` CHARACTER SET utf8mb4", // the dump of the trigger changes it back and forth
+            "ALTER DATABASE `shöp` CHARACTER SET utf8mb4", // the trigger keeps the old one
             "CREATE VIEW `shöp`.seen AS SELECT id, text FROM `shöp`.`or``ders`",
             "CREATE FUNCTION `shöp`.tax(x INT) RETURNS INT DETERMINISTIC RETURN x * 19 DIV 100",
             "INSERT INTO `shöp`.customers VALUES (1, 'Łukasz')",
@@ -37,7 +38,11 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         var plan = await server.PlanAsync("latest");
         _ = await server.DoAsync("DROP DATABASE `shöp`");
 
-        Assert.Equal(2, await RestoreAsync(server, plan, new SchemaOrder("shöp", [], "shöp_restored")));
+        var notes = new List<string>();
+        Assert.Equal(2, await RestoreAsync(server, plan, new SchemaOrder("shöp", [], "shöp_restored"), notes));
+        _ = await server.DoAsync("DELETE FROM live.users");
+        Assert.Contains(
+            "ALTER TABLE `shöp`.`customers` ADD CONSTRAINT `customers_ibfk_1` FOREIGN KEY (`id`) REFERENCES `live`.`users` (`id`);", notes);
         Assert.Equal(before, await ReadAsync(server, Rows("shöp_restored")));
         Assert.Equal(["3"], await ReadAsync(server, "SELECT `shöp_restored`.tax(19) AS v"));
         Assert.Equal(["2"], await ReadAsync(server, "SELECT COUNT(*) AS v FROM `shöp_restored`.seen"));
@@ -70,7 +75,7 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         Assert.Contains("the cluster has a schema ‹shop› already", taken.Message, StringComparison.Ordinal);
         await FailsAsync(new SchemaOrder("Shop", [], "new"), "no table in a schema ‹Shop› at that moment; there were: ‹other›, ‹shop›");
         await FailsAsync(new SchemaOrder("shop", ["order"], "new"), "‹shop› had no table ‹order› at that moment; it had: ‹orders›");
-        await FailsAsync(new SchemaOrder("shop", [], "new"), "uses the table ‹other.stock›, which does not exist");
+        await FailsAsync(new SchemaOrder("shop", [], "new"), "cannot create view new.stock ‹Unknown database 'other'›");
 
         async Task FailsAsync(SchemaOrder order, string why)
         {
@@ -112,9 +117,9 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
 
     private static async Task<int> RestoreAsync(ArchivedServer server, RestorePlan plan, SchemaOrder order, List<string>? notes = null)
     {
-        var (dump, within) = (await Mysqldump.FindAsync(MysqldOnThisMachine.Mysqld, TestNode.Within(40)), TestNode.Within(300));
+        var within = TestNode.Within(300);
         var cluster = ServerAccess.At(server.Node.Options.Host, server.Node.Options.Port, MysqldTemplate.Accounts.Application!);
-        var restore = new SchemaRestore(dump, order, cluster, new Progress<RestoreProgress>());
+        var restore = new SchemaRestore(order, cluster, new Progress<RestoreProgress>());
         await restore.RequireFreeAsync(within);
         var (directory, tables) = (Path.Combine(server.Restored, "temporary"), 0);
         await new RestoreRun(new ArchiveReader(server.Vault()), MysqldOnThisMachine.Mysqld, directory).VisitAsync(

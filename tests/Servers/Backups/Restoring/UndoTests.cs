@@ -1,6 +1,8 @@
 using MySqlHa.Backups;
+using MySqlHa.Binlogs;
 using MySqlHa.Model;
 using MySqlHa.Replication;
+using MySqlHa.Tables;
 using MySqlHa.Tests.Fixtures.RealMysqld;
 using MySqlHa.Tests.Support;
 using Xunit;
@@ -103,6 +105,22 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
     }
 
     [Fact]
+    public async Task Cascades_and_dropped_tables_that_met_no_row_are_no_obstacle()
+    {
+        await using var server = await ArchivedServer.StartAsync(template, 82);
+        _ = await server.DoAsync(
+            "CREATE DATABASE s", "USE s", "CREATE TABLE alone SELECT 7 AS n", "CREATE TABLE unrelated (n INT)",
+            "CREATE TABLE t (id INT PRIMARY KEY, up INT, FOREIGN KEY (up) REFERENCES t (id) ON DELETE CASCADE)");
+        var insert = await CommitAsync(server, "INSERT s.t VALUES (1, NULL), (2, 1)");
+        var delete = await CommitAsync(server, "DELETE FROM s.alone");
+        _ = await server.DoAsync("DROP TABLE s.unrelated");
+        _ = await Assert.ThrowsAsync<RestoreRefusedException>(() => UndoAsync(server, insert, "INSERT s.t VALUES (3, 1)"));
+        _ = await UndoAsync(server, insert, "DELETE FROM s.t WHERE id = 3");
+        _ = await UndoAsync(server, delete);
+        Assert.Equal("7 0", await server.Node.ClientReadsAsync("CONCAT(n, ' ', (SELECT COUNT(*) FROM s.t)) FROM s.alone"));
+    }
+
+    [Fact]
     public async Task What_cannot_be_reversed_exactly_is_refused()
     {
         await using var server = await ArchivedServer.StartAsync(template, 83);
@@ -114,6 +132,11 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
             (Child + "DELETE CASCADE)", Delete, "DO 0", "cascades from s.t to s.c"),
             (Child + "UPDATE SET NULL)", "UPDATE s.t SET id = 2", "DO 0", "cascades from s.t to s.c"),
             (Child + "DELETE CASCADE)", Delete, "ALTER TABLE s.c DROP FOREIGN KEY k", "s.c has lost a constraint"),
+            (Child + "DELETE CASCADE)", Delete, "USE s; CREATE TABLE n LIKE c; RENAME TABLE c TO o, n TO c; DROP TABLE o",
+                "s.o was dropped"),
+            (Child + "DELETE CASCADE)", "INSERT s.t VALUES (2, NULL)", "INSERT s.c VALUES (2)", "s.c, which has newer rows"),
+            ("SET time_zone = '+09:00'; ALTER TABLE s.t ADD at TIMESTAMP DEFAULT '2026-03-02', ADD day DATE AS (DATE(at)) STORED",
+                Delete, "DO 0", "would get other values"),
             ("CREATE TRIGGER s.g BEFORE INSERT ON s.t FOR EACH ROW SET NEW.j = NULL", Delete, "DO 0", "has the trigger"),
             ("DO 0", Delete, "USE s; ALTER TABLE t MODIFY id INT UNSIGNED", "s.t was altered since"),
             ("CREATE TABLE s.n LIKE s.t", Delete, "RENAME TABLE s.n TO s.m, s.t TO s.o, s.m TO s.t", "s.t was altered since"),

@@ -74,7 +74,7 @@ internal static class BeliefTable
             [], [Clients + nameof(ClientsInTheWayTests.A_failed_applier_fails_again_while_its_follower_keeps_acknowledging)]),
         new("table is repaired", "After a repair the follower has the leader's rows, applies again, and has no older binary logs",
             "SimMysqld.RepairFrom", [],
-            [$"{nameof(ComparerTests)}.{nameof(ComparerTests.Each_planted_difference_is_named_and_each_table_is_repaired)}"]),
+            [$"{nameof(ComparerTests)}.{nameof(ComparerTests.Each_planted_difference_is_named_and_repaired)}"]),
         new("writers block", "`SET GLOBAL super_read_only` waits for statements that write and for `LOCK TABLES … WRITE`",
             "SimMysqld.StatementSince",
             [], [Clients + nameof(ClientsInTheWayTests.A_statement_that_blocks_a_demotion_is_reported_and_killed)]),

@@ -1,0 +1,71 @@
+using System.Data.Common;
+using System.Diagnostics;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Tables;
+
+namespace MySqlHa.Linking;
+
+/// <summary>
+/// Copies rows without a snapshot, each table from its last row in the cluster on. The result may have gaps and old rows, and leaves out
+/// tables without a key, and those that fail: the pass in the snapshot corrects all that, or reports the error.
+/// </summary>
+internal sealed class BulkCopy(LinkSessions both, SourceChanges changes, RowCount rows)
+{
+    private readonly Stopwatch _sinceLogRead = Stopwatch.StartNew();
+
+    public Task RunAsync(IEnumerable<TableName> tables) =>
+        CopySessions.EachAsync(both.Source, both.Cluster, RangesAsync(tables), async (piece, from, to) =>
+        {
+            var (job, begun) = (piece.Job, Stopwatch.GetTimestamp());
+            var written = await job.TryAsync(() => new TableCopier(from, to, job.Table).WriteAsync(piece.Range));
+            job.RangeRows = TableReader.NextRows(Math.Max(16, written), Stopwatch.GetElapsedTime(begun) / 8);
+            rows.Add(written);
+        });
+
+    private async IAsyncEnumerable<(Job Job, KeyRange Range)> RangesAsync(IEnumerable<TableName> tables)
+    {
+        foreach (var name in tables)
+        {
+            if (await both.Cluster.ShapeAsync(name) is not { Key.IsEmpty: false } table)
+            {
+                continue;
+            }
+
+            var (job, after) = (new Job(table), await both.Cluster.LastKeyAsync(table));
+            await using var ranges = both.Source.RangesAsync(table, null, after, () => job.RangeRows).GetAsyncEnumerator();
+            while (await job.TryAsync(() => ranges.MoveNextAsync().AsTask()) && ranges.Current.Last is not null)
+            {
+                yield return (job, ranges.Current);
+                if (_sinceLogRead.Elapsed > TimeSpan.FromSeconds(5))
+                {
+                    await changes.AdvanceAsync(); // before the source purges its log
+                    _sinceLogRead.Restart();
+                }
+            }
+        }
+    }
+
+    private sealed class Job(TableShape table)
+    {
+        private volatile bool _hasFailed;
+
+        public TableShape Table => table;
+
+        public long RangeRows { get; set; } = 1000;
+
+        public async Task<T> TryAsync<T>(Func<Task<T>> work)
+            where T : struct
+        {
+            try
+            {
+                return _hasFailed ? default : await work();
+            }
+            catch (DbException e) when (MysqlSession.IsServersAnswer(e))
+            {
+                _hasFailed = true;
+                return default;
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using System.Collections.Immutable;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Tables;
+
+namespace MySqlHa.Linking;
+
+/// <summary>
+/// Gives the cluster the source's schemas and tables, and holds the other definitions for the end of the copy. A table of the cluster
+/// records from which definition each table was created, so that the next leader can keep their rows.
+/// </summary>
+internal sealed class CopiedObjects(LinkSessions both)
+{
+    private const string Records = "mysqlha.link_table";
+    private HashSet<TableName> _namesInCode = [];
+
+    public Dictionary<TableName, Definition> Tables { get; } = [];
+
+    /// <summary>Views, routines, triggers and events.</summary>
+    public List<Definition> Code { get; private set; } = [];
+
+    /// <summary>Afterwards, the next copy keeps no table.</summary>
+    public static async Task ForgetAsync(TableReader cluster)
+    {
+        if (await cluster.RunAsync("SHOW TABLES FROM mysqlha LIKE 'link_table'") is [_, ..])
+        {
+            _ = await cluster.RunAsync($"DROP TABLE {Records}");
+        }
+    }
+
+    /// <summary>Drops the code of an earlier copy, because no trigger may fire.</summary>
+    public async Task BeginAsync()
+    {
+        _ = await both.Cluster.RunAsync($"CREATE TABLE IF NOT EXISTS {Records} (name VARCHAR(300) COLLATE utf8mb4_bin PRIMARY KEY,"
+            + " definition CHAR(64) NOT NULL) ENGINE = InnoDB");
+        var triggers = await both.Cluster.UseAsync(c => Catalog.TriggersAsync(c, null, null));
+        foreach (var what in (await ListAsync(both.Cluster)).Where(IsCode).Concat(triggers.Select(found => found.Trigger)))
+        {
+            await both.Cluster.DropAsync(what);
+        }
+    }
+
+    /// <summary>Reads the definitions that are new or have changed, and returns these tables. It can be repeated after an error.</summary>
+    public async Task<List<TableName>> RefreshAsync(SourceChanges changes)
+    {
+        var listed = await ListAsync(both.Source);
+        if (changes.HasNewCode || changes.Redefined.Any(name => SourceLog.Meanings(name, _namesInCode).Any()))
+        {
+            await RefreshCodeAsync(listed);
+        }
+
+        // The definition of a child names the table and columns of its parent.
+        var names = listed.Select(what => what.AsTable()).OfType<TableName>().ToList();
+        var redefined = changes.Redefined.SelectMany(name => SourceLog.Meanings(name, names)).ToHashSet();
+        var children = (await both.Source.UseAsync(Catalog.ForeignKeysAsync)).Where(k => redefined.Contains(k.Parent)).Select(k => k.Child);
+        foreach (var outdated in Tables.Keys.Except(names).Concat(redefined).Concat(children).ToList())
+        {
+            _ = Tables.Remove(outdated);
+        }
+
+        foreach (var gone in (await ListAsync(both.Cluster)).Except(listed))
+        {
+            await both.Cluster.DropAsync(gone);
+        }
+
+        var definitions = await both.Source.DefinitionsAsync(names.Except(Tables.Keys).Select(SchemaObject.Of));
+        await CreateAsync(definitions);
+        definitions.ForEach(table => Tables[table.What.FullName()] = table);
+        changes.Redefined.Clear();
+        changes.HasNewCode = false;
+        return definitions.ConvertAll(table => table.What.FullName());
+    }
+
+    private static bool IsCode(SchemaObject what) => what.Kind is not ("schema" or "table");
+
+    private static Task<ImmutableArray<SchemaObject>> ListAsync(TableReader server) =>
+        server.UseAsync(c => Catalog.ObjectsAsync(c, null, null));
+
+    private async Task RefreshCodeAsync(ImmutableArray<SchemaObject> listed)
+    {
+        await both.Cluster.CreateAllAsync(await both.Source.DefinitionsAsync(listed.Where(what => what.Kind == "schema")));
+        var triggers = await both.Source.UseAsync(c => Catalog.TriggersAsync(c, null, null));
+        Code = await both.Source.DefinitionsAsync(listed.Where(IsCode).Concat(triggers.Select(found => found.Trigger)));
+        _namesInCode = [.. triggers.Select(found => found.Table), .. listed.Where(what => what.Kind == "view").Select(v => v.FullName())];
+    }
+
+    /// <summary>All outdated tables go first, because their foreign keys could refuse a new one.</summary>
+    private async Task CreateAsync(List<Definition> tables)
+    {
+        var existing = (await ListAsync(both.Cluster)).ToHashSet();
+        var records = (await both.Cluster.RunAsync($"SELECT * FROM {Records}")).ToDictionary(row => row.First, row => row["definition"]);
+        var missing = tables.FindAll(table => !existing.Contains(table.What));
+        foreach (var table in tables.Where(table => existing.Contains(table.What)))
+        {
+            var isRecorded = records.GetValueOrDefault($"{table.What}") == table.Fingerprint();
+            if (!isRecorded || !table.Matches(await both.Cluster.DefinitionAsync(table.What)))
+            {
+                await both.Cluster.DropAsync(table.What);
+                missing.Add(table);
+            }
+        }
+
+        foreach (var some in missing.Chunk(100))
+        {
+            await both.Cluster.CreateAllAsync(some);
+            var rows = some.Select(table => $"({Sql.Quoted($"{table.What}")}, '{table.Fingerprint()}')");
+            _ = await both.Cluster.RunAsync($"REPLACE {Records} VALUES {string.Join(", ", rows)}");
+        }
+    }
+}

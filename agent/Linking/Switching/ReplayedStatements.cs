@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.SqlText;
+using MySqlHa.Tables;
+
+namespace MySqlHa.Linking;
+
+/// <summary>
+/// Collects the statements of the writable side that the other side runs by itself, and that may have another result there. Thread-safe.
+/// </summary>
+/// <param name="start">A place in the writable side's log, from before the first comparison.</param>
+internal sealed class ReplayedStatements(LinkPosition start)
+{
+    private const int MostNames = 1000;
+
+    /// <summary>These depend on settings of the session that the log does not have.</summary>
+    private static readonly string[] Unlogged =
+        ["/", "AVG", "STD", "STDDEV", "STDDEV_POP", "STDDEV_SAMP", "VARIANCE", "VAR_POP", "VAR_SAMP", "WEEK", "GROUP_CONCAT"];
+
+    private readonly Lock _gate = new();
+    private LinkPosition _position = start;
+    private Doubts _open = new();
+
+    /// <summary>Counts the statements.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>The number of the last statement that wrote rows.</summary>
+    public long LastWrite { get; private set; }
+
+    public async Task AdvanceAsync(TableReader writable, bool replayAlike)
+    {
+        var end = await SourceLog.EndAsync(writable);
+        try
+        {
+            _ = await SourceLog.VisitAsync(writable, _position, end, found => See(SourceLog.StatementIn(found), replayAlike));
+        }
+        catch (RefusedException)
+        {
+            Add(doubts => doubts.All = true); // the log was purged
+        }
+
+        _position = end;
+    }
+
+    /// <summary>Returns what has to be compared, and forgets it.</summary>
+    public (Doubts Doubts, long Count) Take()
+    {
+        lock (_gate)
+        {
+            var taken = _open;
+            _open = new Doubts();
+            return (taken, Count);
+        }
+    }
+
+    private void See(LoggedStatement? statement, bool replayAlike)
+    {
+        if (statement is null || statement.Tokens[0] is "DROP" or "TRUNCATE" or "OPTIMIZE")
+        {
+            return;
+        }
+
+        // A switch itself disables and enables events.
+        var t = statement.Tokens;
+        var switchesEvent = t[0] == "ALTER" && t.Has("EVENT") && !t.Has("DO");
+        if (statement.Ddl is { } ddl)
+        {
+            Add(doubts => doubts.Names.UnionWith(doubts.All ? [] : ddl.Tables));
+        }
+        else if (statement.Kind is StatementKind.Code or StatementKind.Schema && !switchesEvent)
+        {
+            Add(doubts => doubts.Code = true);
+        }
+        else if (statement.Kind == StatementKind.Rows && (!replayAlike || Array.Exists(Unlogged, t.Has)))
+        {
+            Add(doubts => doubts.All = true);
+            LastWrite = Count;
+        }
+    }
+
+    private void Add(Action<Doubts> change)
+    {
+        lock (_gate)
+        {
+            change(_open);
+            _open.All |= _open.Names.Count > MostNames;
+            Count++;
+        }
+    }
+
+    public sealed class Doubts
+    {
+        public bool All { get; set; }
+
+        /// <summary>All objects that are no tables.</summary>
+        public bool Code { get; set; }
+
+        public HashSet<TableName> Names { get; } = [];
+
+        public IEnumerable<SchemaObject> Among(ImmutableArray<SchemaObject> objects)
+        {
+            var named = Names.SelectMany(name => SourceLog.Meanings(name, objects.Select(what => what.FullName()))).ToHashSet();
+            return objects.Where(what => All || named.Contains(what.FullName()) || (Code && what.Kind != "table"));
+        }
+    }
+}

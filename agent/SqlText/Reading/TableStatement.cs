@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Text;
+using MySqlHa.Model;
+
+namespace MySqlHa.SqlText;
+
+/// <summary>A DDL statement about tables.</summary>
+internal sealed class TableStatement
+{
+    private readonly SqlTokens _tokens;
+    private readonly string _schema;
+
+    /// <summary>The positions after the first table's name.</summary>
+    private readonly IEnumerable<int> _rest;
+
+    private TableStatement(string schema, SqlTokens t, string verb, int name)
+    {
+        (_schema, _tokens, Verb) = (schema, t, verb);
+        Table = NameAt(t, name, schema);
+        _rest = Enumerable.Range(0, t.Count).Skip(t[name + 1] == "." ? name + 3 : name + 1);
+        NewNames = NamesAfter(PrecedesNewName);
+        Tables = [Table, .. NamesAfter(PrecedesOtherTable), .. NewNames];
+    }
+
+    /// <summary>Like <c>ALTER TABLE</c>.</summary>
+    public string Verb { get; }
+
+    public TableName Table { get; }
+
+    /// <summary>The names that the statement gives to tables.</summary>
+    public ImmutableArray<TableName> NewNames { get; }
+
+    /// <summary>All tables that it creates, changes or drops.</summary>
+    public ImmutableArray<TableName> Tables { get; }
+
+    /// <summary>Each server fills or converts the rows by itself, and may get other results than the leader.</summary>
+    public bool ComputesRows => Verb == "ALTER TABLE" && _rest.Any(Computes);
+
+    public bool DropsConstraint => _rest.Any(at => _tokens[at] == "DROP" && _tokens[at + 1] is "FOREIGN" or "CONSTRAINT");
+
+    /// <summary>The last engine that it names, because each partition may name one too; null: none.</summary>
+    public string? Engine => _rest.Where(NamesEngine).Select(at => _tokens.Name(_tokens.Skip(at + 1, "="))).LastOrDefault();
+
+    /// <summary>Null: the statement is not about permanent tables.</summary>
+    /// <param name="schema">The session's default schema.</param>
+    public static TableStatement? Read(string schema, string statement) => Read(schema, new SqlTokens(statement));
+
+    public static TableStatement? Read(string schema, SqlTokens t)
+    {
+        var noun = t.Skip(1, "UNIQUE", "FULLTEXT", "SPATIAL");
+        var name = (t[0], t[noun]) switch
+        {
+            ("TRUNCATE", _) => t.Skip(1, "TABLE"),
+            ("CREATE" or "DROP", "INDEX") => t.Find("ON") + 1,
+            ("CREATE" or "ALTER" or "DROP" or "RENAME" or "OPTIMIZE", "TABLE" or "TABLES") => t.Skip(noun + 1, "IF", "NOT", "EXISTS"),
+            _ => t.Count,
+        };
+        return t.IsName(name) ? new TableStatement(schema, t, $"{t[0]} {(t[noun] == "INDEX" ? "INDEX" : "TABLE")}", name) : null;
+    }
+
+    public static TableName NameAt(SqlTokens t, int at, string schema) =>
+        t[at + 1] == "." ? new TableName(t.Name(at), t.Name(at + 2)) : new TableName(schema, t.Name(at));
+
+    /// <summary>A name with undecoded characters may be any name that is not ASCII.</summary>
+    public bool MayName(TableName table) => Tables.Any(named => MayBe(named.Schema, table.Schema) && MayBe(named.Name, table.Name));
+
+    private static bool MayBe(string written, string name) =>
+        written.Equals(name, StringComparison.OrdinalIgnoreCase) || (written.Contains(SqlDialect.Undecoded) && !Ascii.IsValid(name));
+
+    private ImmutableArray<TableName> NamesAfter(Func<int, bool> precedes) =>
+        [.. _rest.Where(precedes).Select(at => NameAt(_tokens, _tokens.Skip(at + 1, "TO", "AS", "="), _schema))];
+
+    private bool PrecedesNewName(int at) =>
+        Verb == "RENAME TABLE" ? _tokens[at] == "TO" : _tokens[at] == "RENAME" && _tokens[at + 1] is not ("COLUMN" or "INDEX" or "KEY");
+
+    private bool PrecedesOtherTable(int at) =>
+        _tokens[0] is "DROP" or "RENAME" or "OPTIMIZE" ? _tokens[at] == "," : (_tokens[at - 1], _tokens[at]) == ("WITH", "TABLE");
+
+    private bool Computes(int at) => _tokens[at] switch
+    {
+        "AUTO_INCREMENT" => _tokens[at + 1] is not ("=" or [>= '0' and <= '9', ..]),
+        "DEFAULT" => _tokens[at + 1] == "(",
+        "SERIAL" or "MODIFY" or "CHANGE" or "CONVERT" or "STORED" or "IMPORT" or "EXCHANGE" => true,
+        "TIMESTAMP" or "CURRENT_TIMESTAMP" or "NOW" or "LOCALTIME" or "LOCALTIMESTAMP" => true,
+        _ => false,
+    };
+
+    private bool NamesEngine(int at) => _tokens[at] == "ENGINE" && _tokens[at + 1] switch
+    {
+        "=" => _tokens.Depth(at) == 0 || _tokens.Find("PARTITION") < at,
+        "MYISAM" or "MRG_MYISAM" or "MERGE" or "MEMORY" or "HEAP" or "ARCHIVE" or "CSV" or "BLACKHOLE" or "FEDERATED" or "EXAMPLE" => true,
+        _ => false,
+    };
+}

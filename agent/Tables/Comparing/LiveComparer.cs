@@ -1,0 +1,285 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using System.Diagnostics;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Tables;
+
+/// <summary>The result for one object.</summary>
+internal sealed record Verdict(SchemaObject Object)
+{
+    /// <summary>Null: no difference was found.</summary>
+    public DifferenceView? Difference { get; init; }
+
+    /// <summary>Why it was not compared completely; null: it was.</summary>
+    public string? Skipped { get; init; }
+
+    public bool HasNoKey { get; init; }
+
+    public string? WhyNotCompared => Skipped is null ? null : PlainText.OneLine($"{Object} was not compared: {Skipped}");
+
+    /// <summary>Only one of the servers has the object.</summary>
+    public bool IsUnpaired { get; init; }
+
+    /// <summary>Null: no difference was found. Only a whole schema that one server lacks needs a clone.</summary>
+    public DataDefect? Defect => Difference is not { What: var what } ? null
+        : Object.Kind != "schema" || !IsUnpaired ? DataDefect.OfTable(Object.FullName(), PlainText.OneLine($"{Object} {what}"))
+        : new DataDefect(PlainText.OneLine($"{Object} {what}")) { Differs = true, NeedsClone = true };
+}
+
+/// <summary>How far a table is compared.</summary>
+/// <param name="Definition">The key is valid only while the table has this definition.</param>
+public sealed record TablePosition(string Definition, string After);
+
+/// <summary>
+/// Compares a follower with its leader while clients write. It reads on the leader, waits until the follower has applied as much, and reads
+/// there. What is equal then is done. What is not may only have changed meanwhile, so it is read again, and at last under a lock on the
+/// leader. Only that reading can show a difference.
+/// </summary>
+/// <param name="acrossLink">One server is outside of the cluster: definitions cannot be locked, and no table is too large.</param>
+internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, CancellationToken cancellation, bool acrossLink = false)
+    : IAsyncDisposable
+{
+    private const int Attempts = 3;
+    private const int KeysAtOnce = 500;
+    private const int Discarded = 1814;
+
+    /// <summary>In seconds. Clients wait for the follower while a lock is held.</summary>
+    private const int WaitWithLock = 1, WaitWithoutLock = 60;
+
+    private readonly TableReader _leader = new(leader, cancellation) { LimitsScans = !acrossLink };
+    private readonly TableReader _follower = new(follower, cancellation) { LimitsScans = !acrossLink };
+    private readonly Stopwatch _work = Stopwatch.StartNew();
+    private bool _hasRights;
+
+    /// <summary>A table is compared until this many of its keys are known to differ.</summary>
+    public int MaxKeys { get; set; } = 1;
+
+    /// <summary>Called after each step with the time for which the servers worked. The comparison goes on when it returns.</summary>
+    public Func<TimeSpan, Task> Pause { get; set; } = _ => Task.CompletedTask;
+
+    /// <summary>Asks the leader for the statement with which the follower waits, for these seconds, until it has caught up.</summary>
+    public Func<TableReader, int, Task<string>> WaitStatement { get; set; } = (server, seconds) => server.WaitStatementAsync(seconds);
+
+    /// <summary>How many rows of the leader were compared.</summary>
+    public long Rows { get; private set; }
+
+    /// <summary>Where the present table can be resumed; null: at its beginning.</summary>
+    public TablePosition? Position { get; set; }
+
+    /// <summary>The objects of both servers.</summary>
+    public async Task<ImmutableArray<SchemaObject>> ObjectsAsync(string? schema, string? name)
+    {
+        await RequireRightsAsync();
+        var theirs = await _leader.UseAsync(c => Catalog.ObjectsAsync(c, schema, name));
+        return [.. theirs.Union(await _follower.UseAsync(c => Catalog.ObjectsAsync(c, schema, name))).Order(SchemaObject.Order)];
+    }
+
+    /// <summary>Throws if nothing can be compared now, for example because the follower lags.</summary>
+    public async Task<Verdict> CompareAsync(SchemaObject what)
+    {
+        await RequireRightsAsync();
+        Verdict? verdict = null;
+        for (var attempt = 1; verdict is null; attempt++)
+        {
+            try
+            {
+                verdict = await CompareOnceAsync(what);
+            }
+            catch (DbException e) when (MysqlSession.IsServersAnswer(e))
+            {
+                verdict = TableReader.IsAltered(e) && attempt < Attempts ? null : new Verdict(what) { Skipped = WhySkipped(e) };
+            }
+            catch (RefusedException e) when (e.Refusal.Reason == RefusalReason.Unfit)
+            {
+                verdict = new Verdict(what) { Skipped = e.Message };
+            }
+
+            await (verdict?.Difference is null ? PauseAsync() : Task.CompletedTask);
+        }
+
+        Position = null;
+        return verdict;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _leader.DisposeAsync();
+        await _follower.DisposeAsync();
+    }
+
+    /// <summary>The keys that only one side has, or whose rows differ.</summary>
+    internal static List<string> Unequal(List<(string Key, string Digest)> a, List<(string Key, string Digest)> b) =>
+        [.. a.Except(b).Concat(b.Except(a)).Select(row => row.Key).Distinct()];
+
+    private static string WhySkipped(DbException e) => MysqlDriver.ErrorNumber(e) switch
+    {
+        TableReader.TookTooLong => "it has no key for reading in ranges, and is too large to be read at once",
+        Discarded => "its tablespace is discarded",
+        _ when TableReader.IsAltered(e) => "it was locked or altered at each attempt",
+        var number => $"reading it ends with MySQL's error {number}",
+    };
+
+    /// <summary>An object that a session may not see would count as missing.</summary>
+    private async Task RequireRightsAsync()
+    {
+        _hasRights = _hasRights || (await _leader.UseAsync(UserSchemas.SeesAllAsync) && await _follower.UseAsync(UserSchemas.SeesAllAsync));
+        if (!_hasRights)
+        {
+            throw new RefusedException(RefusalReason.NotInForce, "The leader's agent has not allowed comparisons yet; upgrade it.");
+        }
+    }
+
+    private async Task<Verdict> CompareOnceAsync(SchemaObject what)
+    {
+        var (theirs, ours) = await BothAsync(s => s.WithTriggersAsync(what), WaitWithoutLock);
+        if (!Definition.AllMatch(theirs, ours) && !acrossLink)
+        {
+            (theirs, ours) = await LockedAsync(LeaderLock.Definitions, _ => BothAsync(s => s.WithTriggersAsync(what), WaitWithLock));
+        }
+
+        if (!Definition.AllMatch(theirs, ours))
+        {
+            var how = ours is [] ? "is missing" : theirs is [] ? "does not exist on the leader"
+                : "has another definition than on the leader";
+            return new Verdict(what) { Difference = new DifferenceView(what.ToString(), how), IsUnpaired = ours is [] || theirs is [] };
+        }
+
+        if (theirs is [] || what.AsTable() is not { } name || await _leader.ShapeAsync(name) is not { } table)
+        {
+            return new Verdict(what);
+        }
+
+        var keys = table.Key.IsEmpty ? [] : await DifferingKeysAsync(table, $"{theirs[0].Sums.Facts}");
+        var differs = table.Key.IsEmpty ? await DiffersAsAWholeAsync(table) : keys.Count > 0;
+        return new Verdict(what)
+        {
+            HasNoKey = table.Index.Length == 0,
+            Difference = differs ? new DifferenceView(what.ToString(), "has other rows than on the leader") { Keys = [.. keys] } : null,
+        };
+    }
+
+    private async Task<List<string>> DifferingKeysAsync(TableShape table, string definition)
+    {
+        var (sql, found, rows) = (new TableSumStatements(table), new List<string>(), 1000L);
+        await foreach (var range in _leader.RangesAsync(
+            table, _follower, Position?.Definition == definition ? Position.After : null, () => rows))
+        {
+            var before = _work.Elapsed;
+            var (theirs, ours) = await BothAsync(s => s.SumAsync(table, range), WaitWithoutLock);
+            (Rows, rows) = (Rows + theirs.Rows, TableReader.NextRows(rows, (_work.Elapsed - before) / 2));
+            await foreach (var key in ConfirmedAsync(table, theirs == ours ? [] : await SuspectsAsync(table, sql.In(range))))
+            {
+                found.Add((await _follower.RunAsync(sql.Describe(key)))[0].Text("k"));
+                if (found.Count >= MaxKeys)
+                {
+                    return found;
+                }
+            }
+
+            Position = found.Count == 0 && range.Last is { } last ? new TablePosition(definition, last) : Position;
+            await PauseAsync();
+        }
+
+        return found;
+    }
+
+    private async IAsyncEnumerable<string> ConfirmedAsync(TableShape table, List<string> suspects)
+    {
+        var sql = new TableSumStatements(table);
+        foreach (var some in suspects.Chunk(KeysAtOnce))
+        {
+            var left = some.ToList();
+            for (var round = 0; round < Attempts && left.Count > 0; round++)
+            {
+                left = await SuspectsAsync(table, sql.Among(left));
+            }
+
+            // One row at a time, so that this session never waits while it holds a lock.
+            foreach (var key in left)
+            {
+                if (await LockedAsync(LeaderLock.Rows, holder => RowDiffersAsync(holder, table, sql.Among([key]))))
+                {
+                    yield return key;
+                }
+
+                await PauseAsync();
+            }
+        }
+    }
+
+    private async Task<bool> RowDiffersAsync(TableReader holder, TableShape table, string row)
+    {
+        var theirs = await holder.DigestsAsync(table, $"{row} FOR SHARE");
+        await CatchUpAsync(WaitWithLock);
+        return Unequal(theirs, await _follower.DigestsAsync(table, row)).Count > 0;
+    }
+
+    private async Task<List<string>> SuspectsAsync(TableShape table, string condition)
+    {
+        var (theirs, ours) = await BothAsync(s => s.DigestsAsync(table, condition), WaitWithoutLock);
+        return Unequal(theirs, ours);
+    }
+
+    /// <summary>Without a key, the table is locked while both servers begin a snapshot.</summary>
+    private async Task<bool> DiffersAsAWholeAsync(TableShape table)
+    {
+        var (theirs, ours) = await BothAsync(s => s.SumAsync(table, KeyRange.All), WaitWithoutLock);
+        if (theirs != ours)
+        {
+            await using var source = new TableReader(leader, cancellation) { LimitsScans = !acrossLink };
+            await using var copy = new TableReader(follower, cancellation) { LimitsScans = !acrossLink };
+            _ = await Task.WhenAll(source.RunAsync("DO 0"), copy.RunAsync("DO 0")); // both log in before clients have to wait
+            _ = await LockedAsync(LeaderLock.Tables([table.Name], urgent: false), async _ =>
+            {
+                await source.BeginSnapshotAsync();
+                await CatchUpAsync(WaitWithLock);
+                await copy.BeginSnapshotAsync();
+                return default(Nothing);
+            });
+            (theirs, ours) = (await source.SumAsync(table, KeyRange.All), await copy.SumAsync(table, KeyRange.All));
+
+            // A later DROP or TRUNCATE of a partition shows in a snapshot without an error, on one server before the other.
+            await CatchUpAsync(WaitWithoutLock);
+            if (theirs != ours && (theirs, ours) != (await source.SumAsync(table, KeyRange.All), await copy.SumAsync(table, KeyRange.All)))
+            {
+                throw new RefusedException(RefusalReason.Busy, $"The table {table.Name} was altered during the comparison.");
+            }
+        }
+
+        Rows += theirs.Rows;
+        return theirs != ours;
+    }
+
+    private async Task<(T Theirs, T Ours)> BothAsync<T>(Func<TableReader, Task<T>> read, int seconds)
+    {
+        var theirs = await read(_leader);
+        await CatchUpAsync(seconds);
+        return (theirs, await read(_follower));
+    }
+
+    private async Task<T> LockedAsync<T>(string take, Func<TableReader, Task<T>> work)
+    {
+        await CatchUpAsync(WaitWithLock); // no lock is taken for a follower that lags
+        return await LeaderLock.HoldAsync(leader, take, work, cancellation);
+    }
+
+    private async Task CatchUpAsync(int seconds)
+    {
+        var wait = await WaitStatement(_leader, seconds);
+        _work.Stop();
+        var waited = await _follower.RunAsync(wait);
+        _work.Start();
+        if (waited[0].Flag("late"))
+        {
+            throw new RefusedException(RefusalReason.NotApplied, $"The follower lags by more than {seconds} s.");
+        }
+    }
+
+    private async Task PauseAsync()
+    {
+        await Pause(_work.Elapsed);
+        _work.Restart();
+    }
+}

@@ -1,0 +1,81 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Tables;
+
+/// <summary>Makes objects of a follower equal to the leader's. It writes only what differs, and saves the old rows.</summary>
+/// <param name="source">The leader, in a snapshot.</param>
+/// <param name="local">The follower, whose applier stands at the same moment. Its session writes no binary log.</param>
+/// <param name="save">Keeps a statement that restores replaced rows.</param>
+internal sealed class ObjectRepair(TableReader source, TableReader local, Func<string, Task> save)
+{
+    /// <summary>The views, routines, events and schemas that have these names.</summary>
+    public static async Task<List<SchemaObject>> OthersAsync(TableReader server, IReadOnlySet<TableName> names)
+    {
+        var all = await server.UseAsync(c => Catalog.ObjectsAsync(c, null, null));
+        return [.. all.Where(what => what.Kind != "table" && names.Contains(what.FullName()))];
+    }
+
+    /// <param name="others">The leader's definitions of <see cref="OthersAsync"/> at the snapshot's moment.</param>
+    public async Task RunAsync(IReadOnlySet<TableName> names, List<Definition> others)
+    {
+        foreach (var old in (await OthersAsync(local, names)).Where(o => o.Kind != "schema"))
+        {
+            await local.DropAsync(old);
+        }
+
+        foreach (var name in names.Where(name => name.Name.Length > 0))
+        {
+            await RepairTableAsync(name);
+        }
+
+        await local.CreateAllAsync(others.Select(definition => definition.ForFollower()));
+        RequireEqual(others, await local.DefinitionsAsync(others.Select(definition => definition.What)));
+    }
+
+    private static void RequireEqual(List<Definition> wanted, List<Definition> found)
+    {
+        if (!Definition.AllMatch(wanted, found))
+        {
+            throw new RefusedException(RefusalReason.NotInForce, $"After the copy, {wanted[0].What} still differs from the leader's.");
+        }
+    }
+
+    private async Task RepairTableAsync(TableName name)
+    {
+        var what = SchemaObject.Of(name);
+        var wanted = await source.WithTriggersAsync(what);
+        var definition = wanted.FirstOrDefault();
+        if (definition is not null && new ShownTable(definition.Create).IndexesByZone)
+        {
+            throw new RefusedException(RefusalReason.Unfit, $"An index of {name} depends on the time zone, so only a clone is exact.");
+        }
+
+        var old = await ReadableAsync(name);
+        if (old is null || definition?.Matches(await local.DefinitionAsync(what)) != true)
+        {
+            await (old is null ? Task.CompletedTask : TableCopier.ExportAsync(local, old, "TRUE", name, save));
+            await local.DropAsync(what);
+            await local.CreateAllAsync(wanted.Take(1));
+        }
+
+        if (definition is null)
+        {
+            return;
+        }
+
+        // The leader's rows already show what its triggers did.
+        foreach (var (trigger, _) in await local.UseAsync(c => Catalog.TriggersAsync(c, name.Schema, name.Name)))
+        {
+            await local.DropAsync(trigger);
+        }
+
+        await new TableCopier(source, local, (await local.ShapeAsync(name))!) { Save = save }.EqualiseAsync(definition);
+        await local.CreateAllAsync(wanted.Skip(1));
+        RequireEqual(wanted, await local.WithTriggersAsync(what));
+    }
+
+    /// <summary>Null: the follower's table is missing, or has no tablespace.</summary>
+    private async Task<TableShape?> ReadableAsync(TableName name) =>
+        await local.TryAsync($"SELECT 1 FROM {Sql.Name(name)} LIMIT 1", 1049, 1146, 1812, 1814) ? await local.ShapeAsync(name) : null;
+}

@@ -1,0 +1,188 @@
+using System.Diagnostics;
+using System.Text;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.SqlText;
+
+namespace MySqlHa.Tables;
+
+/// <summary>Copies the rows of a table into one with the same definition and without triggers.</summary>
+/// <param name="target">A session with <see cref="DefinitionWriter.Session"/>.</param>
+internal sealed class TableCopier(TableReader source, TableReader target, TableShape table)
+{
+    private const int KeysAtOnce = 500;
+    private const int Deadlock = 1213;
+    private const string Utc = "+00:00";
+    private readonly TableSumStatements _sql = new(table);
+    private long? _longestStatement;
+
+    /// <summary>The name on the target.</summary>
+    public TableName To { get; init; } = table.Name;
+
+    /// <summary>Keeps a statement that restores replaced rows; null: they are not kept.</summary>
+    public Func<string, Task>? Save { get; init; }
+
+    /// <summary>Gets the number of rows of each range that is done.</summary>
+    public Action<long> Report { get; init; } = _ => { };
+
+    private TableShape Copy => table with { Name = To };
+
+    /// <summary>Passes the rows on as statements, and returns their number.</summary>
+    public static Task<long> ExportAsync(
+        TableReader server, TableShape from, string condition, TableName to, Func<string, Task> take, bool namesZone = false) =>
+        server.UseAsync(async connection =>
+        {
+            var (sql, writer, rows) = (new TableSumStatements(from), new RowWriter(namesZone), 0L);
+            var head = $"REPLACE INTO {Sql.Name(to)} ({string.Join(", ", sql.Written.Select(c => c.Quoted))}) VALUES";
+            await foreach (var row in connection.StreamBytesAsync(sql.Rows(condition)))
+            {
+                writer.Insert(head, sql.Written.Zip(row, (column, selected) => column.CellOf(selected)));
+                rows++;
+                await PassOnAsync();
+            }
+
+            writer.Flush();
+            await PassOnAsync();
+            return rows;
+
+            async Task PassOnAsync()
+            {
+                while (writer.Ready.TryDequeue(out var statement))
+                {
+                    await take(statement.Sql);
+                }
+            }
+        });
+
+    /// <summary>Writes the rows of a range without reading them back, and returns their number.</summary>
+    public Task<long> WriteAsync(KeyRange range) => ExportAsync(source, table, _sql.In(range), To, SendAsync);
+
+    /// <summary>
+    /// Writes the rows that differ, and reads them back. The source must not change meanwhile. A generated column may hold what a session
+    /// computed in any time zone, so rows that still differ are written again in the next one.
+    /// </summary>
+    public async Task EqualiseAsync(Definition definition)
+    {
+        if (!new ShownTable(definition.Create).StoresByZone)
+        {
+            await PassAsync([Utc]);
+            return;
+        }
+
+        var quarters = Enumerable.Range(-48, 105).OrderBy(n => (n % 4 != 0, n % 2 != 0, Math.Abs(n)));
+        await PassAsync([.. quarters.Select(n => $"{(n < 0 ? '-' : '+')}{Math.Abs(n) / 4:00}:{Math.Abs(n) % 4 * 15:00}")]);
+
+        // A value from a wrong zone may have replaced another row in a unique index.
+        await PassAsync(zones: []);
+    }
+
+    /// <param name="zones">A zone that made rows equal moves to the front.</param>
+    private async Task PassAsync(List<string> zones)
+    {
+        var (rows, isExact) = (1000L, true);
+        await foreach (var range in source.RangesAsync(table, To == table.Name ? target : null, null, () => rows))
+        {
+            var begun = Stopwatch.GetTimestamp();
+            var sums = await Task.WhenAll(source.SumAsync(table, range), target.SumAsync(Copy, range));
+            rows = TableReader.NextRows(rows, Stopwatch.GetElapsedTime(begun));
+            var differing = await DifferingAsync(range, sums[0], sums[1]);
+            foreach (var condition in Save is null ? [] : differing.Conditions)
+            {
+                _ = await ExportAsync(target, Copy, condition, To, Save!);
+            }
+
+            foreach (var zone in zones.ToList().TakeWhile(_ => differing.Conditions.Count > 0))
+            {
+                var before = differing.Rows;
+                await ReplaceAsync(differing.Conditions, zone);
+                differing = await DifferingAsync(range, sums[0], await target.SumAsync(Copy, range));
+                if (differing.Rows < before)
+                {
+                    _ = zones.Remove(zone);
+                    zones.Insert(0, zone);
+                }
+            }
+
+            isExact &= differing.Conditions.Count == 0;
+            zones = isExact ? zones : [.. zones.Take(1)];
+            Report(sums[0].Rows);
+        }
+
+        if (!isExact)
+        {
+            throw new InexactCopyException(table);
+        }
+    }
+
+    private async Task<(List<string> Conditions, long Rows)> DifferingAsync(KeyRange range, RowsSum wanted, RowsSum found)
+    {
+        var all = _sql.In(range);
+        if (wanted == found)
+        {
+            return ([], 0);
+        }
+
+        var hasTooManyHashes = table.Key.IsEmpty && Math.Max(wanted.Rows, found.Rows) > TableReader.MaxRows;
+        if (hasTooManyHashes || found.Rows == 0 || wanted.Rows == 0)
+        {
+            return ([all], wanted.Rows);
+        }
+
+        var keys = LiveComparer.Unequal(await source.DigestsAsync(table, all), await target.DigestsAsync(Copy, all));
+        return ([.. keys.Chunk(KeysAtOnce).Select(_sql.Among).DefaultIfEmpty(all)], keys.Count);
+    }
+
+    private async Task ReplaceAsync(List<string> conditions, string zone)
+    {
+        // All old rows go first, because a new one may have the unique values of another.
+        foreach (var condition in conditions)
+        {
+            var delete = $"DELETE FROM {Sql.Name(To)} WHERE {condition} LIMIT {TableReader.MaxRows}";
+            int deleted;
+            do
+            {
+                deleted = await target.UseAsync(c => c.CountAsync(delete));
+            }
+            while (deleted == TableReader.MaxRows);
+        }
+
+        var isLocal = zone != Utc;
+        foreach (var condition in conditions)
+        {
+            _ = await ExportAsync(source, table, condition, To, isLocal ? SendInZoneAsync : SendAsync, namesZone: isLocal);
+        }
+
+        async Task SendInZoneAsync(string statement)
+        {
+            try
+            {
+                await SendAsync($"SET time_zone = '{zone}'; {statement}");
+            }
+            finally
+            {
+                _ = await target.RunAsync($"SET time_zone = '{Utc}'");
+            }
+        }
+    }
+
+    private async Task SendAsync(string statement)
+    {
+        _longestStatement ??= (await target.RowAsync("SELECT @@max_allowed_packet - 16 AS n")).Number("n");
+        if (Encoding.UTF8.GetByteCount(statement) > _longestStatement)
+        {
+            throw new RefusedException(RefusalReason.Unfit, $"a row of {table.Name} is too long for a statement; raise max_allowed_packet");
+        }
+
+        while (!await target.TryAsync(statement, Deadlock))
+        {
+            await Task.Delay(10);
+        }
+    }
+}
+
+/// <summary>All rows were written, and some were read back with other values.</summary>
+internal sealed class InexactCopyException(TableShape table) : RefusedException(
+    RefusalReason.Unfit,
+    $"after the copy, rows of {table.Name} still differ; " + (table.Columns.Any(c => c.IsGenerated)
+        ? "if its generated columns depend on a session's settings, make them ordinary ones with ALTER TABLE … MODIFY"
+        : "raise max_allowed_packet on both servers above its longest value"));

@@ -1,0 +1,176 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Tables;
+
+/// <summary>
+/// R17: repairs tables of a follower while its receiver goes on. The leader begins a snapshot at a known GTID set, the applier runs exactly
+/// to that set, and the rows that differ are copied. Tables at which the applier stops are left out of replication until then.
+/// </summary>
+/// <param name="save">Keeps a statement that restores replaced rows.</param>
+internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Func<string, Task> save, CancellationToken cancellation)
+{
+    private const int Attempts = 20;
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly HashSet<TableName> _tables = [];
+    private readonly HashSet<TableName> _ignored = [];
+
+    /// <summary>Transactions were skipped or rows were written, so after a failure only a clone helps.</summary>
+    public bool HasChanged { get; private set; }
+
+    public async Task<Outcome<Nothing>> RunAsync(IEnumerable<TableName> tables)
+    {
+        _tables.UnionWith(tables);
+        var repaired = await Outcomes.OfAsync(RepairAsync, () => "a repair");
+        repaired = repaired is Outcome<Nothing>.Failed failed ? failed with { Sentence = "a statement of the repair failed" }
+            : repaired; // no rows
+
+        await using var local = new TableReader(follower, ServerCalls.Within(CleanUpTimeout, CancellationToken.None));
+        var closed = await Outcomes.OfAsync(async () =>
+        {
+            _ = await local.UseAsync(ApplierPause.StopAsync);
+            _ = await local.RunAsync($"{Filter([])}; {Statements.CloseToWrites}; {Statements.StartApplier}");
+            _ = repaired is Outcome<Nothing>.Done || !HasChanged ? await local.RunAsync("SET GLOBAL offline_mode = OFF") : [];
+            return default(Nothing);
+        }, () => "the end of a repair");
+        return repaired is Outcome<Nothing>.Done ? closed : repaired;
+    }
+
+    private static string Filter(IEnumerable<TableName> tables) =>
+        $"CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = ({string.Join(", ", tables.Select(Sql.Name))}) FOR CHANNEL ''";
+
+    private async Task<Nothing> RepairAsync()
+    {
+        await using var local = new TableReader(follower, cancellation) { LimitsScans = false };
+        await using var probe = new Probe(follower);
+
+        // If this agent ends, the next one finds super_read_only off and kills mysqld, which removes the filter too.
+        _ = await local.RunAsync($"{Statements.CloseToClients}; SET GLOBAL super_read_only = OFF; {DefinitionWriter.Session},"
+            + " sql_log_bin = 0, sql_require_primary_key = 0, innodb_strict_mode = 0");
+        for (var attempt = 1; _tables.Count > 0 && !await TryAsync(local, probe); attempt++)
+        {
+            if (attempt == Attempts)
+            {
+                throw new RefusedException(RefusalReason.Busy, "The tables were locked or altered at each attempt.");
+            }
+        }
+
+        // The logs lack what was skipped and have the rows that were wrong. Like a clone, this server serves only what follows.
+        var newest = (await local.RunAsync($"{Statements.RotateLogs}; SHOW BINARY LOG STATUS"))[0].Text("File");
+        return await local.RunAsync($"{Statements.PurgeLogs(newest)}; SHOW BINARY LOGS") is [var oldest, ..] && oldest["Log_name"] == newest
+            ? default
+            : throw new RefusedException(RefusalReason.Busy, "The old binary logs are still being read.");
+    }
+
+    /// <summary>False: it has to begin again, with more tables or a new snapshot.</summary>
+    private async Task<bool> TryAsync(TableReader local, Probe probe)
+    {
+        _ = await local.UseAsync(ApplierPause.StopAsync);
+        var before = await StatusAsync(probe);
+        if (before.Applier is { ErrorNumber: > 0 } failed)
+        {
+            await IgnoreAsync(local, failed.Table is { } table && !_ignored.Contains(table) ? [table]
+                : throw new RefusedException(RefusalReason.NotApplied, $"The applier stops at {failed.ErrorText}."));
+        }
+
+        await using var source = new TableReader(leader, cancellation) { LimitsScans = false };
+        var (written, others) = await SnapshotAsync(source, locksDefinitions: (await ObjectRepair.OthersAsync(local, _tables)).Count > 0);
+        var moment = before.Executed.Union(written);
+        if (!before.Executed.Equals(moment) && !await ApplyAsync(local, probe, moment))
+        {
+            return false;
+        }
+
+        HasChanged = true;
+        try
+        {
+            await new ObjectRepair(source, local, save).RunAsync(_tables, others);
+            if ((await StatusAsync(probe)).Executed.Equals(moment))
+            {
+                return true;
+            }
+        }
+        catch (DbException e) when (TableReader.IsAltered(e))
+        {
+            // The next snapshot has the new definition.
+        }
+
+        await IgnoreAsync(local, [.. _tables.Where(table => table.Name.Length > 0)]);
+        return false;
+    }
+
+    /// <summary>Returns a GTID set at which the tables are as in the snapshot, and the other objects at that moment.</summary>
+    private async Task<(GtidSet, List<Definition>)> SnapshotAsync(TableReader source, bool locksDefinitions)
+    {
+        if (!await source.UseAsync(UserSchemas.SeesAllAsync))
+        {
+            throw new RefusedException(RefusalReason.NotInForce, "The leader's agent has not allowed repairs yet.");
+        }
+
+        var existing = (await source.UseAsync(c => Catalog.ObjectsAsync(c, null, null))).Select(o => o.AsTable()).ToHashSet();
+        var tables = _tables.Where(existing.Contains).ToList();
+        locksDefinitions |= tables.Count == 0 || (await ObjectRepair.OthersAsync(source, _tables)).Count > 0;
+        for (var attempt = 0; ; attempt++)
+        {
+            try
+            {
+                List<string> locks = locksDefinitions ? [LeaderLock.Definitions] : [];
+                locks.AddRange(tables.Count > 0 ? [LeaderLock.Tables(tables, urgent: attempt > 0)] : []);
+                return await LeaderLock.HoldAsync(leader, string.Join("; ", locks), async holder =>
+                {
+                    await source.BeginSnapshotAsync();
+                    var written = await holder.WrittenAsync();
+                    _ = await holder.RunAsync("UNLOCK TABLES");
+                    var others = locksDefinitions ? await ObjectRepair.OthersAsync(holder, _tables) : [];
+                    return (written, await holder.DefinitionsAsync(others));
+                }, cancellation);
+            }
+            catch (DbException e) when (TableReader.IsAltered(e) && attempt < 3)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(attempt), cancellation); // clients have waited behind the lock
+            }
+        }
+    }
+
+    private async Task<bool> ApplyAsync(TableReader local, Probe probe, GtidSet moment)
+    {
+        HasChanged |= _ignored.Count > 0;
+        _ = await local.RunAsync($"{Filter(_ignored)}; {Statements.ApplyUntil(moment)}");
+        while (await StatusAsync(probe) is { Applier.State: ReplicationState.On } status && !status.Executed.Contains(moment))
+        {
+            if (status.Receiver.State == ReplicationState.Off)
+            {
+                throw new RefusedException(RefusalReason.NotApplied, "The receiver has stopped.");
+            }
+
+            await Task.Delay(50, cancellation);
+        }
+
+        _ = await local.UseAsync(ApplierPause.StopAsync);
+        return (await StatusAsync(probe)).Executed.Equals(moment);
+    }
+
+    /// <summary>An applier checks foreign keys and runs their cascades, so all tables that they connect are left out together.</summary>
+    private async Task IgnoreAsync(TableReader local, ImmutableArray<TableName> tables)
+    {
+        var keys = (await local.UseAsync(Catalog.ForeignKeysAsync)).ToList();
+        var neighbours = keys.Concat(keys.Select(k => (Child: k.Parent, Parent: k.Child))).ToLookup(k => k.Child, k => k.Parent);
+        for (var open = new Stack<TableName>(tables); open.TryPop(out var table);)
+        {
+            foreach (var next in _ignored.Add(table) ? neighbours[table] : [])
+            {
+                open.Push(next);
+            }
+        }
+
+        _tables.UnionWith(_ignored);
+    }
+
+    private async Task<ServerStatus> StatusAsync(Probe probe) =>
+        await probe.RunAsync(cancellation) is ProbeOutcome.Answered { Status: var status }
+        ? status
+        : throw new RefusedException(RefusalReason.Busy, "The follower's status could not be read.");
+}

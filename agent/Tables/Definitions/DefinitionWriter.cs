@@ -1,0 +1,91 @@
+using System.Data.Common;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Tables;
+
+/// <summary>Creates objects from their definitions, and reads them back.</summary>
+internal static class DefinitionWriter
+{
+    /// <summary>Lets an ordinary account create and fill tables in any order.</summary>
+    public const string Session = "SET SESSION foreign_key_checks = OFF, restrict_fk_on_non_standard_key = OFF,"
+        + " explicit_defaults_for_timestamp = ON, sql_generate_invisible_primary_key = OFF";
+
+    private const string Reset = $"SET NAMES utf8mb4, SESSION sql_mode = '{TableReader.SqlMode}', time_zone = '+00:00'";
+    private static readonly string[] Order = ["schema", "table", "function", "procedure", "view", "trigger", "event"];
+
+    public static Task DropAsync(this TableReader server, SchemaObject what) =>
+        server.RunAsync($"DROP {what.Kind} IF EXISTS {(what.Kind == "schema" ? Sql.Name(what.Schema) : Sql.Name(what.FullName()))}");
+
+    /// <summary>A view may use others, so what fails is tried again as long as something succeeds.</summary>
+    public static async Task CreateAllAsync(this TableReader server, IEnumerable<Definition> all)
+    {
+        var left = all.OrderBy(definition => Array.IndexOf(Order, definition.What.Kind)).ToList();
+        while (left.Count > 0)
+        {
+            var failed = new List<(Definition Definition, string Why)>();
+            foreach (var definition in left)
+            {
+                try
+                {
+                    await CreateAsync(server, definition);
+                }
+                catch (DbException e) when (MysqlSession.IsServersAnswer(e))
+                {
+                    failed.Add((definition, $"{definition.What} {Quoted.Of(e.Message)}"));
+                }
+            }
+
+            if (failed.Count == left.Count)
+            {
+                throw new RefusedException(
+                    RefusalReason.Unfit, $"the cluster cannot create {NewNames.List(failed.ConvertAll(f => f.Why))}; correct the original");
+            }
+
+            left = failed.ConvertAll(f => f.Definition);
+        }
+    }
+
+    private static async Task CreateAsync(TableReader server, Definition definition)
+    {
+        var (what, schema) = (definition.What, Sql.Name(definition.What.Schema));
+        if (what.Kind == "schema")
+        {
+            _ = await server.RunAsync($"CREATE SCHEMA IF NOT EXISTS {schema} COLLATE {Sql.Quoted(definition.SchemaCollation!)}");
+            _ = await EnterAsync(server, schema, definition.SchemaCollation);
+            return;
+        }
+
+        var usual = await EnterAsync(server, schema, definition.SchemaCollation);
+        try
+        {
+            _ = await server.RunAsync(definition.Session);
+            _ = await server.RunAsync(definition.Create);
+        }
+        finally
+        {
+            _ = await server.RunAsync(Reset);
+            _ = await EnterAsync(server, schema, usual);
+        }
+
+        // An event may expire at once, and MySQL rewrites a view's text. Comparisons of both servers cover them.
+        var created = what.Kind is "event" or "view" ? definition : await server.DefinitionAsync(what);
+        if (created is null || !definition.HasTextOf(created))
+        {
+            throw new RefusedException(
+                RefusalReason.Unfit, $"MySQL does not create {what} as it prints it; create the original again from SHOW CREATE");
+        }
+    }
+
+    /// <summary>Makes a schema the current one, gives it a collation, and returns the one that it had.</summary>
+    private static async Task<string> EnterAsync(TableReader server, string schema, string? collation)
+    {
+        var before = (await server.RowAsync($"USE {schema}; SELECT @@collation_database")).First;
+        if (collation is not null && collation != before)
+        {
+            _ = await server.RunAsync($"ALTER SCHEMA {schema} COLLATE {Sql.Quoted(collation)}");
+        }
+
+        return before;
+    }
+}

@@ -1,0 +1,128 @@
+using System.Text;
+using MySqlHa.SqlText;
+
+namespace MySqlHa.Tables;
+
+/// <summary>The parts of a CREATE TABLE as a server prints it.</summary>
+internal sealed class ShownTable
+{
+    private readonly SqlTokens _t;
+    private readonly List<(int From, int To)> _items;
+
+    public ShownTable(string create)
+    {
+        _t = new SqlTokens(create);
+        _items = [.. _t.Items(_t.Find("(") + 1, _t.Closing(_t.Find("(")))];
+    }
+
+    public SqlTokens Tokens => _t;
+
+    /// <summary>The positions of each column's name, and of its constant default; 0: it has none.</summary>
+    public IEnumerable<(int Name, int Default)> ColumnPlaces =>
+        from item in _items
+        where IsColumn(item)
+        let value = _t.Find("DEFAULT", item.From, depth: 1) + 1
+        select (item.From, value < item.To && _t[value] is not ("NULL" or "(") ? value : 0);
+
+    /// <summary>Whether stored values depend on the time zone of the session that writes a row.</summary>
+    public bool StoresByZone => ByZone().Exists(item => Has(item, "STORED"));
+
+    /// <summary>The same for an index. No query can read all its values, so it cannot be compared.</summary>
+    public bool IndexesByZone
+    {
+        get
+        {
+            var computed = ByZone();
+            var unstored = computed.Where(item => Has(item, "VIRTUAL")).Select(item => _t.Lower(item.From)).ToHashSet();
+            var indexes = _items.Where(item => _t[item.From] is "KEY" or "UNIQUE");
+            return indexes.Any(index => computed.Contains(index) || Operands(index).Any(at => IsOneOf(at, unstored)));
+        }
+    }
+
+    /// <summary>The positions of the labels of an ENUM or SET.</summary>
+    public List<(int From, int To)> Labels(int name) =>
+        _t[name + 1] is "ENUM" or "SET" ? [.. _t.Items(name + 3, _t.Closing(name + 2))] : [];
+
+    /// <summary>The names, types and constant defaults, which all versions of MySQL print alike.</summary>
+    public string Columns() => string.Join(' ', ColumnPlaces.SelectMany(column =>
+    {
+        var hasDisplayWidth = _t[column.Name + 1] is [.., 'I', 'N', 'T'] or "YEAR";
+        var end = _t[column.Name + 2] == "(" ? _t.Closing(column.Name + 2) + 1 : column.Name + 2;
+        var type = Within((column.Name, hasDisplayWidth ? column.Name + 2 : end)).Concat(Within((end, _t.Skip(end, "UNSIGNED"))));
+        return type.Concat(Within((column.Default, _t.Skip(column.Default + 1, "'")))).Select(_t.Raw);
+    }));
+
+    /// <summary>The words without the counter, and without what a server may print for only one of two equal tables.</summary>
+    public IEnumerable<string> Words()
+    {
+        for (var at = 0; at < _t.Count;)
+        {
+            var skipped = (_t[at], _t[at + 1]) switch
+            {
+                ("AUTO_INCREMENT", "=") or ("CHARACTER", "SET") => 3,
+                ("DEFAULT", "NULL") => 2,
+                ("COLLATE", _) when _t.Depth(at) == 1 => 2,
+                _ when _t.IsIntroduced(at + 1) && (_t[at] is "_UTF8MB3" or "_UTF8MB4" || Ascii.IsValid(_t.Bytes(at + 1))) => 1,
+                _ => 0,
+            };
+            if (skipped == 0)
+            {
+                yield return _t[at] == "`" ? _t.Name(at) : Encoding.UTF8.GetString(_t.Bytes(at));
+            }
+
+            at += Math.Max(1, skipped);
+        }
+    }
+
+    /// <summary>Removes the foreign keys to other schemas from <see cref="Tokens"/>, and returns their clauses.</summary>
+    public List<string> RemoveOutsideKeys()
+    {
+        var text = _t.ToBytes();
+        var outside = _items.FindAll(item => _t[item.From + 2] == "FOREIGN" && _t[_t.Find("REFERENCES", item.From) + 2] == ".");
+        outside.ForEach(item => _t.Remove(item.From - 1, item.To));
+        return outside.ConvertAll(item => Encoding.UTF8.GetString(text[_t.StartOf(item.From).._t.StartOf(item.To)]).TrimEnd());
+    }
+
+    /// <summary>Removes tablespaces and folders from <see cref="Tokens"/>, so that the table gets a file of its own.</summary>
+    public void RemoveStorage()
+    {
+        foreach (var at in Within((_items[^1].To, _t.Count)).Where(at => _t[at] == "TABLESPACE" || _t[at + 1] == "DIRECTORY"))
+        {
+            _t.Remove(at, _t.Skip(at + 1, "DIRECTORY", "=") + 1);
+        }
+    }
+
+    private static IEnumerable<int> Within((int From, int To) item) => Enumerable.Range(item.From, Math.Max(0, item.To - item.From));
+
+    private bool IsColumn((int From, int To) item) => _t[item.From] == "`";
+
+    private bool Has((int From, int To) item, string word) => Within(item).Any(at => _t[at] == word);
+
+    private bool IsOneOf(int at, HashSet<string> columns) => _t[at] == "`" && columns.Contains(_t.Lower(at));
+
+    private IEnumerable<int> Operands((int From, int To) item, int depth = 2) => Within(item).Where(at => _t.Depth(at) >= depth);
+
+    /// <summary>The generated columns and functional indexes that convert between a moment and a local time.</summary>
+    private List<(int From, int To)> ByZone()
+    {
+        var moments = _items.Where(item => IsColumn(item) && _t[item.From + 1] == "TIMESTAMP").Select(i => _t.Lower(i.From)).ToHashSet();
+        var (found, derived) = (new List<(int From, int To)>(), new HashSet<string>());
+        foreach (var item in _items.Where(item => Has(item, "GENERATED") || _t[item.From] is "KEY" or "UNIQUE"))
+        {
+            if (IsOneOf(item.From, moments) || Operands(item, IsColumn(item) ? 2 : 3).Any(Converts))
+            {
+                found.Add(item);
+                derived.UnionWith(IsColumn(item) ? [_t.Lower(item.From)] : []);
+            }
+        }
+
+        return found;
+
+        bool Converts(int at) => _t[at] switch
+        {
+            "FROM_UNIXTIME" => true,
+            "UNIX_TIMESTAMP" => !IsOneOf(at + 2, moments),
+            _ => IsOneOf(at, derived) || (IsOneOf(at, moments) && _t[at - 2] != "UNIX_TIMESTAMP" && _t[at + 1] != "IS"),
+        };
+    }
+}

@@ -1,0 +1,215 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using System.Text;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Tables;
+
+/// <summary>
+/// Reads users' tables on one server, for every kind of comparison. Its session is never opened a second time, because a snapshot or a lock
+/// would be gone. Methods throw what <see cref="Outcomes"/> handles.
+/// </summary>
+internal sealed class TableReader : IAsyncDisposable
+{
+    /// <summary>The largest number of rows in a range, which limits the memory of a comparison.</summary>
+    public const long MaxRows = 20_000;
+
+    /// <summary>Accepts every value that a table may hold.</summary>
+    public const string SqlMode = "NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES";
+
+    /// <summary>With these, values and definitions read the same on every server.</summary>
+    public const string Settings =
+        $"SET SESSION time_zone = '+00:00', sql_mode = '{SqlMode}', lock_wait_timeout = 60, wait_timeout = 7200, long_query_time = 3600,"
+        + " net_write_timeout = 600, range_optimizer_max_mem_size = 0, sql_quote_show_create = ON"
+        + " /*!80030 , show_gipk_in_create_table_and_information_schema = ON */";
+
+    /// <summary>MySQL's error for a table without a key that could not be read in time.</summary>
+    public const int TookTooLong = 3024;
+
+    /// <summary>The target duration of a range. An ALTER TABLE waits for at most one.</summary>
+    private static readonly TimeSpan RangeTime = TimeSpan.FromMilliseconds(100);
+
+    private readonly ServerAccess _access;
+    private readonly MysqlSession _session;
+    private readonly CancellationToken _cancellation;
+    private long _id;
+    private bool _inSnapshot;
+
+    public TableReader(ServerAccess access, CancellationToken cancellation) =>
+        (_access, _cancellation, _session) = (access, cancellation, new MysqlSession(access) { OnOpen = OpenAsync });
+
+    /// <summary>A table without a key is read for a minute at most.</summary>
+    public bool LimitsScans { get; init; } = true;
+
+    /// <summary>Whether an object, or its schema, column or index, was changed, dropped or locked since its shape was read.</summary>
+    public static bool IsAltered(Exception e) =>
+        e is DbException error && MysqlDriver.ErrorNumber(error)
+            is 1412 or 1146 or 1205 or 1213 or 1054 or 1049 or 1176 or 1305 or 1347 or 1360 or 1539;
+
+    /// <summary>The size of the next range, after one of this size took this long.</summary>
+    public static long NextRows(long rows, TimeSpan took) =>
+        Math.Clamp((long)(rows * (RangeTime / took)), Math.Max(16, rows / 4), Math.Clamp(rows * 4, 16, MaxRows));
+
+    /// <summary>
+    /// In a snapshot, a table would stay locked against ALTER TABLE until the end; a rollback to a savepoint releases it.
+    /// </summary>
+    public Task<T> UseAsync<T>(Func<DbConnection, Task<T>> work) => _session.UseAsync(async connection =>
+    {
+        try
+        {
+            return await work(connection);
+        }
+        finally
+        {
+            if (_inSnapshot && connection.State == System.Data.ConnectionState.Open)
+            {
+                await connection.ExecuteAsync("ROLLBACK TO SAVEPOINT mysqlha");
+            }
+        }
+    }, _cancellation);
+
+    /// <summary>Returns the rows of the last statement that has any.</summary>
+    public Task<ImmutableArray<Row>> RunAsync(string sql) => UseAsync(async connection => (await connection.QueryAllAsync(sql))[^1]);
+
+    /// <summary>From now on, tables are read as they are at this moment.</summary>
+    /// <param name="before">Statements for the same round trip, with their semicolons, like <paramref name="after"/>.</param>
+    public async Task<ImmutableArray<Row>> BeginSnapshotAsync(string before = "", string after = "")
+    {
+        var end = _inSnapshot ? "COMMIT;" : "";
+        _inSnapshot = false;
+        var rows = await RunAsync($"{end}{before}START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT mysqlha{after}");
+        _inSnapshot = true;
+        return rows;
+    }
+
+    /// <summary>Null: there is no such table.</summary>
+    public async Task<TableShape?> ShapeAsync(TableName table) => (await UseAsync(c => Catalog.ShapesAsync(c, table))).FirstOrDefault();
+
+    /// <summary>Another session on this server.</summary>
+    public TableReader Twin() => new(_access, _cancellation) { LimitsScans = LimitsScans };
+
+    public async Task<RowsSum> SumAsync(TableShape table, KeyRange range)
+    {
+        var sum = (await RunAsync(new TableSumStatements(table).Sum(range, LimitsScans)))[0];
+        return new RowsSum(sum.Number("n"), sum.Text("sum"));
+    }
+
+    /// <summary>
+    /// Problems that MySQL finds in a table and its indexes; null: none. Never use this on a server with clients, because a damaged table
+    /// may stop it.
+    /// </summary>
+    public async Task<string?> CheckAsync(TableName table) => await RunAsync($"CHECK TABLE {Sql.Name(table)}") is var said
+        && said is [.., var last] && last["Msg_type"] == "status" && last["Msg_text"] == "OK"
+            ? null
+            : string.Join("; ", said.Select(r => r.Text("Msg_text")));
+
+    /// <summary>The key and a hash of each row.</summary>
+    public Task<List<(string Key, string Digest)>> DigestsAsync(TableShape table, string condition) => UseAsync(async connection =>
+    {
+        var sql = new TableSumStatements(table);
+        var rows = connection.StreamBytesAsync(sql.Digests(condition));
+        return await rows.Select(row => (sql.KeyIn(row), Encoding.ASCII.GetString(row[^1]!))).ToListAsync();
+    });
+
+    /// <summary>Null: the table is empty.</summary>
+    public Task<string?> LastKeyAsync(TableShape table)
+    {
+        var sql = new TableSumStatements(table);
+        return KeyAsync(this, sql, sql.LastKey);
+    }
+
+    /// <summary>
+    /// Divides a table into ranges that are short here and in the copy. Rows that are appended meanwhile are left out, because they may
+    /// arrive faster than they are read. The last range has no end.
+    /// </summary>
+    /// <param name="rows">Returns the size of the next range.</param>
+    public async IAsyncEnumerable<KeyRange> RangesAsync(TableShape table, TableReader? copy, string? after, Func<long> rows)
+    {
+        if (table.Key.IsEmpty)
+        {
+            yield return KeyRange.All;
+            yield break;
+        }
+
+        var sql = new TableSumStatements(table);
+        for (var last = await LastKeyAsync(table); last is not null && after != last;)
+        {
+            var end = await KeyAsync(this, sql, sql.KeyAt(new KeyRange(after, last), rows())) ?? last;
+            end = await KeyAsync(copy, sql, sql.KeyAt(new KeyRange(after, end), MaxRows * 2)) ?? end;
+            yield return new KeyRange(after, end);
+            after = end;
+        }
+
+        after = await LastKeyAsync(table);
+        do
+        {
+            var end = await KeyAsync(copy, sql, sql.KeyAt(new KeyRange(after, null), MaxRows));
+            yield return new KeyRange(after, end);
+            after = end;
+        }
+        while (after is not null);
+    }
+
+    /// <summary>
+    /// On a leader: all transactions whose rows can be read. A commit shows its rows a moment before it is in gtid_executed, so commits
+    /// that are under way count too.
+    /// </summary>
+    public Task<GtidSet> WrittenAsync() => UseAsync(async connection =>
+    {
+        var answers = await connection.QueryAllAsync(
+            "SELECT @@global.gtid_owned AS owned; SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS closed");
+        return answers[1][0].Flag("closed")
+            ? throw new RefusedException(RefusalReason.ReadOnly, "The leader is changing.")
+            : Probe.Owned(answers[0][0].Text("owned")).Union(answers[1][0].Gtids("executed"));
+    });
+
+    /// <summary>A statement with which a follower waits for <see cref="WrittenAsync"/>.</summary>
+    public async Task<string> WaitStatementAsync(int seconds) => FormattableString.Invariant(
+        $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted((await WrittenAsync()).ToString())}, {seconds}) AS late");
+
+    /// <summary>A statement that was cancelled would keep its table locked, so its session is killed.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _session.DisposeAsync();
+        if (_session.Abandoned > 0 && _id > 0)
+        {
+            _ = KillAsync();
+        }
+    }
+
+    private static async Task<string?> KeyAsync(TableReader? server, TableSumStatements sql, string query) =>
+        server is null ? null : await server.UseAsync(async c => await c.StreamBytesAsync(query).Select(sql.KeyIn).FirstOrDefaultAsync());
+
+    private async Task KillAsync()
+    {
+        await using var aside = new MysqlSession(_access);
+        _ = await LocalServer.RunAsync(aside, async connection =>
+        {
+            // After a restart of the server the id would be another session's, but this one has then ended.
+            await (_session.Abandoned > 0 ? Leading.KillAsync(connection, _id) : Task.CompletedTask);
+            return default(Nothing);
+        }, ServerCalls.Within(TimeSpan.FromSeconds(2), CancellationToken.None));
+    }
+
+    private async Task OpenAsync(DbConnection connection)
+    {
+        if (_id != 0)
+        {
+            throw new RefusedException(RefusalReason.NotInForce, "The session that read the tables has ended.");
+        }
+
+        _id = (await connection.RowAsync("SELECT CONNECTION_ID() AS id")).Number("id");
+        await connection.ExecuteAsync(Settings);
+        try
+        {
+            // These statements would push the application's out of the statistics.
+            await connection.ExecuteAsync(
+                "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()");
+        }
+        catch (DbException e) when (MysqlSession.IsServersAnswer(e))
+        {
+            // A user's account lacks the privilege.
+        }
+    }
+}

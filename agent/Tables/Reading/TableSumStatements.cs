@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text;
+using MySqlHa.Replication;
+using MySqlHa.SqlText;
+
+namespace MySqlHa.Tables;
+
+/// <summary>Statements that read a table's keys, checksums and rows. They give the same results on MySQL 8.0 to 9.x.</summary>
+internal sealed class TableSumStatements(TableShape table)
+{
+    /// <summary>For a table that cannot be read in ranges. An ALTER TABLE may have to wait that long.</summary>
+    private const string FullScanTimeout = "/*+ MAX_EXECUTION_TIME(60000) */ ";
+
+    public string LastKey => $"SELECT {Key} FROM {From} ORDER BY {Order(backwards: true)} LIMIT 1";
+
+    public List<TableColumn> Written { get; } = [.. table.Columns.Where(c => !c.IsGenerated)];
+
+    private string From => Sql.Name(table.Name) + (table.Key.IsEmpty ? "" : $" FORCE INDEX ({Sql.Name(table.Index)})");
+
+    private string Key => string.Join(", ", table.Key.Select(k => k.Column.Selected));
+
+    private string RowHash => Hash(table.Columns.Select(c => c.Digest));
+
+    /// <summary>64 bits of a hash, as a number. Sums of these also count equal rows, which would cancel each other in a BIT_XOR.</summary>
+    public static string Hash(IEnumerable<string> values) =>
+        $"CAST(CONV(LEFT(SHA2(CONCAT_WS(',', '', {string.Join(", ", values.DefaultIfEmpty("''"))}), 256), 16), 16, 10) AS UNSIGNED)";
+
+    /// <summary>The key of the row with this number in the range; no row: the range has fewer.</summary>
+    public string KeyAt(KeyRange range, long row) => string.Create(
+        CultureInfo.InvariantCulture,
+            $"SELECT {Key} FROM {From} WHERE {In(range)} ORDER BY {Order(backwards: false)} LIMIT {row - 1}, 1");
+
+    public string Sum(KeyRange range, bool limited) => $"SELECT {(limited && table.Key.IsEmpty ? FullScanTimeout : "")}COUNT(*) AS n,"
+        + $" CONCAT(COALESCE(SUM({RowHash}), 0)) AS sum FROM {From} WHERE {In(range)}";
+
+    /// <summary>Without a key, the hash of a row takes its place, and the number of such rows that of the hash.</summary>
+    public string Digests(string condition) => table.Key.IsEmpty
+        ? $"SELECT CAST({RowHash} AS BINARY), CAST(COUNT(*) AS BINARY) FROM {From} WHERE {condition} GROUP BY 1"
+        : $"SELECT {Key}, CAST({RowHash} AS BINARY) FROM {From} WHERE {condition}";
+
+    /// <summary>The key at the beginning of a selected row.</summary>
+    public string KeyIn(byte[]?[] row) => table.Key.IsEmpty ? Encoding.ASCII.GetString(row[0]!)
+        : string.Join(',', table.Key.Select((part, at) => CellWriter.Compact(part.Column.CellOf(row[at]))));
+
+    public string Rows(string condition) =>
+        $"SELECT {string.Join(", ", Written.Select(c => c.Selected).DefaultIfEmpty("NULL"))} FROM {From} WHERE {condition}";
+
+    public string Describe(string key) => "SELECT CONCAT_WS(', ', " + string.Join(", ", table.Key.Zip(
+        key.Split(','), (part, literal) => $"CONCAT({Sql.Quoted($"{part.Column.Name} = ")}, {part.Column.Shown(literal)})")) + ") AS k";
+
+    public string In(KeyRange range) => $"({(range.After is { } after ? Beyond(after, later: true) : "TRUE")})"
+        + (range.Last is { } last ? $" AND ({Beyond(last, later: false)} OR {Among([last])})" : "");
+
+    public string Among(IEnumerable<string> keys) => table.Key.IsEmpty ? $"{RowHash} IN ({string.Join(", ", keys)})"
+        : string.Join(" OR ", keys.Select(key => $"({string.Join(" AND ", Equal(key))})"));
+
+    private IEnumerable<string> Equal(string key) => table.Key.Zip(key.Split(','), (part, literal) => $"{part.Column.Quoted} = {literal}");
+
+    /// <summary>Written out column by column, because MySQL uses no index for a comparison of row constructors.</summary>
+    private string Beyond(string key, bool later) => string.Join(" OR ", key.Split(',').Select((literal, i) =>
+        $"({string.Join(" AND ", Equal(key).Take(i).Append(table.Key[i].Column.Beyond(literal, later != table.Key[i].Descends)))})"));
+
+    /// <summary>The order of the index, so that nothing is sorted. The table's name tells a column from an alias.</summary>
+    private string Order(bool backwards) =>
+        string.Join(", ", table.Key.Select(k => $"{Sql.Name(table.Name)}.{k.Column.Quoted}{(k.Descends != backwards ? " DESC" : "")}"));
+}

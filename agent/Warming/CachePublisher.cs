@@ -1,0 +1,77 @@
+using System.Text.Json;
+using MySqlHa.Replication;
+using MySqlHa.Tables;
+
+namespace MySqlHa.Warming;
+
+/// <summary>
+/// Has a server save the list of its cached pages, which it loads at its next start. mysqld saves it only at a shutdown, and is always
+/// killed. A leader also offers its working set to followers, in a variable of this session, so that nothing is logged or replicated.
+/// </summary>
+/// <param name="directory">The server's data directory.</param>
+internal sealed class CachePublisher(ServerAccess agent, string directory, CancellationToken life) : IAsyncDisposable
+{
+    public const string Variable = "mysqlha_working_set";
+
+    /// <summary>Clients read fewer pages from a disk within a fraction of a second.</summary>
+    private const int FewPages = 1024;
+
+    private TableReader? _offering;
+
+    /// <summary>A follower needs the rest of its cache for what it applies, and for the pages at the edges of ranges.</summary>
+    public static long ShareOf(long pages) => pages * 3 / 4;
+
+    /// <summary>Returns how many pages the buffer pool can hold. Throws what <see cref="Outcomes"/> handles.</summary>
+    public async Task<long> SaveAsync(bool offers)
+    {
+        var server = new TableReader(agent, life);
+        var ending = server;
+        try
+        {
+            var pool = (await server.RunAsync(
+                "SELECT @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages, @@innodb_page_size AS size,"
+                + " @@innodb_buffer_pool_instances AS instances, @@innodb_buffer_pool_filename AS file"))[0];
+            var file = Path.Combine(directory, pool.Text("file"));
+            var before = File.GetLastWriteTimeUtc(file);
+            _ = await server.RunAsync("SET GLOBAL innodb_buffer_pool_dump_now = ON");
+            var cached = new CachedPages(
+                offers ? await NextListAsync(file, before, life) : [], ShareOf(pool.Number("pages")), (int)pool.Number("instances"));
+            if (cached.Count < FewPages)
+            {
+                await DisposeAsync();
+            }
+            else
+            {
+                var set = await new WorkingSetReader(server, directory, (int)pool.Number("size")).ReadAsync(cached);
+                var text = JsonSerializer.Serialize(set, WorkingSetJson.Default.ListHotIndex);
+                _ = await server.RunAsync($"SET @{Variable} = {Sql.Quoted(text)}");
+                (ending, _offering) = (_offering, server);
+            }
+
+            return pool.Number("pages");
+        }
+        finally
+        {
+            await (ending?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_offering?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _offering = null;
+    }
+
+    /// <summary>
+    /// InnoDB deletes the last list before it renames the new one. While it still loads the last list it saves none, and that one is read.
+    /// </summary>
+    internal static async Task<IEnumerable<string>> NextListAsync(string file, DateTime last, CancellationToken cancellation)
+    {
+        for (var tries = 0; tries < 50 && File.GetLastWriteTimeUtc(file) <= last; tries++)
+        {
+            await Task.Delay(100, cancellation);
+        }
+
+        return File.Exists(file) ? File.ReadLines(file) : [];
+    }
+}

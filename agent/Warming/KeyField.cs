@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Numerics;
+using MySqlHa.Replication;
+using static System.FormattableString;
+
+namespace MySqlHa.Warming;
+
+/// <summary>How InnoDB stores one column in the keys of an index.</summary>
+/// <param name="Size">In bytes; 0: each record has its own length.</param>
+/// <param name="IsLong">The column may exceed 255 bytes, so a length may take two bytes.</param>
+/// <param name="Literal">Turns the stored bytes into SQL; null: ranges cannot use this column.</param>
+internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, bool IsLong, Func<byte[], string>? Literal)
+{
+    /// <summary>The hidden key of a table that has none. Its values differ by node.</summary>
+    public static KeyField RowId { get; } = new(new KeyColumn("", false), false, 6, false, null);
+
+    /// <summary>The prefix of the column in the index, in characters; null: all of it.</summary>
+    public long? Prefix { get; init; }
+
+    /// <param name="part">A row of information_schema.STATISTICS, with the column's from COLUMNS.</param>
+    public static KeyField Of(Row part)
+    {
+        long Number(string column) => part[column] is null ? 0 : part.Number(column);
+        var (type, digits, prefix) = (part.Text("DATA_TYPE"), (int)Number("DATETIME_PRECISION"), Number("SUB_PART"));
+        var (characters, octets) = (Number("CHARACTER_MAXIMUM_LENGTH"), Number("CHARACTER_OCTET_LENGTH"));
+        var (charset, fraction) = (part["CHARACTER_SET_NAME"] ?? "binary", (digits + 1) / 2);
+        var isSigned = !part.Text("COLUMN_TYPE").Contains("unsigned", StringComparison.Ordinal);
+        var members = part.Text("COLUMN_TYPE").Split("','").Length;
+        var width = octets / Math.Max(1, characters);
+        string Whole(byte[] bytes) => Invariant($"{Integer(bytes, isSigned)}");
+        string Text(byte[] bytes) => $"_{charset} X'{Convert.ToHexString(bytes)}'";
+        (long Size, Func<byte[], string>? Literal) stored = type switch
+        {
+            "tinyint" => (1, Whole),
+            "smallint" => (2, Whole),
+            "mediumint" => (3, Whole),
+            "int" => (4, Whole),
+            "bigint" => (8, Whole),
+            "date" => (3, Date),
+            "datetime" => (5 + fraction, DateAndTime),
+            "timestamp" => (4 + fraction, Timestamp),
+            "binary" or "char" when width <= 1 || charset is "ucs2" or "utf32" => (prefix > 0 ? prefix * width : octets, Text),
+            "time" => (3 + fraction, null),
+            "year" => (1, null),
+            "float" => (4, null),
+            "double" => (8, null),
+            "bit" => ((Number("NUMERIC_PRECISION") + 7) / 8, null),
+            "decimal" => (Packed(Number("NUMERIC_PRECISION") - Number("NUMERIC_SCALE")) + Packed(Number("NUMERIC_SCALE")), null),
+            "enum" => (members > 255 ? 2 : 1, null),
+            "set" => (members > 32 ? 8 : (members + 7) / 8, null),
+            _ => (0, Text),
+        };
+        // A condition on a prefix would also read the rows.
+        return new KeyField(
+            new KeyColumn(part.Text("COLUMN_NAME"), part["COLLATION"] == "D"), part.Flag("IS_NULLABLE"), (int)stored.Size,
+            octets > 255 || type is "tinytext" or "tinyblob", prefix > 0 ? null : stored.Literal)
+        { Prefix = prefix > 0 ? prefix : null };
+    }
+
+    /// <summary>Nine digits take four bytes.</summary>
+    private static long Packed(long digits) => (digits / 9 * 4) + (((digits % 9) + 1) / 2);
+
+    /// <summary>Big-endian; a signed number has its first bit inverted.</summary>
+    private static BigInteger Integer(ReadOnlySpan<byte> bytes, bool isSigned) =>
+        new BigInteger(bytes, isUnsigned: true, isBigEndian: true) - (isSigned ? BigInteger.One << ((bytes.Length * 8) - 1) : 0);
+
+    private static string Date(byte[] bytes)
+    {
+        var date = (int)Integer(bytes, isSigned: true);
+        return Invariant($"'{date >> 9:0000}-{(date >> 5) & 15:00}-{date & 31:00}'");
+    }
+
+    private static string DateAndTime(byte[] bytes)
+    {
+        var time = (long)Integer(bytes.AsSpan(0, 5), isSigned: true);
+        return Invariant($"'{(time >> 22) / 13:0000}-{(time >> 22) % 13:00}-{(time >> 17) & 31:00} ")
+            + Invariant($"{(time >> 12) & 31:00}:{(time >> 6) & 63:00}:{time & 63:00}{Fraction(bytes[5..])}'");
+    }
+
+    /// <summary>In UTC, like the session that reads the ranges.</summary>
+    private static string Timestamp(byte[] bytes) => (long)Integer(bytes.AsSpan(0, 4), isSigned: false) is > 0 and var seconds
+        ? Invariant($"'{DateTimeOffset.FromUnixTimeSeconds(seconds):yyyy-MM-dd HH:mm:ss}{Fraction(bytes[4..])}'")
+        : "'0000-00-00'";
+
+    private static string Fraction(byte[] bytes) => bytes.Length == 0 ? ""
+        : "." + Integer(bytes, isSigned: false).ToString(CultureInfo.InvariantCulture).PadLeft(bytes.Length * 2, '0');
+}

@@ -1,0 +1,89 @@
+using System.Buffers.Binary;
+using System.Collections.Immutable;
+
+namespace MySqlHa.Warming;
+
+/// <param name="Key">The lowest key below it, as far as the fields have literals; empty: the first of its level.</param>
+internal readonly record struct NodePointer(ImmutableArray<string> Key, uint Page);
+
+/// <summary>
+/// Reads the pages above the leaves of an InnoDB index, in the formats COMPACT and DYNAMIC. The server writes them meanwhile, so a page
+/// counts only if the sizes of its records add up to what its header says.
+/// </summary>
+internal sealed class NodePointers(ulong index, IReadOnlyList<KeyField> fields)
+{
+    private const int IndexPage = 17855;
+    private const int Infimum = 99;
+    private const int Supremum = 112;
+    private const int Heap = 120;
+    private const int RecordHeader = 5;
+    private const int MaxNullBytes = 128;
+
+    private readonly int _literals = fields.TakeWhile(f => f.Literal is not null).Count();
+
+    /// <summary>It also counts columns outside of the key, as they were before any instant ALTER TABLE. So it is found by trying.</summary>
+    private int _nullBytes;
+
+    public static ulong IndexOf(byte[] page) => BinaryPrimitives.ReadUInt64BigEndian(page.AsSpan(66));
+
+    /// <summary>0: a leaf; null: no page of this index.</summary>
+    public int? LevelOf(byte[] page) => Short(page, 24) == IndexPage && IndexOf(page) == index ? Short(page, 64) : null;
+
+    /// <summary>In the order of the keys; empty: the page cannot be read.</summary>
+    public List<NodePointer> Read(byte[] page)
+    {
+        foreach (var nullBytes in Enumerable.Range(0, MaxNullBytes + 1).Prepend(_nullBytes))
+        {
+            if (TryRead(page, nullBytes) is { } pointers)
+            {
+                _nullBytes = nullBytes;
+                return pointers;
+            }
+        }
+
+        return [];
+    }
+
+    private static int Short(byte[] page, int at) => BinaryPrimitives.ReadUInt16BigEndian(page.AsSpan(at));
+
+    private static int Next(byte[] page, int record) => (record + Short(page, record - 2)) & (page.Length - 1);
+
+    private List<NodePointer>? TryRead(byte[] page, int nullBytes)
+    {
+        var (pointers, top) = (new List<NodePointer>(), Math.Min(Short(page, 40), page.Length));
+        var left = top - Heap - Short(page, 46);
+        for (var record = Next(page, Infimum); record != Supremum; record = Next(page, record))
+        {
+            var (lengths, end, nulls) = (record - RecordHeader - nullBytes, record, 0);
+            if (lengths < Heap || record >= top || left <= 0)
+            {
+                return null;
+            }
+
+            var key = ImmutableArray.CreateBuilder<string>(_literals);
+            foreach (var field in fields)
+            {
+                var isNull = field.IsNullable && (page[record - RecordHeader - 1 - (nulls / 8)] & (1 << (nulls++ % 8))) != 0;
+                var size = isNull ? 0 : field.Size > 0 ? field.Size : page[--lengths];
+                size = field is { Size: 0, IsLong: true } && size > 127 ? ((size & 0x3F) << 8) | page[--lengths] : size;
+                if (end + size + sizeof(uint) > top || nulls > nullBytes * 8)
+                {
+                    return null;
+                }
+
+                if (key.Count < _literals)
+                {
+                    key.Add(isNull ? "NULL" : field.Literal!(page[end..(end + size)]));
+                }
+
+                end += size;
+            }
+
+            var isFirst = (page[record - RecordHeader] & 0x10) != 0;
+            pointers.Add(new NodePointer(isFirst ? [] : key.MoveToImmutable(), BinaryPrimitives.ReadUInt32BigEndian(page.AsSpan(end))));
+            left -= end + sizeof(uint) - lengths;
+        }
+
+        return left == 0 ? pointers : null;
+    }
+}
