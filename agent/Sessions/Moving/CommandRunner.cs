@@ -313,15 +313,19 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
     private async Task RestoreTrackersAsync(ServerLink link, SqlFacts facts)
     {
         var context = State.Context;
-        var changesAll = !State.InTransaction || facts.SystemVariables.Contains("session_track_gtids");
-        _ = await link.Add($"SET {(changesAll ? SessionState.TrackersOn : SessionState.TrackersInTransaction)}").RunAsync();
         var areAllRead = facts.SystemVariables.Except(SystemVariables.OfRoutines)
             .All(name => SystemVariables.IsTracker(name) || context.Settings.Values.ContainsKey(name));
         if (facts.Kind == CommandKind.Compound || !facts.Has(SqlTraits.SetsTrackers) || !areAllRead)
         {
             State.Pin(new Pin(CloseReasons.UnknownState));
+            if (!State.Last.CanBeRestored)
+            {
+                return; // the client may ask for its row count or warnings first
+            }
         }
 
+        var changesAll = !State.InTransaction || facts.SystemVariables.Contains("session_track_gtids");
+        _ = await link.Add($"SET {(changesAll ? SessionState.TrackersOn : SessionState.TrackersInTransaction)}").RunAsync();
         State.Last.Replace(keepsFoundRows: true);
         context.TrackersChanged = false;
         context.IsUnconfirmed = true;

@@ -28,6 +28,9 @@ internal sealed class SqlFacts(SqlEffects effects)
 
     public TransactionControl Control { get; private set; }
 
+    /// <summary>The number of statements before that of <see cref="Control"/>.</summary>
+    public int BeforeControl { get; private set; }
+
     public bool HasSeveralStatements { get; private set; }
 
     /// <summary>No lock of LOCK TABLES is left after it.</summary>
@@ -69,6 +72,7 @@ internal sealed class SqlFacts(SqlEffects effects)
                 if (statements == 0 || facts.Control == TransactionControl.Configure)
                 {
                     facts.Control = ControlOf(lexer);
+                    facts.BeforeControl = statements;
                 }
 
                 var unlocks = (lexer.Is("UNLOCK") && !lexer.Peek().Is("INSTANCE")) || ControlOf(lexer) == TransactionControl.Begin;

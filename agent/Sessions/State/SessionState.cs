@@ -22,6 +22,9 @@ internal sealed class SessionState : IDisposable
     private string _characteristics = "";
     private bool _locksTables;
 
+    /// <summary>The results of the present command after which another statement ran.</summary>
+    private int _earlierResults;
+
     /// <summary>When a transaction last ended.</summary>
     private Instant _endedAt = Instant.Zero;
 
@@ -38,6 +41,8 @@ internal sealed class SessionState : IDisposable
     }
 
     public SessionContext Context { get; private init; } = new();
+
+    public DeferredCharacteristics Deferred { get; } = new();
 
     public HiddenEffects Hidden { get; private init; } = new();
 
@@ -93,7 +98,7 @@ internal sealed class SessionState : IDisposable
         : _midway.Count > 0 ? CloseReasons.Cursor
         : Values.CannotMove ? CloseReasons.UserVariable
         : Context.HasImmovableValue || (Context.HasTemporaryValue && !Context.IsUnconfirmed) ? CloseReasons.SystemVariable
-        : Context.TrackersChanged || IsUntracked ? CloseReasons.UnknownState
+        : Context.TrackersChanged || IsUntracked || Deferred.AreStuck ? CloseReasons.UnknownState
         : null;
 
     /// <summary>Whether the proxy may send statements of its own. One would use up gtid_next.</summary>
@@ -196,7 +201,7 @@ internal sealed class SessionState : IDisposable
         EndTransaction();
     }
 
-    public void BeginCommand() => (_reported, Committed) = (Reported.None, 0);
+    public void BeginCommand() => (_reported, Committed, _earlierResults) = (Reported.None, 0, 0);
 
     public void Track(in OkPacket ok)
     {
@@ -233,6 +238,7 @@ internal sealed class SessionState : IDisposable
         }
 
         Status = ok.Status & ServerStatus.OfSession;
+        _earlierResults += ok.Status.HasFlag(ServerStatus.MoreResults) ? 1 : 0;
         if (ok.InsertId != 0)
         {
             Values.InsertIdChanged = true;
@@ -248,6 +254,7 @@ internal sealed class SessionState : IDisposable
         {
             Apply(command, failed);
             TrackSavepoint(command, failed);
+            Deferred.CommandEnded(command, InTransaction, committed: _reported.HasFlag(Reported.Commit));
         }
 
         if (failed)
@@ -256,7 +263,7 @@ internal sealed class SessionState : IDisposable
         }
 
         Last.Ran(command, wrote: failed || HasWritten || _reported.HasFlag(Reported.Commit));
-        if (Lost is { IsEnding: true } && (!failed || InTransaction))
+        if (Lost is { IsEnding: true } && (!failed || InTransaction || _earlierResults > command.Facts.BeforeControl))
         {
             Lost = null;
         }
@@ -297,6 +304,7 @@ internal sealed class SessionState : IDisposable
 
     private void TrackVariable(string name, string value, bool isInRoutine)
     {
+        Deferred.VariableReported(name, Status.HasFlag(ServerStatus.InTransaction));
         if (name is "last_insert_id" or "identity")
         {
             Values.InsertIdChanged = true;

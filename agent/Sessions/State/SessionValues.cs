@@ -79,7 +79,12 @@ internal sealed class SessionValues
 
     public bool AreIn(Result result) => _assignments.SequenceEqual(AssignmentsIn(result));
 
-    private IEnumerable<string> AssignmentsIn(Result result) => Names.Select((name, i) => $"@`{name}` = {Literal(result, 3 * i)}");
+    private IEnumerable<string> AssignmentsIn(Result result) => Names.Select((name, i) =>
+    {
+        // A variable keeps its type when it becomes NULL.
+        var isNullNumber = result.Rows[0][(3 * i) + 1] is null && result.Columns[3 * i].Type is Integer or Double or Decimal;
+        return $"@`{name}` = {Literal(result, 3 * i)}" + (isNullNumber ? $", @`{name}` = NULL" : "");
+    });
 
     /// <param name="at">
     /// The first of three columns: type, value and collation. Only the first has all digits of a double.
@@ -87,17 +92,17 @@ internal sealed class SessionValues
     private static string Literal(Result result, int at)
     {
         var (bytes, collation) = (result.Rows[0][at + 1], result.Text(at + 2));
-        var number = bytes is null ? "NULL" : Digits(at + 1);
+        var number = Digits(at + 1);
         return result.Columns[at] switch
         {
             (Integer, var unsigned) => $"CAST({number} AS {(unsigned ? "UNSIGNED" : "SIGNED")})",
-            _ when bytes is null => "NULL",
             (Double, _) => $"CAST('{Digits(at)}' AS DOUBLE)",
             (Decimal, _) => number.Contains('.', StringComparison.Ordinal) ? number : $"CAST({number} AS DECIMAL(65))",
+            _ when bytes is null => "NULL",
             _ => $"_{collation.Split('_')[0]} X'{Convert.ToHexString(bytes)}' COLLATE `{collation}`",
         };
 
         // The session's character set may be a wide one.
-        string Digits(int column) => result.Text(column).Replace("\0", "", StringComparison.Ordinal);
+        string Digits(int column) => bytes is null ? "0" : result.Text(column).Replace("\0", "", StringComparison.Ordinal);
     }
 }

@@ -14,6 +14,9 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
 {
     private const int MostShrunk = 25;
     private const int ShrinkingRounds = 2;
+
+    /// <summary>Seeds of cases that occur once in thousands of sessions.</summary>
+    private static readonly int[] Rare = [811_194, 811_582, 816_623, 817_786, 818_377];
     private static readonly ParallelOptions Several = new() { MaxDegreeOfParallelism = 8 };
     private readonly SortedDictionary<string, int> _tally = [];
     private int _lastSession = 1_000_000;
@@ -21,15 +24,18 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
     public Task Generated_sessions_get_the_answers_of_a_server_or_a_documented_error() =>
-        PlayAsync(firstSeed: 0, sessions: 600, atOnce: 300);
+        PlayAsync([.. Enumerable.Range(0, 600).Chunk(300).Select(seeds => seeds.Concat(Rare).ToArray())]);
 
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
     [Trait(Lane.Name, Lane.Alone)]
-    public Task Thousands_of_generated_sessions_do_so_too() =>
-        PlayAsync(Scale.Seed % 20_000 * 100_000, Scale.Number("TEST_SESSIONS") ?? Scale.Of(nightly: 3200, soak: 20_000), atOnce: 800);
+    public Task Thousands_of_generated_sessions_do_so_too()
+    {
+        var sessions = Scale.Number("TEST_SESSIONS") ?? Scale.Of(nightly: 3200, soak: 20_000);
+        return PlayAsync([.. Enumerable.Range(Scale.Seed % 20_000 * 100_000, sessions).Chunk(800)]);
+    }
 
-    private async Task PlayAsync(int firstSeed, int sessions, int atOnce)
+    private async Task PlayAsync(List<int[]> rounds)
     {
         // With gap locks, one session's partial rollback would block the inserts of all others.
         _ = await MysqlhaAsync(
@@ -40,12 +46,17 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
         var (reports, watch) = (new List<string>(), Stopwatch.StartNew());
         try
         {
-            foreach (var (round, seeds) in Enumerable.Range(firstSeed, sessions).Chunk(atOnce).Index())
+            foreach (var (round, seeds) in rounds.Index())
             {
                 var crashes = round % 2 == 1;
                 var failed = (await RoundAsync([.. seeds.Select(SessionGrammar.Draw)], crashes)).FindAll(run => run.Problem is not null);
                 output.WriteLine($"{watch.Elapsed.TotalSeconds:0} s: {failed.Count} of {seeds.Length} sessions failed");
-                failed.ForEach(run => output.WriteLine($"{run.Script}\n  {run.Problem}"));
+                failed.ForEach(run => output.WriteLine($"{run.Script}\n  {run.Problem}\n  {string.Join(" | ", run.Answers)}"));
+                foreach (var node in failed.Select(run => run.Node).Distinct())
+                {
+                    output.WriteLine($"{(await Cluster.ViewAsync(node)).GetProperty("proxy").GetProperty("sessions")}");
+                }
+
                 failures.AddRange(failed.Select(run => (crashes, run)));
             }
 
@@ -104,7 +115,7 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
         {
             await Parallel.ForEachAsync(runs, Several, async (run, _) =>
             {
-                var node = SandboxCluster.AddressOf(1 + (run.Script.Seed % 3));
+                var node = SandboxCluster.AddressOf(run.Node);
                 run.Client = await ScriptClient.OpenAsync(node, RawClient.Port, run.Script, run.Session);
                 await run.ContinueAsync(until: run.Script.Change - (run.Script.Seed % 2));
             });
@@ -196,6 +207,8 @@ public sealed class GeneratedSessionTests(SandboxCluster cluster, ITestOutputHel
         public SessionScript Script { get; set; } = script;
 
         public int Session => session;
+
+        public int Node => 1 + (Script.Seed % 3);
 
         public ScriptClient? Client { get; set; }
 

@@ -14,6 +14,7 @@ internal sealed partial class ScriptJudge(ScriptClient server, SessionScript scr
     private Excuse _excuses;
     private bool _isLost;
     private bool _wasRefused;
+    private bool _defersCharacteristics;
 
     /// <summary>Returns the first wrong answer and its step; null: none.</summary>
     public async Task<(string Problem, int Step)?> CompareAsync(IEnumerable<string> answers)
@@ -21,7 +22,14 @@ internal sealed partial class ScriptJudge(ScriptClient server, SessionScript scr
         foreach (var (step, answer) in script.Steps.Zip(answers))
         {
             _excuses |= step.Number < script.Change || !script.Waits ? step.Excuse : 0;
+            _defersCharacteristics |= step.Text.Contains("SET SESSION TRANSACTION", StringComparison.Ordinal);
             var problem = await (step.Number < script.Change ? DifferenceAsync(step, answer) : JudgeAsync(step, answer));
+            if (_defersCharacteristics && step.Text.Contains("autocommit", StringComparison.Ordinal))
+            {
+                _excuses |= Excuse.Pins;
+            }
+
+            _defersCharacteristics &= server.Status.HasFlag(ServerStatus.InTransaction);
             if (problem is not null)
             {
                 return ($"'{step.Text}' got '{answer}', but {problem}", step.Number);
