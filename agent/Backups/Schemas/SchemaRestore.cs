@@ -51,6 +51,7 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
         await using var backup = new TableReader(restored, cancellation) { LimitsScans = false };
         await using var leader = new TableReader(cluster, cancellation) { LimitsScans = false };
         var objects = await ObjectsAsync(backup);
+        await RequireNoAddedKeysAsync(backup, leader, objects);
         List<string> different;
         _ = await leader.RunAsync($"{DefinitionWriter.Session}, wait_timeout = 31536000; CREATE SCHEMA {Sql.Name(order.As)}");
         try
@@ -80,6 +81,20 @@ public sealed class SchemaRestore(SchemaOrder order, ServerAccess cluster, IProg
         {
             LeftSomething = true,
         };
+    }
+
+    /// <summary>An application's account cannot switch this setting off for its session.</summary>
+    private async Task RequireNoAddedKeysAsync(TableReader backup, TableReader leader, List<SchemaObject> objects)
+    {
+        const string Setting = "sql_generate_invisible_primary_key";
+        var keyed = await backup.ColumnAsync("SELECT TABLE_NAME FROM information_schema.STATISTICS"
+            + $" WHERE TABLE_SCHEMA = {Sql.Quoted(order.Schema)} AND INDEX_NAME = 'PRIMARY'");
+        var keyless = objects.Where(what => what.Kind == "table").Select(table => table.Name).Except(keyed).ToList();
+        if (keyless.Count > 0 && (await leader.RowAsync($"SELECT @@{Setting} AS adds")).Flag("adds"))
+        {
+            throw new RestoreFailedException(
+                $"the cluster would add a primary key to {Listed(keyless)}; run 'mysqlha config set {Setting}=OFF' first");
+        }
     }
 
     /// <summary>Returns the definition for the new schema. A foreign key to a live table would hold or delete rows of the other.</summary>

@@ -12,7 +12,7 @@ namespace MySqlHa.Linking;
 /// </summary>
 internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationToken cancellation) : IAsyncDisposable
 {
-    public const string Session = $"{DefinitionWriter.Session}, innodb_strict_mode = OFF, transaction_isolation = 'READ-COMMITTED'";
+    public const string Session = $"{DefinitionWriter.AgentSession}, transaction_isolation = 'READ-COMMITTED'";
     private const string Stay = "SET SESSION wait_timeout = 31536000, net_write_timeout = 86400";
     private const string Incomplete = "the copy is not complete";
     private const int Attempts = 100;

@@ -23,7 +23,7 @@ internal static class SettingDifferences
         ssl_* tls_* admin_* mysqlx_* *sha2_password_* sha256_password_* auto_generate_certs create_admin_listener_thread
         default_authentication_plugin authentication_policy require_secure_transport activate_all_roles_on_login session_track_*
         back_log connect_timeout max_connect_errors net_* open_files_limit thread_* large_page* locked_in_memory core_file flush*
-        *_cache *_cache_* *_buffer_size *_block_size *_prealloc_size tmp_table_size temptable_* optimizer_* range_optimizer_*
+        *_cache *_cache_* *_buffer_size *_block_size *_chunk_size *_prealloc_size tmp_table_size temptable_* optimizer_* range_optimizer_*
         myisam_* ft_* key_* delay* disabled_storage_engines avoid_temporal_upgrade show_old_temporals new old
         character_set_client character_set_connection character_set_database character_set_results collation_connection collation_database
         innodb_adaptive_* innodb_api_* innodb_buffer_pool_* innodb_change_buffer* innodb_data_* innodb_ddl_* innodb_dedicated_server

@@ -48,8 +48,8 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
         await using var probe = new Probe(follower);
 
         // If this agent ends, the next one finds super_read_only off and kills mysqld, which removes the filter too.
-        _ = await local.RunAsync($"{Statements.CloseToClients}; SET GLOBAL super_read_only = OFF; {DefinitionWriter.Session},"
-            + " sql_log_bin = 0, sql_require_primary_key = 0, innodb_strict_mode = 0");
+        _ = await local.RunAsync($"{Statements.CloseToClients}; SET GLOBAL super_read_only = OFF; {DefinitionWriter.AgentSession},"
+            + " sql_log_bin = 0, sql_require_primary_key = 0");
         for (var attempt = 1; _tables.Count > 0 && !await TryAsync(local, probe); attempt++)
         {
             if (attempt == Attempts)

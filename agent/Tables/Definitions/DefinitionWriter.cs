@@ -8,8 +8,11 @@ namespace MySqlHa.Tables;
 internal static class DefinitionWriter
 {
     /// <summary>Lets an ordinary account create and fill tables in any order.</summary>
-    public const string Session = "SET SESSION foreign_key_checks = OFF, restrict_fk_on_non_standard_key = OFF,"
-        + " explicit_defaults_for_timestamp = ON, sql_generate_invisible_primary_key = OFF";
+    public const string Session =
+        "SET SESSION foreign_key_checks = OFF, restrict_fk_on_non_standard_key = OFF, explicit_defaults_for_timestamp = ON";
+
+    /// <summary>The agent's account can also create tables that the server's settings would change or refuse.</summary>
+    public const string AgentSession = $"{Session}, sql_generate_invisible_primary_key = OFF, innodb_strict_mode = OFF";
 
     private const string Reset = $"SET NAMES utf8mb4, SESSION sql_mode = '{TableReader.SqlMode}', time_zone = '+00:00'";
     private static readonly string[] Order = ["schema", "table", "function", "procedure", "view", "trigger", "event"];

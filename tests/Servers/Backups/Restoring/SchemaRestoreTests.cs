@@ -76,6 +76,8 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
         await FailsAsync(new SchemaOrder("Shop", [], "new"), "no table in a schema ‹Shop› at that moment; there were: ‹other›, ‹shop›");
         await FailsAsync(new SchemaOrder("shop", ["order"], "new"), "‹shop› had no table ‹order› at that moment; it had: ‹orders›");
         await FailsAsync(new SchemaOrder("shop", [], "new"), "cannot create view new.stock ‹Unknown database 'other'›");
+        await server.Node.AgentDoesAsync("SET GLOBAL sql_generate_invisible_primary_key = ON");
+        await FailsAsync(new SchemaOrder("other", [], "new"), "would add a primary key to ‹stock›");
 
         async Task FailsAsync(SchemaOrder order, string why)
         {
@@ -118,7 +120,11 @@ public sealed class SchemaRestoreTests(MysqldTemplate template) : IClassFixture<
     private static async Task<int> RestoreAsync(ArchivedServer server, RestorePlan plan, SchemaOrder order, List<string>? notes = null)
     {
         var within = TestNode.Within(300);
-        var cluster = ServerAccess.At(server.Node.Options.Host, server.Node.Options.Port, MysqldTemplate.Accounts.Application!);
+
+        // The application's account of these servers has more rights than that of a cluster.
+        var rights = string.Join("; ", Rights.Application("restorer"));
+        await server.Node.AgentDoesAsync($"CREATE USER IF NOT EXISTS restorer IDENTIFIED BY 'r'; {rights}");
+        var cluster = ServerAccess.At(server.Node.Options.Host, server.Node.Options.Port, new MysqlAccount("restorer", "r"));
         var restore = new SchemaRestore(order, cluster, new Progress<RestoreProgress>());
         await restore.RequireFreeAsync(within);
         var (directory, tables) = (Path.Combine(server.Restored, "temporary"), 0);
