@@ -43,16 +43,16 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
         foreach (var way in Order)
         {
             // A warm-up, during which the followers apply the new table.
-            _ = await load.LoadAsync(ways.Address(way), ways.Port(way), 1, pace: 0, seconds: 1, () => { }, () => { });
+            _ = await TurnAsync(way, () => load.LoadAsync(ways.Address(way), ways.Port(way), 1, pace: 0, seconds: 1, () => { }, () => { }));
         }
 
         var (all, of) = (new List<(string, string, string, double)>(), logsIn ? Logins : ProxyRace.Of(connections));
         foreach (var way in Order.Concat(Order.Reverse()))
         {
             var (before, after) = (0.0, 0.0);
-            var result = await load.LoadAsync(
+            var result = await TurnAsync(way, () => load.LoadAsync(
                 ways.Address(way), ways.Port(way), connections, pace: 0, Seconds,
-                begun: () => before = ways.Cost(way).Seconds, ended: () => after = ways.Cost(way).Seconds);
+                begun: () => before = ways.Cost(way).Seconds, ended: () => after = ways.Cost(way).Seconds));
             all.AddRange([(way.Id, Kind, of, result.PerSecond), (way.Id, "effort", of, (after - before) * 1e6 / result.Queries)]);
         }
 
@@ -101,6 +101,19 @@ internal sealed class SessionRace(BenchmarkNetwork network, AgentCluster cluster
         }
 
         return all;
+    }
+
+    /// <summary>Now and then, sysbench's driver fails at a login through MySQL Router. An error of the session proxy counts.</summary>
+    private static async Task<LoadResult> TurnAsync(Contender way, Func<Task<LoadResult>> run, int attempts = 10)
+    {
+        try
+        {
+            return await run();
+        }
+        catch (IOException) when (way == Contender.Router && attempts > 1)
+        {
+            return await TurnAsync(way, run, attempts - 1);
+        }
     }
 
     private static async Task QueryAsync(DbConnection connection) =>
