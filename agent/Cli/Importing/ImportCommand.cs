@@ -40,7 +40,8 @@ internal static class ImportCommand
 
     private static Command Bare()
     {
-        var command = new Command("import", "Checks a dump of mysqldump, MariaDB, phpMyAdmin or mydumper, and loads it into the cluster")
+        var command = new Command(
+            "import", "Checks a dump of mysqldump, MariaDB, phpMyAdmin, mydumper or MySQL Shell, and loads it into the cluster")
         {
             Dump, Schema, DryRun, Jobs, Confirmation.Yes,
         };

@@ -24,8 +24,9 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
         {
             return name is null || !inventory.KnowsObjects ? [] : await session.ColumnsAsync(step.Place, name);
         }
-        catch (ImportException) when (_connection != session.Connections)
+        catch (ImportException e) when (e.Place != LeaderSession.Leader)
         {
+            // The table went with its connection, or MySQL 9 cannot show an emoji in its default.
             return [];
         }
     }

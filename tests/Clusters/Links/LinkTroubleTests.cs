@@ -19,7 +19,8 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
     public async Task Each_trouble_is_named_and_its_remedy_works()
     {
         // Without ordered commits, the snapshot needs its lock.
-        await Old.StartAsync(Programs.Mysql80!, isRds: true, gtids: false, "--binlog-order-commits=OFF", "--performance-schema=ON");
+        await Old.StartAsync(
+            Programs.Mysql80!, isRds: true, gtids: false, "--binlog-order-commits=OFF", "--binlog-format=MIXED", "--performance-schema=ON");
         await Old.DoAsync([.. OldShop.Statements(1)]);
         await NewClusterAsync("--backup", Path.Combine(Path.GetDirectoryName(Old.PasswordFile)!, "backups"));
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("backup", "now")).Exit);

@@ -23,9 +23,12 @@ internal sealed class OldServer : IAsyncDisposable
 
     private const string Fail = "THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Replication is not running'; END IF";
 
-    /// <summary>What docs/link.md asks of RDS' owner, and the scheduler for the heartbeat.</summary>
+    /// <summary>What 'link check' asks of RDS' owner, and the scheduler for the heartbeat.</summary>
     private static readonly string[] Preparation =
-        ["--event-scheduler=ON", .. "mysql.% sys.% mysqlha%.%".Split(' ').Select(tables => $"--replicate-wild-ignore-table={tables}")];
+    [
+        "--event-scheduler=ON", "--binlog-format=ROW",
+        .. "mysql.% sys.% mysqlha%.%".Split(' ').Select(tables => $"--replicate-wild-ignore-table={tables}"),
+    ];
 
     private static readonly string[] Rds =
     [
