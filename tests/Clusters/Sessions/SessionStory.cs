@@ -92,10 +92,10 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
         if (unanswered is not null)
         {
             _ = servers.Remove(leader);
-            servers.ForEach(follower => Signal.Send(follower, Signal.Stop));
+            await Task.WhenAll(servers.Select(FreezeAsync));
             await unanswered();
             await Task.Delay(300); // the leader sends them
-            _ = Signal.Send(leader, Signal.Stop);
+            await FreezeAsync(leader);
             servers.ForEach(follower => Signal.Send(follower, Signal.Continue));
             await Task.Delay(300);
         }
@@ -110,4 +110,11 @@ public abstract class SessionStory(SandboxCluster cluster) : IAsyncLifetime
 
     private protected Task UntilInStateAsync(string state, int sessions = 1) =>
         UntilAsync($"SELECT COUNT(*) FROM performance_schema.processlist WHERE DB = '{Schema}' AND STATE LIKE '{state}'", $"{sessions}");
+
+    /// <summary>On a busy machine, a process runs on for a moment after the signal was sent.</summary>
+    private static Task FreezeAsync(LiveProcess server)
+    {
+        _ = Signal.Send(server, Signal.Stop);
+        return Eventually.HoldsAsync("mysqld is frozen", () => LiveProcess.Read(server.Pid) is { Stopped: true });
+    }
 }
