@@ -155,6 +155,12 @@ public sealed record NodeRules
     /// <summary>R20: the last hold gives up on long transactions, but still waits until the other sessions are saved.</summary>
     public bool SaveInLastHold { get; init; } = true;
 
+    /// <summary>R20: a last hold that was released before the leader stopped is repeated.</summary>
+    public bool RepeatLastHold { get; init; } = true;
+
+    /// <summary>R20: a switchover without a target names a next leader to the proxies too, and that node is preferred.</summary>
+    public bool AnnounceOnLongerWay { get; init; } = true;
+
     /// <summary>R21: a new leader, or a new run of its agent, logs a revision of the link before its first step.</summary>
     public bool ClaimLink { get; init; } = true;
 

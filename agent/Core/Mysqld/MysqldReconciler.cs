@@ -75,6 +75,7 @@ internal sealed class MysqldReconciler(NodeContext node)
         SurplusPersists = _surplusSince is { } since && node.Now - since >= node.Timing.Lease,
         SuccessorIsKnown = node.Switchover.SuccessorIsKnown,
         ClientsInTheWay = node.Clients.InTheWay || node.Drain.IsDraining,
+        Announced = node.Now - node.Mysqld.DemotedAt < node.Timing.Lease * 2 ? node.Drain.Announced : null,
         HandedOverLately = node.Switchover.EndedLately,
         ReinitAsked = node.Local.ReinitAsked,
         RepairAnnounced = node.Repairs.IsAnnounced,

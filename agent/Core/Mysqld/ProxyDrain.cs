@@ -9,6 +9,7 @@ namespace MySqlHa.Core;
 /// </summary>
 internal sealed class ProxyDrain(NodeContext node)
 {
+    private const int MostLastHolds = 3;
     private static readonly TimeSpan ForcedHold = TimeSpan.FromSeconds(0.75);
     private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BetweenHolds = TimeSpan.FromSeconds(0.5);
@@ -21,6 +22,8 @@ internal sealed class ProxyDrain(NodeContext node)
     private long _switchover;
     private Instant _until = Instant.Never;
     private TimeSpan _hold;
+    private int _lastHolds;
+    private NodeId? _next;
 
     private enum Phase
     {
@@ -43,6 +46,9 @@ internal sealed class ProxyDrain(NodeContext node)
         Phase.Holding or Phase.Drained => DrainStep.Hold,
         _ => DrainStep.None,
     };
+
+    /// <summary>See <see cref="MemberReport.Announced"/>.</summary>
+    public NodeId? Announced => node.State.Switchover is not null && _switchover == node.Switchover.Index ? _next : null;
 
     /// <summary>No hold can begin yet, so the next leader is not announced.</summary>
     public bool IsPreparing => _phase is Phase.Preparing or Phase.Released;
@@ -80,8 +86,14 @@ internal sealed class ProxyDrain(NodeContext node)
         if (_switchover != node.Switchover.Index && _proxies.Round is not null)
         {
             (_switchover, _hold) = (node.Switchover.Index, SessionRoute.ShortHold);
+            (_lastHolds, _next) = (0, null);
             Wait = switchover.Clients.WaitMilliseconds is null ? DrainWait.Usual : DrainWait.All;
             Enter(Phase.Preparing, giveUp);
+        }
+
+        if (_phase != Phase.Idle && !readOnly)
+        {
+            Announce(switchover.Target ?? ChooseNext(), giveUp);
         }
 
         Phase before;
@@ -91,6 +103,28 @@ internal sealed class ProxyDrain(NodeContext node)
             Proceed(switchover, giveUp);
         }
         while (_phase != before);
+    }
+
+    /// <summary>The choice changes only if its server has failed, because sessions have logged in there.</summary>
+    private NodeId? ChooseNext()
+    {
+        if (!node.Options.Rules.AnnounceOnLongerWay)
+        {
+            return null;
+        }
+
+        var reports = node.Reports.Fresh;
+        var stillRuns = _next is { } next && reports.GetValueOrDefault(next) is { Mysqld: MysqldState.Running };
+        return stillRuns ? _next : SwitchoverPreparation.BestFollower(node.State, reports) ?? _next;
+    }
+
+    private void Announce(NodeId? next, Instant giveUp)
+    {
+        if (next != _next && _phase != Phase.GivenUp)
+        {
+            _next = next;
+            Enter(Phase.Preparing, giveUp);
+        }
     }
 
     private void Proceed(Switchover switchover, Instant giveUp)
@@ -105,6 +139,7 @@ internal sealed class ProxyDrain(NodeContext node)
                 if (late)
                 {
                     Wait = DrainWait.Last;
+                    _lastHolds++;
                     var saving = switchover.Clients.Force ? ForcedHold : LongestHold;
                     _hold = node.Options.Rules.SaveInLastHold ? saving : _hold;
                 }
@@ -122,7 +157,8 @@ internal sealed class ProxyDrain(NodeContext node)
                 break;
             case Phase.Holding or Phase.Drained when due:
                 _hold = _hold < LongestHold ? _hold * 2 : _hold;
-                Enter(Wait == DrainWait.Last ? Phase.GivenUp : Phase.Released, node.Now + BetweenHolds);
+                var givesUp = _lastHolds >= (node.Options.Rules.RepeatLastHold ? MostLastHolds : 1);
+                Enter(givesUp ? Phase.GivenUp : Phase.Released, node.Now + BetweenHolds);
                 break;
             case Phase.Released when due:
                 Enter(Phase.Preparing, giveUp);

@@ -55,15 +55,8 @@ internal sealed class ClientRouting(NodeContext node)
             Wait = node.Drain.Wait,
             Reboots = node.Reboot.ClosesSessions,
             Round = node.Drain.Round,
-            Next = NextLeader(),
+            Next = node.Drain.Announced is { } next ? Target(next) : null,
         };
-
-    private RouteTarget? NextLeader() => node.Switchover.Current switch
-    {
-        { Target: { } next } => Target(next),
-        not null when Routes.Readers is [var onlyFollower] => onlyFollower,
-        _ => null,
-    };
 
     /// <summary>R21: clients use the source, whatever happens to the cluster's epochs, and wait while the direction changes.</summary>
     private static ClientRoutes RoutesOf(LinkRecord link) => LinkPolicy.IsChanging(link) ? ClientRoutes.None

@@ -128,6 +128,7 @@ internal sealed class StatusReporter(NodeContext node)
             AtWork = node.Busy.AtWork,
             ClearFor = node.Clients.ClearFor,
             Draining = node.Drain.IsDraining,
+            Announced = node.Drain.Announced,
             Pinned = node.Drain.Pinned,
             DiskFull = host.IsDiskFull,
             LastExecuted = node.Binlogs.LastExecuted,

@@ -246,7 +246,10 @@ internal static class LeaderSelection
         : " and its applier does not run" + (s.ApplierError.Length > 0 ? $": {s.ApplierError}" : "");
 
     private static NodeId? Wanted(ControllerInput seen, EpochRecord closed) =>
-        seen.State.Switchover is { } s && s.Epoch == closed.Number ? s.Target ?? seen.Preferred : seen.Preferred;
+        seen.State.Switchover is { } s && s.Epoch == closed.Number ? s.Target ?? seen.Preferred ?? Announced(seen, closed) : seen.Preferred;
+
+    private static NodeId? Announced(ControllerInput seen, EpochRecord closed) =>
+        seen.Reports.GetValueOrDefault(closed.Leader)?.Announced is { } next && Unwanted(seen, next) is null ? next : null;
 
     /// <summary>
     /// How many of the other members would have to be cloned, because the candidate has purged binary logs that they need (R2).

@@ -120,6 +120,13 @@ internal static class SwitchoverPreparation
         return reports.GetValueOrDefault(open.Leader) is { ClearFor: 0 } || NotInPlace(seen, open, switchover, next).Any() ? null : next;
     }
 
+    /// <summary>The follower that a switchover should end with, as far as any node can tell; null: none can lead.</summary>
+    public static NodeId? BestFollower(ClusterState state, ImmutableSortedDictionary<NodeId, MemberReport> reports)
+    {
+        var seen = new ControllerInput { State = state, Voters = [], Reports = reports, LeaseLapsed = false };
+        return OperatorPreferences.Successors(seen) is [var best, ..] ? best : null;
+    }
+
     private static IEnumerable<Reason> NotInPlace(ControllerInput seen, EpochRecord open, Switchover switchover, NodeId next)
     {
         var place = seen.State.Members.GetValueOrDefault(next)?.Address.Host;

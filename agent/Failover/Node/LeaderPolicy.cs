@@ -239,10 +239,11 @@ internal static class LeaderPolicy
         }
 
         var final = seen.Mysqld.FinalSet;
+        var next = switchover.Target ?? seen.Announced;
         // The next leader must have applied the transactions, not only received them. Otherwise it could not open yet, and the old leader
         // would lead again.
         var holders = seen.Reports.Values.Where(r => r.Node != seen.Self && open.Ackers.Contains(r.Node)
-            && (switchover.Target is null || switchover.Target == r.Node) && r.Status is { } s && s.Executed.Contains(final));
+            && (next is null || next == r.Node) && r.Status is { } s && s.Executed.Contains(final));
         return holders.Any()
             ? new MysqldAction.Release(open.Number, new Reason("released", "mysqld is read-only, and the next leader holds every commit"))
             : Hold("switchover-catching-up", "mysqld is read-only for the switchover; waiting until the next leader holds every commit");

@@ -63,6 +63,9 @@ public sealed record MysqldInput
     /// <summary>For a leader that hands over: the other nodes have heard of the next leader, or had enough time for that.</summary>
     public bool SuccessorIsKnown { get; init; } = true;
 
+    /// <summary>R20: the next leader that proxies expect, while this demoted leader still waits for it.</summary>
+    public NodeId? Announced { get; init; }
+
     /// <summary>This leader is to become read-only for a switchover, and clients' statements would delay that.</summary>
     public bool ClientsInTheWay { get; init; }
 

@@ -81,6 +81,9 @@ public sealed record MemberReport
     /// <summary>On the leader: session proxies do not hold their clients yet (R20). False too if the agent is older.</summary>
     public bool Draining { get; init; }
 
+    /// <summary>On the leader of a switchover: the next leader on which proxies' sessions take their locks (R20); null: none.</summary>
+    public NodeId? Announced { get; init; }
+
     /// <summary>On the leader: names the sessions of proxies that a change of leader would close; null: none.</summary>
     public string? Pinned { get; init; }
 

@@ -26,5 +26,9 @@ internal static partial class RuleTable
             new() { Core = new NodeRules { WaitForProxies = false } }, "NoSessionInterrupted"),
         new("R20", SessionScenarios.SlowSaving, "the last hold is as short as the first",
             new() { Core = new NodeRules { SaveInLastHold = false } }, "NoSessionInterrupted"),
+        new("R20", SessionScenarios.NoTarget, "the longer way announces no next leader",
+            new() { Core = new NodeRules { AnnounceOnLongerWay = false } }, "NoSessionInterrupted"),
+        new("R20", SessionScenarios.LateHandOver, "the switchover goes on after a released last hold",
+            new() { Core = new NodeRules { RepeatLastHold = false } }, "NoSessionInterrupted"),
     ];
 }

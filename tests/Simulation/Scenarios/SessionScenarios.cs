@@ -77,6 +77,32 @@ internal static class SessionScenarios
         s.Demand("NoSessionInterrupted", !proxy.LostState, "the leader stopped while the proxy was reading its sessions' state");
     });
 
+    /// <summary>The followers cannot attach to each other. The one that the controller chose applies the last commit late.</summary>
+    public static readonly Scenario NoTarget = new("a switchover without a target keeps named locks on the longer way", 3, s =>
+    {
+        s[2].Mysqld.SetAccess([], [s[1].Id]);
+        var proxy = StartClients(s, handOver: false);
+        s.Ask(s[1], new SwitchoverRequest(0, null));
+        s.Until("the controller has chosen", () => s[0].Core!.State.Switchover is not null);
+        var chosen = s.World.Node(s[0].Core!.State.Switchover!.Target!.Value);
+        s.Until("the proxy holds", () => proxy.Holds);
+        DelayApplier(s, chosen, seconds: 0.7);
+        DemandLocksKept(s, proxy);
+    });
+
+    /// <summary>n1 begins to lag in the last hold, so the controller waits for longer than a hold may last.</summary>
+    public static readonly Scenario LateHandOver = new("a hand-over that misses the last hold keeps named locks", 3, s =>
+    {
+        var proxy = SimProxy.Start(s.World, sessions: 2);
+        proxy.SavingTime = TimeSpan.FromSeconds(1);
+        _ = proxy.Sessions[0].Send(new(CommandKind.Commit) { Seconds = 3600 });
+        s.For(0.1);
+        s.Ask(s[1], new SwitchoverRequest(0, s[1].Id, WaitMilliseconds: 500));
+        s.Until("the proxy holds", () => proxy.Holds);
+        DelayApplier(s, s[1], seconds: 4);
+        DemandLocksKept(s, proxy);
+    });
+
     /// <summary>Starts busy sessions. Without <paramref name="handOver"/>, n2 cannot attach to n1, so n0 will stop first.</summary>
     public static SimProxy StartClients(Script s, bool handOver)
     {
@@ -103,6 +129,20 @@ internal static class SessionScenarios
         s.Until("the client is answered", () => request.Answer is not null);
         SessionCheckers.CompareAnswers(s.World, s.World.Proxy!.Leader!);
         s.Demand("Answered", request.Answer == expected, $"expected {expected} for a {request}");
+    }
+
+    private static void DelayApplier(Script s, SimNode follower, double seconds)
+    {
+        follower.Mysqld.ApplierStalled = true;
+        s.Write(s[0]);
+        s.For(seconds);
+        follower.Mysqld.ApplierStalled = false;
+    }
+
+    private static void DemandLocksKept(Script s, SimProxy proxy)
+    {
+        s.Until("the proxy has another leader", () => proxy.Leader != s[0]);
+        s.Demand("NoSessionInterrupted", !proxy.LostLocks, "the new leader does not have the sessions' locks");
     }
 
     /// <summary>n1 fails in a hand-over, and n0 leads epoch 3 without a restart.</summary>

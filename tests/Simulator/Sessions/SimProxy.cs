@@ -35,6 +35,12 @@ internal sealed class SimProxy
     /// <summary>A server stopped to lead before that was done.</summary>
     public bool LostState { get; private set; }
 
+    /// <summary>The next leader on which a hold has taken the sessions' locks; null: none, or that hold was released.</summary>
+    public NodeId? LocksAt { get; private set; }
+
+    /// <summary>The leader changed to a node that did not have them.</summary>
+    public bool LostLocks { get; private set; }
+
     /// <summary>The agents' notices arrive no earlier.</summary>
     public Instant DeafUntil { get; set; }
 
@@ -94,6 +100,7 @@ internal sealed class SimProxy
             session.Advance();
         }
 
+        LocksAt = MayBegin ? null : LocksAt;
         _lastFree = Holds ? _lastFree : _world.Now;
         LongestHold = _world.Now - _lastFree > LongestHold ? _world.Now - _lastFree : LongestHold;
         _world.After(TickMicros, Tick);
@@ -113,6 +120,7 @@ internal sealed class SimProxy
             (link.RoundBegan, link.Heard) = (route.Round == link.Heard.Round ? link.RoundBegan : _world.Now, route);
             if (route.Writer is { } writer && route.Epoch > Epoch)
             {
+                LostLocks |= Leader is not null && LocksAt != writer.Node;
                 (Epoch, Leader) = (route.Epoch, _world.Node(writer.Node));
             }
 
@@ -132,6 +140,7 @@ internal sealed class SimProxy
         if (link.Reported != round && step != NeverDone && !isSaving && Sessions.All(IsDone))
         {
             link.Reported = round;
+            LocksAt = step == DrainStep.Hold ? link.Heard.Next?.Node : LocksAt;
             _world.After(
                 link.DelayMicros, () => node.WhenAwake(SimProcess.Agent, () => node.StepIf(link.AgentLife, new ProxiesNoted(round, null))));
         }
