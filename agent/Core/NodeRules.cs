@@ -161,6 +161,9 @@ public sealed record NodeRules
     /// <summary>R20: a switchover without a target names a next leader to the proxies too, and that node is preferred.</summary>
     public bool AnnounceOnLongerWay { get; init; } = true;
 
+    /// <summary>R20: the direction of a link changes only when the session proxies hold their clients.</summary>
+    public bool DrainForLink { get; init; } = true;
+
     /// <summary>R21: a new leader, or a new run of its agent, logs a revision of the link before its first step.</summary>
     public bool ClaimLink { get; init; } = true;
 

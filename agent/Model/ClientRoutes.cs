@@ -3,7 +3,11 @@ using System.Collections.Immutable;
 namespace MySqlHa.Model;
 
 /// <summary>A server to which clients can be connected.</summary>
-public sealed record RouteTarget(NodeId Node, string Name, string Host, int Port);
+public sealed record RouteTarget(NodeId Node, string Name, string Host, int Port)
+{
+    /// <summary>The source of a link is no node.</summary>
+    public bool IsSource() => Node == default;
+}
 
 /// <summary>
 /// The servers to which a node's proxy connects clients, as far as the node knows. The routes need not be right for safety: each server's

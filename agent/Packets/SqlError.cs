@@ -12,6 +12,7 @@ internal sealed class SqlError(byte[] payload)
     public const int Interrupted = 1317;
     public const int PasswordExpired = 1820;
     public const int Offline = 3032;
+    public const int AccountLocked = 3118;
     public const int SessionKilled = 3169;
     public const int IdleTooLong = 4031;
 

@@ -226,7 +226,7 @@ internal sealed class ProxySession(SessionProxy proxy, Wire client, uint id)
             await local.AttachSoonAsync();
         }
 
-        var onServer = local?.Link is { } other && other.Server == link.Server && other.Epoch == link.Epoch
+        var onServer = local?.Link is { } other && other.Server == link.Server && other.Term == link.Term
             ? $"{other.Greeting.Connection}"
             : await FindOnServerAsync(link, attachment.State, target);
         await runner.RunAsync(Query($"KILL {(onlyQuery ? "QUERY " : "")}{onServer}") with { OnlyOn = link });

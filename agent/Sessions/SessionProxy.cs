@@ -152,7 +152,7 @@ internal sealed class SessionProxy : IDisposable
         Agents.Accounts.RemoveExpired();
         if (Cluster.Gate is { IsOpen: true } gate)
         {
-            Jobs.Expire(gate.Epoch, Cluster.HeardAt);
+            Jobs.Expire(gate.Term, Cluster.HeardAt);
         }
 
         if (_wasActive)
@@ -287,9 +287,10 @@ internal sealed class SessionProxy : IDisposable
         _ = Task.Run(async () =>
         {
             Wake(Attachments);
-            if (gate.Epoch != before.Epoch && gate.Leader is { } leader)
+            if (gate.Term != before.Term && gate.Leader is { } leader)
             {
-                Options.Log($"{leader.Name} leads epoch {gate.Epoch}");
+                var role = leader.IsSource() ? "is the link's source" : $"leads epoch {SessionTerms.EpochOf(gate.Term)}";
+                Options.Log($"{leader.Name} {role}");
 
                 // Idle sessions follow too, so that they keep one of the server's connections, and KILL finds them.
                 var limit = new ParallelOptions { MaxDegreeOfParallelism = IdleAtOnce };

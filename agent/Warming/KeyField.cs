@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using MySqlHa.Replication;
+using MySqlHa.SqlText;
 using static System.FormattableString;
 
 namespace MySqlHa.Warming;
@@ -27,9 +28,9 @@ internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, boo
         var isSigned = !part.Text("COLUMN_TYPE").Contains("unsigned", StringComparison.Ordinal);
         var members = part.Text("COLUMN_TYPE").Split("','").Length;
         var width = octets / Math.Max(1, characters);
-        string Whole(byte[] bytes) => Invariant($"{Integer(bytes, isSigned)}");
-        string Text(byte[] bytes) => $"_{charset} X'{Convert.ToHexString(bytes)}'";
-        (long Size, Func<byte[], string>? Literal) stored = type switch
+        Cell Whole(byte[] bytes) => new Cell.Bare(Invariant($"{Integer(bytes, isSigned)}"));
+        Cell Text(byte[] bytes) => new Cell.Bytes(bytes, charset);
+        (long Size, Func<byte[], Cell>? Decode) stored = type switch
         {
             "tinyint" => (1, Whole),
             "smallint" => (2, Whole),
@@ -51,9 +52,10 @@ internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, boo
             _ => (0, Text),
         };
         // A condition on a prefix would also read the rows.
+        var decode = prefix > 0 ? null : stored.Decode;
         return new KeyField(
             new KeyColumn(part.Text("COLUMN_NAME"), part["COLLATION"] == "D"), part.Flag("IS_NULLABLE"), (int)stored.Size,
-            octets > 255 || type is "tinytext" or "tinyblob", prefix > 0 ? null : stored.Literal)
+            octets > 255 || type is "tinytext" or "tinyblob", decode is null ? null : bytes => CellWriter.Compact(decode(bytes)))
         { Prefix = prefix > 0 ? prefix : null };
     }
 
@@ -64,23 +66,23 @@ internal sealed record KeyField(KeyColumn Column, bool IsNullable, int Size, boo
     private static BigInteger Integer(ReadOnlySpan<byte> bytes, bool isSigned) =>
         new BigInteger(bytes, isUnsigned: true, isBigEndian: true) - (isSigned ? BigInteger.One << ((bytes.Length * 8) - 1) : 0);
 
-    private static string Date(byte[] bytes)
+    private static Cell.Time Date(byte[] bytes)
     {
         var date = (int)Integer(bytes, isSigned: true);
-        return Invariant($"'{date >> 9:0000}-{(date >> 5) & 15:00}-{date & 31:00}'");
+        return new(Invariant($"{date >> 9:0000}-{(date >> 5) & 15:00}-{date & 31:00}"));
     }
 
-    private static string DateAndTime(byte[] bytes)
+    private static Cell.Time DateAndTime(byte[] bytes)
     {
         var time = (long)Integer(bytes.AsSpan(0, 5), isSigned: true);
-        return Invariant($"'{(time >> 22) / 13:0000}-{(time >> 22) % 13:00}-{(time >> 17) & 31:00} ")
-            + Invariant($"{(time >> 12) & 31:00}:{(time >> 6) & 63:00}:{time & 63:00}{Fraction(bytes[5..])}'");
+        return new(Invariant($"{(time >> 22) / 13:0000}-{(time >> 22) % 13:00}-{(time >> 17) & 31:00} ")
+            + Invariant($"{(time >> 12) & 31:00}:{(time >> 6) & 63:00}:{time & 63:00}{Fraction(bytes[5..])}"));
     }
 
     /// <summary>In UTC, like the session that reads the ranges.</summary>
-    private static string Timestamp(byte[] bytes) => (long)Integer(bytes.AsSpan(0, 4), isSigned: false) is > 0 and var seconds
-        ? Invariant($"'{DateTimeOffset.FromUnixTimeSeconds(seconds):yyyy-MM-dd HH:mm:ss}{Fraction(bytes[4..])}'")
-        : "'0000-00-00'";
+    private static Cell.Time Timestamp(byte[] bytes) => (long)Integer(bytes.AsSpan(0, 4), isSigned: false) is > 0 and var seconds
+        ? new(Invariant($"{DateTimeOffset.FromUnixTimeSeconds(seconds):yyyy-MM-dd HH:mm:ss}{Fraction(bytes[4..])}"), IsUtc: true)
+        : new("0000-00-00");
 
     private static string Fraction(byte[] bytes) => bytes.Length == 0 ? ""
         : "." + Integer(bytes, isSigned: false).ToString(CultureInfo.InvariantCulture).PadLeft(bytes.Length * 2, '0');

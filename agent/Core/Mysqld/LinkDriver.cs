@@ -11,9 +11,11 @@ internal sealed class LinkDriver(NodeContext node)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestQueueing = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(5);
     private RunLinkStep? _step;
     private LinkRecord? _proposed;
     private Call? _call;
+    private LinkRecord? _prepared;
     private Instant _next = Instant.Zero;
     private (long Epoch, LinkPhase Phase, Instant At, LinkProgress Seen)? _progress;
 
@@ -22,6 +24,12 @@ internal sealed class LinkDriver(NodeContext node)
         && phase == Link?.Phase && node.Now - at < TimeSpan.FromSeconds(30) ? seen : null;
 
     public Instant NextDeadline => _next > node.Now ? _next : Instant.Never;
+
+    /// <summary>A change of direction is prepared, and not logged yet; null: none.</summary>
+    public DrainOrder? Drain { get; private set; }
+
+    /// <summary>A revision is proposed, and cannot be taken back.</summary>
+    public bool IsProposing => _proposed is not null;
 
     private LinkRecord? Link => node.State.Link;
 
@@ -73,8 +81,10 @@ internal sealed class LinkDriver(NodeContext node)
             node.KeepLocal(node.Local with { LinkRevision = Revision });
         }
 
+        AwaitDrain();
         Settle();
-        if (_proposed is null && _step is null && (_call is not null || LinkPolicy.Next(Link) is not null) && Leads
+        var isIdle = _proposed is null && _step is null && _prepared is null;
+        if (isIdle && (_call is not null || LinkPolicy.Next(Link) is not null) && Leads
             && node.Leases.IsHeld && node.State.Current!.Established && node.Mysqld is { UnderWay: null, Status.Writable: true }
             && !LinkPolicy.IsBehind(node.State, node.Local))
         {
@@ -120,7 +130,14 @@ internal sealed class LinkDriver(NodeContext node)
         {
             Note(result.Failure is { Text: var why } ? new LinkProgress { Problem = why, WaitsFor = [why] } : result.LinkProgress);
             _call = step.Request is null || _call is null ? _call : _call with { Since = node.Now, Findings = result.Answer?.Findings };
-            if (result is { Ok: true, Link: { } next })
+            if (result is { Ok: true, Link: { } prepared } && step.Step is LinkStep.PrepareSwitch or LinkStep.PrepareBack)
+            {
+                // On the way back nobody can log in early, because the source's accounts are still locked.
+                var target = step.Step == LinkStep.PrepareSwitch ? node.Self : default(NodeId?);
+                Drain = new DrainOrder(step.Id, node.Now + LongestDrain, target, Switchover: null);
+                _prepared = LinkPolicy.After(step.Step, prepared);
+            }
+            else if (result is { Ok: true, Link: { } next })
             {
                 Propose(LinkPolicy.After(step.Step, next));
             }
@@ -169,8 +186,32 @@ internal sealed class LinkDriver(NodeContext node)
     private void Begin(LinkStep step, LinkRequest? request) =>
         node.Out.Begin(_step = new RunLinkStep(node.Mysqld.NextId(), node.CurrentEpoch, step, Link, request));
 
-    private void Propose(LinkRecord next) =>
-        (_proposed, _next) = (next with { Revision = Revision + 1, Epoch = node.CurrentEpoch, Life = node.Local.Life }, Instant.Zero);
+    private void Propose(LinkRecord next)
+    {
+        next = next with { Revision = Revision + 1, Epoch = node.CurrentEpoch, Life = node.Local.Life };
+        _proposed = next with { SideSince = LinkPolicy.SideSince(Link, next) };
+        _next = Instant.Zero;
+    }
+
+    private void AwaitDrain()
+    {
+        if (_prepared is not null && (!Leads || _prepared.Epoch != node.CurrentEpoch))
+        {
+            _prepared = null;
+            Answer(Refused("the leader is changing; try again"));
+        }
+        else if (_prepared is not null && !(node.Drain.IsDraining && node.Options.Rules.DrainForLink))
+        {
+            _call = _call is null ? null : _call with { Since = Instant.Later(_call.Since, node.Drain.HeldSince) };
+            Propose(_prepared);
+            _prepared = null;
+        }
+
+        if (_prepared is null && _proposed is null)
+        {
+            Drain = null;
+        }
+    }
 
     private void Note(LinkProgress? seen)
     {
@@ -184,7 +225,7 @@ internal sealed class LinkDriver(NodeContext node)
 
     private void Settle()
     {
-        if (_call is not { } call || _step?.Request is not null)
+        if (_call is not { } call || _step?.Request is not null || _prepared is not null)
         {
             return;
         }
@@ -212,7 +253,7 @@ internal sealed class LinkDriver(NodeContext node)
         }
     }
 
-    /// <param name="Since">When it arrived, or when its first step ended.</param>
+    /// <param name="Since">When it arrived, when its first step ended, or when proxies began to hold their clients.</param>
     private sealed record Call(NodeId From, ForwardedRequest Ask, LinkRequest Request, Instant Since)
     {
         public bool Begun { get; init; }

@@ -3,9 +3,20 @@ using MySqlHa.Failover;
 
 namespace MySqlHa.Core;
 
+/// <summary>A change that waits for the proxies.</summary>
+/// <param name="Id">Tells it from others of its kind.</param>
+/// <param name="GiveUp">When the last hold is due.</param>
+/// <param name="Switchover">Null: the direction of a link changes.</param>
+internal sealed record DrainOrder(long Id, Instant GiveUp, NodeId? Target, Switchover? Switchover)
+{
+    public (long Id, bool IsOfLink) Key => (Id, Switchover is null);
+
+    public ClientGrace Clients => Switchover?.Clients ?? ClientGrace.None;
+}
+
 /// <summary>
-/// R20, on a leader: a switchover waits until the session proxies hold their clients between transactions. A hold that takes too long is
-/// released and tried again, for a limited time.
+/// R20, on a leader: a switchover, or a change of a link's direction, waits until the session proxies hold their clients between
+/// transactions. A hold that takes too long is released and tried again, for a limited time.
 /// </summary>
 internal sealed class ProxyDrain(NodeContext node)
 {
@@ -19,11 +30,10 @@ internal sealed class ProxyDrain(NodeContext node)
 
     private ProxiesNoted _proxies = ProxiesNoted.None;
     private Phase _phase;
-    private long _switchover;
+    private (long Id, bool IsOfLink) _order;
     private Instant _until = Instant.Never;
     private TimeSpan _hold;
     private int _lastHolds;
-    private NodeId? _next;
 
     private enum Phase
     {
@@ -47,8 +57,14 @@ internal sealed class ProxyDrain(NodeContext node)
         _ => DrainStep.None,
     };
 
+    /// <summary>When the last hold began.</summary>
+    public Instant HeldSince { get; private set; } = Instant.Zero;
+
+    /// <summary>See <see cref="SessionRoute.Next"/>.</summary>
+    public NodeId? Next { get; private set; }
+
     /// <summary>See <see cref="MemberReport.Announced"/>.</summary>
-    public NodeId? Announced => node.State.Switchover is not null && _switchover == node.Switchover.Index ? _next : null;
+    public NodeId? Announced => node.State.Switchover is not null && _order == (node.Switchover.Index, false) ? Next : null;
 
     /// <summary>No hold can begin yet, so the next leader is not announced.</summary>
     public bool IsPreparing => _phase is Phase.Preparing or Phase.Released;
@@ -66,41 +82,47 @@ internal sealed class ProxyDrain(NodeContext node)
 
     private bool IsStepDone => _proxies.Round is null || _proxies.Round == Round;
 
+    /// <summary>A switchover does not concern sessions that are on a link's source.</summary>
+    private DrainOrder? SwitchoverOrder =>
+        node.Switchover.Current is { } switchover && node.State.Link?.KeepsClusterReadOnly() != true
+            ? new DrainOrder(node.Switchover.Index, node.Switchover.Since + switchover.Clients.Timeout, switchover.Target, switchover)
+            : null;
+
     public void Noted(ProxiesNoted noted) => _proxies = noted;
 
     public void Advance()
     {
         var readOnly = node.Mysqld is { Role: MysqldRole.Demoted } or { UnderWay: DemoteServer or PromoteServer };
-        if (_phase == Phase.Drained && readOnly && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch))
+        var isStopping = readOnly && node.State.IsOpenFor(node.Self, node.Mysqld.RoleEpoch);
+        if (_phase == Phase.Drained && (isStopping || node.Link is { Drain: not null, IsProposing: true }))
         {
-            return; // the hold lasts until the epoch is closed, or this server is writable again
+            return; // the hold lasts until the change is logged, or this server is writable again
         }
 
-        if (node.Switchover.Current is not { } switchover || node.State.Current!.Leader != node.Self)
+        if ((node.Link.Drain ?? SwitchoverOrder) is not { } order || node.State.Current!.Leader != node.Self)
         {
             Enter(Phase.Idle, Instant.Never);
             return;
         }
 
-        var giveUp = node.Switchover.Since + switchover.Clients.Timeout;
-        if (_switchover != node.Switchover.Index && _proxies.Round is not null)
+        if (_order != order.Key && _proxies.Round is not null)
         {
-            (_switchover, _hold) = (node.Switchover.Index, SessionRoute.ShortHold);
-            (_lastHolds, _next) = (0, null);
-            Wait = switchover.Clients.WaitMilliseconds is null ? DrainWait.Usual : DrainWait.All;
-            Enter(Phase.Preparing, giveUp);
+            (_order, _hold) = (order.Key, SessionRoute.ShortHold);
+            (_lastHolds, Next) = (0, order.Target);
+            Wait = order.Clients.WaitMilliseconds is null ? DrainWait.Usual : DrainWait.All;
+            Enter(Phase.Preparing, order.GiveUp);
         }
 
-        if (_phase != Phase.Idle && !readOnly)
+        if (order.Switchover is { Target: null } && _phase != Phase.Idle && !readOnly)
         {
-            Announce(switchover.Target ?? ChooseNext(), giveUp);
+            Announce(ChooseNext(), order.GiveUp);
         }
 
         Phase before;
         do
         {
             before = _phase;
-            Proceed(switchover, giveUp);
+            Proceed(order);
         }
         while (_phase != before);
     }
@@ -114,41 +136,41 @@ internal sealed class ProxyDrain(NodeContext node)
         }
 
         var reports = node.Reports.Fresh;
-        var stillRuns = _next is { } next && reports.GetValueOrDefault(next) is { Mysqld: MysqldState.Running };
-        return stillRuns ? _next : SwitchoverPreparation.BestFollower(node.State, reports) ?? _next;
+        var stillRuns = Next is { } next && reports.GetValueOrDefault(next) is { Mysqld: MysqldState.Running };
+        return stillRuns ? Next : SwitchoverPreparation.BestFollower(node.State, reports) ?? Next;
     }
 
     private void Announce(NodeId? next, Instant giveUp)
     {
-        if (next != _next && _phase != Phase.GivenUp)
+        if (next != Next && _phase != Phase.GivenUp)
         {
-            _next = next;
+            Next = next;
             Enter(Phase.Preparing, giveUp);
         }
     }
 
-    private void Proceed(Switchover switchover, Instant giveUp)
+    private void Proceed(DrainOrder order)
     {
-        var (due, late) = (node.Now >= _until, node.Now >= giveUp);
+        var (due, late) = (node.Now >= _until, node.Now >= order.GiveUp);
         switch (_phase)
         {
             case Phase.Preparing when IsStepDone || due:
                 Enter(Phase.Prepared, Instant.Never);
                 break;
-            case Phase.Prepared when !node.Clients.InTheWay && (switchover.Behind.IsEmpty || node.Now >= HoldAt):
+            case Phase.Prepared when order.Switchover is null || IsReady(order.Switchover):
                 if (late)
                 {
                     Wait = DrainWait.Last;
                     _lastHolds++;
-                    var saving = switchover.Clients.Force ? ForcedHold : LongestHold;
+                    var saving = order.Clients.Force ? ForcedHold : LongestHold;
                     _hold = node.Options.Rules.SaveInLastHold ? saving : _hold;
                 }
 
+                HeldSince = node.Now;
                 Enter(Phase.Holding, node.Now + _hold);
                 break;
             case Phase.Holding when IsStepDone || (due && Wait == DrainWait.Last):
-                var heldFor = _hold - (_until - node.Now);
-                if (Wait == DrainWait.Last && heldFor >= SessionRoute.ShortHold)
+                if (Wait == DrainWait.Last && node.Now - HeldSince >= SessionRoute.ShortHold)
                 {
                     node.Out.Event("drain-incomplete", "the switchover no longer waits for the transactions of proxies' clients");
                 }
@@ -161,10 +183,12 @@ internal sealed class ProxyDrain(NodeContext node)
                 Enter(givesUp ? Phase.GivenUp : Phase.Released, node.Now + BetweenHolds);
                 break;
             case Phase.Released when due:
-                Enter(Phase.Preparing, giveUp);
+                Enter(Phase.Preparing, order.GiveUp);
                 break;
         }
     }
+
+    private bool IsReady(Switchover switchover) => !node.Clients.InTheWay && (switchover.Behind.IsEmpty || node.Now >= HoldAt);
 
     private void Enter(Phase phase, Instant until)
     {

@@ -55,12 +55,13 @@ internal sealed class ClientRouting(NodeContext node)
             Wait = node.Drain.Wait,
             Reboots = node.Reboot.ClosesSessions,
             Round = node.Drain.Round,
-            Next = node.Drain.Announced is { } next ? Target(next) : null,
+            Next = node.Drain.Next is { } next ? Target(next) : null,
+            Link = node.State.Link is { } link ? LinkPolicy.RouteOf(link) : null,
         };
 
     /// <summary>R21: clients use the source, whatever happens to the cluster's epochs, and wait while the direction changes.</summary>
     private static ClientRoutes RoutesOf(LinkRecord link) => LinkPolicy.IsChanging(link) ? ClientRoutes.None
-        : new ClientRoutes(long.MaxValue, new RouteTarget(default, link.Source.Host, link.Source.Address, link.Source.Port), [], [default]);
+        : new ClientRoutes(long.MaxValue, link.Source.AsTarget(), [], [default]);
 
     private ClientRoutes RoutesBy(ImmutableSortedDictionary<NodeId, MemberReport> reports)
     {

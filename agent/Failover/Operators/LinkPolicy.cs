@@ -76,6 +76,19 @@ public static class LinkPolicy
     public static bool IsChanging(LinkRecord? link) => link is { Phase: LinkPhase.Starting or LinkPhase.Switching or LinkPhase.Returning }
         or { Phase: LinkPhase.Copying or LinkPhase.Following, Locks: not null };
 
+    public static LinkRoute RouteOf(LinkRecord link) => new(
+        link.Revision,
+        link.SideSince ?? link.Revision,
+        link.KeepsClusterReadOnly() && !IsChanging(link) ? link.Source.AsTarget() : null,
+        ChangesDirection: IsChanging(link) && link.Phase != LinkPhase.Starting);
+
+    /// <summary><see cref="LinkRecord.SideSince"/> for the next revision.</summary>
+    public static long SideSince(LinkRecord? link, LinkRecord next)
+    {
+        var keepsSide = link?.KeepsClusterReadOnly() == next.KeepsClusterReadOnly() && IsChanging(link) == IsChanging(next);
+        return keepsSide && link!.Source.Address == next.Source.Address ? RouteOf(link).SideSince : next.Revision;
+    }
+
     /// <summary>Why the request does not fit the phase; null: it does.</summary>
     public static string? Refusal(LinkRecord? link, LinkRequest request) => (request.Action, link?.Phase ?? LinkPhase.Ended) switch
     {

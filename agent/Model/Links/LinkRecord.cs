@@ -55,6 +55,8 @@ public enum LinkStep
 /// <param name="Authority">The certificates that verify it, as PEM; null: it is not verified.</param>
 public sealed record LinkSource(string Host, int Port, string Address, string ServerUuid, string? Authority)
 {
+    public RouteTarget AsTarget() => new(default, Host, Address, Port);
+
     public override string ToString() => FormattableString.Invariant($"{(Host.Contains(':') ? $"[{Host}]" : Host)}:{Port}");
 }
 
@@ -77,6 +79,9 @@ public sealed record LinkRecord(LinkSource Source)
     public long Life { get; init; }
 
     public LinkPhase Phase { get; init; }
+
+    /// <summary>The revision since which clients write on the same side, or on neither; null: an older agent wrote the record.</summary>
+    public long? SideSince { get; init; }
 
     public LinkPosition? Position { get; init; }
 

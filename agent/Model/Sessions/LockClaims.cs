@@ -9,9 +9,9 @@ public sealed record ClientJob(string Address, string User, string Process)
         Address == other.Address && (User == other.User || (Process.Length > 0 && Process == other.Process));
 }
 
-/// <summary>A session of this job may hold a named lock on the leader of this epoch.</summary>
+/// <summary>A session of this job may hold a named lock on the server of this term: see <see cref="SessionTerms"/>.</summary>
 /// <param name="Loss">Not 0: the lock is lost. It numbers the losses of one proxy.</param>
-public sealed record LockClaim(ClientJob Job, long Epoch, long Loss);
+public sealed record LockClaim(ClientJob Job, long Term, long Loss);
 
 /// <summary>All claims of one proxy. Agents pass them on to the others.</summary>
 public sealed record LockClaims(Guid Run, long Version, IReadOnlyList<LockClaim> Claims);

@@ -62,6 +62,9 @@ public sealed record AgentNotice(
     long Newest)
 {
     public IReadOnlyList<LockClaims>? Locks { get; init; }
+
+    /// <summary>The certificates that verify a link's source, as PEM; empty: it is not verified; null: as before.</summary>
+    public string? SourceAuthority { get; init; }
 }
 
 /// <summary>Sent when a step of a drain is done, and every second.</summary>
@@ -132,6 +135,9 @@ public sealed record HiddenState(string ServerUuid, HashSet<uint> Locks, HashSet
 
     /// <summary>The names of the locks that a session waits for.</summary>
     public HashSet<string>? AwaitedLocks { get; init; }
+
+    /// <summary>The server is a link's source. It allows temporary tables of other engines than InnoDB, which nothing lists.</summary>
+    public bool MayLackObjects { get; init; }
 }
 
 [JsonSourceGenerationOptions(

@@ -45,6 +45,15 @@ public sealed record SessionRoute(string Cluster, long Epoch, bool Closed, bool 
     /// <summary>R23: the agent's machine is about to reboot, so the proxy of that node closes its sessions.</summary>
     public bool Reboots { get; init; }
 
-    /// <summary>The target of the switchover; null: unknown.</summary>
+    /// <summary>The server that takes the writes after the drain; null: unknown, or it allows no login yet.</summary>
     public RouteTarget? Next { get; init; }
+
+    /// <summary>Null: there never was a link, or the agent is older.</summary>
+    public LinkRoute? Link { get; init; }
 }
+
+/// <summary>R21, for session proxies.</summary>
+/// <param name="SideSince">See <see cref="LinkRecord.SideSince"/>.</param>
+/// <param name="Source">Null: the source does not take the writes.</param>
+/// <param name="ChangesDirection">A switch or a return is under way, so both sides will have the same rows.</param>
+public sealed record LinkRoute(long Revision, long SideSince, RouteTarget? Source, bool ChangesDirection);

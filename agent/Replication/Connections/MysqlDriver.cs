@@ -1,8 +1,6 @@
 using System.Data.Common;
-using System.Net;
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using MySqlConnector;
+using MySqlHa.Model;
 
 namespace MySqlHa.Replication;
 
@@ -31,16 +29,8 @@ internal static class MysqlDriver
         text.Port = (uint)port;
         text.Keepalive = 10; // seconds; otherwise a query to a lost host waits for hours
         text.SslMode = MySqlSslMode.Required;
-        return new MySqlConnection(text.ConnectionString) { RemoteCertificateValidationCallback = authority is null ? null : IsTrusted };
-
-        bool IsTrusted(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
-        {
-            chain!.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-            chain.ChainPolicy.CustomTrustStore.ImportFromPem(authority);
-            return shown is X509Certificate2 certificate && chain.Build(certificate)
-                && (IPAddress.IsValid(host) || !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch));
-        }
+        var isTrusted = authority is null ? null : SourceTrust.Of(host, authority);
+        return new MySqlConnection(text.ConnectionString) { RemoteCertificateValidationCallback = isTrusted };
     }
 
     public static DbConnection To(ServerAccess access) => access.Remote is var (host, port)

@@ -20,6 +20,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
     private SessionRoute _route = SessionRoute.None;
     private volatile ClusterState _state = ClusterState.Empty;
     private volatile MysqldStatus? _status;
+    private LinkSource? _source;
     private bool _mayReconnect = true;
 
     /// <summary>The node's proxy is told to close its sessions and to exit.</summary>
@@ -40,7 +41,8 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
             {
                 Closings += route.Reboots && !_route.Reboots ? 1 : 0;
                 _route = route;
-                Notify(_proxies.Keys);
+                _source = route.Link?.Source is null ? null : core.State.Link!.Source;
+                Notify(_proxies.Keys, isNewRoute: true);
             }
         }
     }
@@ -76,7 +78,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
         lock (_lock)
         {
             _proxies[peer] = null;
-            Notify([peer]);
+            Notify([peer], isNewRoute: true);
         }
 
         try
@@ -151,7 +153,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
         }
     }
 
-    private void Notify(IEnumerable<Peer> peers)
+    private void Notify(IEnumerable<Peer> peers, bool isNewRoute = false)
     {
         var (uuid, executed) = _status is { Writable: true } status ? (status.ServerUuid, status.Executed) : ("", GtidSet.Empty);
         var notice = new AgentNotice(
@@ -159,6 +161,7 @@ internal sealed class ProxyHub(NodeId self, ProxyAnswers answers, CertificateKee
             uuid, executed.UnbrokenEnd(uuid) ?? 0)
         {
             Locks = [.. _proxies.Values.Select(report => report?.Locks).OfType<LockClaims>()],
+            SourceAuthority = isNewRoute && _source is not null ? _source.Authority ?? "" : null,
         };
         foreach (var peer in peers)
         {

@@ -45,12 +45,14 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     /// <summary>R19: waits for the leader of a later, established epoch, and asks it about a lost connection.</summary>
     public async Task<CommitOutcome> OutcomeAsync(ServerLink lost, long mark, Instant deadline)
     {
-        while (Clock.Now < deadline)
+        var epoch = SessionTerms.EpochOf(lost.Term);
+        while (Clock.Now < deadline && SessionTerms.StayInCluster(lost.Term, cluster.Gate.Term))
         {
             var news = cluster.News;
             var question = new OutcomeQuestion(
-                lost.Epoch, lost.Server.Uuid, lost.Executed, lost.Greeting.Connection, mark, Clock.Now - lost.OpenedAt);
-            if (cluster.LinkOf(cluster.Gate.Leader) is { Notice.Route: { Established: true } route } leader && route.Epoch > lost.Epoch
+                epoch, lost.Server.Uuid, lost.Executed, lost.Greeting.Connection, mark, Clock.Now - lost.OpenedAt);
+            if (cluster.LinkOf(cluster.Gate.Leader) is { Notice.Route: { Established: true } route } leader && route.Epoch > epoch
+                && SessionTerms.StayInCluster(lost.Term, cluster.TermOf(leader))
                 && await leader.AskAsync(new ProxyMessage { Outcome = question }) is { Outcome: { } outcome })
             {
                 return outcome;
@@ -66,7 +68,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
     public async Task<bool> ReadMarkAsync(ServerLink link)
     {
         var answer = await AskLeaderAsync(new ProxyMessage { Executed = true }, Brief);
-        if (answer is not { Executed: { } executed } || cluster.Gate.Epoch != link.Epoch)
+        if (answer is not { Executed: { } executed } || cluster.Gate.Term != link.Term)
         {
             return false;
         }
@@ -131,7 +133,7 @@ internal sealed class AgentQuestions(ClusterWatch cluster)
         where T : class
     {
         var gate = cluster.Gate;
-        var current = cluster.Links.Where(l => l.Notice?.Route.Epoch >= gate.Epoch);
+        var current = cluster.Links.Where(l => cluster.TermOf(l) >= gate.Term);
         foreach (var link in current.OrderBy(l => l.Notice?.Node != gate.Leader?.Node))
         {
             if (await link.AskAsync(question, timeout) is { } answer && part(answer) is { } found)

@@ -19,6 +19,9 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
     private CancellationTokenSource _closing = new();
     private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Authorities _authorities = new("");
+    private volatile RemoteCertificateValidationCallback _isSource = (_, _, _, _) => false;
+    private volatile SessionTerms _terms = new();
+    private bool _changesDirection;
     private volatile Gate _gate = new("", 0, null, null, CancellationToken.None);
 
     public Gate Gate => _gate;
@@ -37,15 +40,24 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
 
     public KnownServer Server(string uuid) => _servers.GetOrAdd(uuid, static known => new KnownServer(known));
 
-    /// <summary>Passwords go only to a server with a certificate of the cluster, or with the one that its agent has named.</summary>
-    public SslClientAuthenticationOptions TlsFor(RouteTarget target) => Authorities.Verifying(
-        $"{target.Node.Hex}.mysqlha",
-        shown => _authorities.Issued(shown, MysqldCertificate.Subject)
-            || shown.GetCertHashString(HashAlgorithmName.SHA256) == _ownersCertificates.GetValueOrDefault(target.Node));
+    /// <summary>
+    /// Passwords go only to a server with a certificate of the cluster, or with the one that its agent has named. A link's source is
+    /// verified as the link verifies it.
+    /// </summary>
+    public SslClientAuthenticationOptions TlsFor(RouteTarget target) => target.IsSource()
+        ? new SslClientAuthenticationOptions { TargetHost = target.Name, RemoteCertificateValidationCallback = _isSource }
+        : Authorities.Verifying(
+            $"{target.Node.Hex}.mysqlha",
+            shown => _authorities.Issued(shown, MysqldCertificate.Subject)
+                || shown.GetCertHashString(HashAlgorithmName.SHA256) == _ownersCertificates.GetValueOrDefault(target.Node));
+
+    public long TermOf(AgentLink link) => link.Notice is { } notice ? _terms.Of(notice.Route) : -1;
 
     public void Dispose() => _closing.Dispose();
 
+    /// <summary>The agent that speaks for a server. Any agent does so for a link's source, and first the one that drains it.</summary>
     public AgentLink? LinkOf(RouteTarget? node) => node is null ? null
+        : node.IsSource() ? Links.MaxBy(link => (TermOf(link), link.Notice?.Route.Step > DrainStep.None))
         : _gate.Drain?.Agent is { } draining && draining.Notice?.Node == node.Node ? draining
         : Links.FirstOrDefault(link => link.Notice?.Node == node.Node);
 
@@ -75,7 +87,8 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
             }
 
             // A hold ends with the connection to the agent that asked for it.
-            var drain = LinkOf(gate.Leader) is { Notice.Route: { Step: not DrainStep.None } route } leader && route.Epoch == gate.Epoch
+            var drain = LinkOf(gate.Leader) is { Notice.Route: { Step: not DrainStep.None } route } leader
+                && TermOf(leader) == gate.Term
                 ? new Drain(leader, route.Round, route.Step, route.Wait, route.Next)
                 : null;
             DrainSince = drain == gate.Drain ? DrainSince : Clock.Now;
@@ -93,12 +106,20 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
     {
         jobs.Heard(notice.Locks ?? []);
         var route = notice.Route;
-        if (route.Epoch > gate.Epoch && route.Writer is not null)
+        _terms.Heard(route);
+        var (term, source) = (_terms.Of(route), route.Link?.Source);
+        if (term > gate.Term && source is not null && notice.SourceAuthority is { } pem)
         {
-            gate = Replace(route.Cluster, route.Epoch, route.Writer);
+            _isSource = pem.Length > 0 ? SourceTrust.Of(source.Name, pem) : (_, shown, _, _) => shown is not null;
         }
-        else if (route.Epoch > gate.Epoch || (route.Epoch == gate.Epoch && route.Closed))
+
+        if (term > gate.Term && (source ?? route.Writer) is { } writer)
         {
+            gate = Replace(route.Cluster, term, writer);
+        }
+        else if (term > gate.Term || (term == gate.Term && route.Closed && source is null))
+        {
+            _changesDirection |= route.Link?.ChangesDirection == true;
             _ = _closing.CancelAsync();
         }
 
@@ -118,7 +139,8 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
             }
         }
 
-        if (notice.Node == gate.Leader?.Node || LinkOf(gate.Leader) is null || gate.Closing.IsCancellationRequested)
+        var lacksLeadersAgent = gate.LeadsToSource || LinkOf(gate.Leader) is null;
+        if (notice.Node == gate.Leader?.Node || lacksLeadersAgent || gate.Closing.IsCancellationRequested)
         {
             _authorities = notice.Authority == _authorities.Pem ? _authorities : new Authorities(notice.Authority);
             Connect(members);
@@ -127,10 +149,14 @@ internal sealed class ClusterWatch(SessionProxyOptions options, JobLocks jobs, A
         return gate;
     }
 
-    private Gate Replace(string cluster, long epoch, RouteTarget? leader)
+    private Gate Replace(string cluster, long term, RouteTarget? leader)
     {
         _ = _closing.CancelAsync();
         _closing = new CancellationTokenSource();
-        return new Gate(cluster, epoch, leader, null, _closing.Token);
+        _terms = leader is null ? new SessionTerms() : _terms;
+        var involvesSource = _gate.LeadsToSource || leader?.IsSource() == true;
+        var keepsCommits = cluster == _gate.Cluster && (_changesDirection || !involvesSource);
+        _changesDirection = false;
+        return new Gate(cluster, term, leader, null, _closing.Token) { Lineage = _gate.Lineage + (keepsCommits ? 0 : 1) };
     }
 }

@@ -22,11 +22,11 @@ internal sealed class JobLocks(Guid run, Action publish, Action<LockClaim> close
     /// <summary>Null: no session has had a lock.</summary>
     public LockClaims? Own { get; private set; }
 
-    public void Claim(NamedLocks holder, ClientJob job, long epoch)
+    public void Claim(NamedLocks holder, ClientJob job, long term)
     {
         lock (_lock)
         {
-            _holders[holder] = new LockClaim(job, epoch, Loss: 0);
+            _holders[holder] = new LockClaim(job, term, Loss: 0);
             Publish();
         }
     }
@@ -40,24 +40,24 @@ internal sealed class JobLocks(Guid run, Action publish, Action<LockClaim> close
         }
     }
 
-    public void Lose(ClientJob job, long epoch)
+    public void Lose(ClientJob job, long term)
     {
         lock (_lock)
         {
-            _losses.Add((new LockClaim(job, epoch, ++_lastLoss), Clock.Now));
+            _losses.Add((new LockClaim(job, term, ++_lastLoss), Clock.Now));
             close(_losses[^1].Claim);
             Publish();
         }
     }
 
     /// <summary>Whether a lock of this job is neither on the present leader nor known to be lost.</summary>
-    /// <param name="since">The epoch in which the asking session began.</param>
+    /// <param name="since">The term in which the asking session began.</param>
     public bool IsMoving(ClientJob job, long since, long present)
     {
         lock (_lock)
         {
             return _others.Values.SelectMany(other => other.Said.Claims).Concat(_holders.Values)
-                .Any(claim => claim.Loss == 0 && claim.Epoch >= since && claim.Epoch < present && claim.Job.IsRelatedTo(job));
+                .Any(claim => claim.Loss == 0 && claim.Term >= since && claim.Term < present && claim.Job.IsRelatedTo(job));
         }
     }
 
@@ -77,13 +77,13 @@ internal sealed class JobLocks(Guid run, Action publish, Action<LockClaim> close
 
     /// <summary>Call it while a leader serves. A proxy that fell silent under an earlier one has lost its locks with it.</summary>
     /// <param name="heardAt">When an agent was last heard.</param>
-    public void Expire(long epoch, Instant heardAt)
+    public void Expire(long term, Instant heardAt)
     {
         lock (_lock)
         {
             foreach (var (silent, other) in _others.Where(other => heardAt - other.Value.At > Memory).ToList())
             {
-                other.Said.Claims.Where(claim => claim.Loss == 0 && claim.Epoch < epoch).ToList().ForEach(close);
+                other.Said.Claims.Where(claim => claim.Loss == 0 && claim.Term < term).ToList().ForEach(close);
                 _ = _others.Remove(silent);
             }
 

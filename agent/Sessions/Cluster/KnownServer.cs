@@ -13,6 +13,9 @@ internal sealed class KnownServer(string uuid)
     /// <summary>R19: the mark for the next command.</summary>
     public long Newest => Volatile.Read(ref _newest);
 
+    /// <summary>The settings of its last new session, with only the variables that it has; null: none so far.</summary>
+    public SessionSettings? LastSettings { get; set; }
+
     public void Committed(long number)
     {
         for (var known = Newest; number > known; known = Newest)

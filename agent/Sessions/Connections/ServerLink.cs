@@ -14,8 +14,8 @@ internal sealed class ServerLink(Wire wire, RouteTarget target, Greeting greetin
 
     public Instant OpenedAt { get; } = Clock.Now;
 
-    /// <summary>See <see cref="OutcomeQuestion.Epoch"/>.</summary>
-    public long Epoch { get; set; }
+    /// <summary>The term that the proxy knew when it read <see cref="Executed"/>.</summary>
+    public long Term { get; set; }
 
     /// <summary>The proxy's statements are prepared, because MySQL does not count those for MAX_QUERIES_PER_HOUR.</summary>
     public bool SparesQuota { get; set; }

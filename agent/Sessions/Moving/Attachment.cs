@@ -18,7 +18,7 @@ internal sealed class Attachment : IDisposable
     private volatile ServerLink? _link;
     private TaskCompletionSource? _wanted;
     private Instant _activeAt = Clock.Now;
-    private long _epoch;
+    private long _term;
     private long _brokeIn;
 
     public Attachment(SessionProxy proxy, Wire client, SessionLogin login)
@@ -70,7 +70,7 @@ internal sealed class Attachment : IDisposable
     /// <summary>Called by any thread when the gate has changed, or time has passed.</summary>
     public void Wake()
     {
-        if (_link is { } link && (Locks.JobLostOne || (link.Target.Node != _proxy.Cluster.Gate.Leader?.Node && Locks.Copy is null)))
+        if (_link is { } link && (Locks.JobLostOne || (!_proxy.Cluster.Gate.LeadsTo(link.Target) && Locks.Copy is null)))
         {
             link.Wire.Abort(); // a frozen machine closes nothing
         }
@@ -81,7 +81,7 @@ internal sealed class Attachment : IDisposable
     /// <summary>Called by any thread.</summary>
     public void LockLost(LockClaim claim)
     {
-        if (Login.FirstEpoch <= claim.Epoch && Login.Job.IsRelatedTo(claim.Job))
+        if (Login.FirstTerm <= claim.Term && Login.Job.IsRelatedTo(claim.Job))
         {
             Locks.JobLostOne = true;
             Wake();
@@ -93,7 +93,7 @@ internal sealed class Attachment : IDisposable
     {
         var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var wanted = Interlocked.CompareExchange(ref _wanted, own, null) ?? own;
-        if (_link?.Epoch != _proxy.Cluster.Gate.Epoch)
+        if (_link?.Term != _proxy.Cluster.Gate.Term)
         {
             Wake();
             await wanted.Task.WaitAsync(Arrival).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -106,15 +106,15 @@ internal sealed class Attachment : IDisposable
     {
         _activeAt = Clock.Now;
         Drain.CommandEnded(command);
-        Locks.Claim(State.Hidden.MayHoldLock, _epoch);
+        Locks.Claim(State.Hidden.MayHoldLock, _term);
         _proxy.NoteActivity();
     }
 
     /// <summary>Waits until a command may be sent, and returns its connection.</summary>
     /// <param name="command">Null: the first login.</param>
     public ValueTask<ServerLink> ReadyAsync(ClientCommand? command, Instant deadline) =>
-        _link is { } link && _proxy.Cluster.Gate is { Drain: null, IsOpen: true } gate && gate.Epoch == link.Epoch && !Drain.IsHeld
-        && !Locks.AwaitsJob(_epoch) && !IsLost(link, gate)
+        _link is { } link && _proxy.Cluster.Gate is { Drain: null, IsOpen: true } gate && gate.Term == link.Term && !Drain.IsHeld
+        && !Locks.AwaitsJob(_term) && !IsLost(link, gate)
             ? new(link)
             : new(WaitAsync(command, deadline));
 
@@ -157,7 +157,7 @@ internal sealed class Attachment : IDisposable
         }
 
         var isWanted = !commandWaits && (Locks.Copy is not null || Volatile.Read(ref _wanted) is not null);
-        if (gate.IsOpen && (link is null ? isWanted : link.Epoch != gate.Epoch))
+        if (gate.IsOpen && (link is null ? isWanted : link.Term != gate.Term))
         {
             await OrLoseAsync(AttachAsync(gate));
             return true;
@@ -185,8 +185,8 @@ internal sealed class Attachment : IDisposable
         }
 
         // If the same leader still serves, the session was ended on purpose, and must not come back.
-        _brokeIn = link.Epoch;
-        using var probe = gate.Epoch == link.Epoch && !gate.Closing.IsCancellationRequested ? await Login.AttachAsync(gate, null) : null;
+        _brokeIn = link.Term;
+        using var probe = gate.Term == link.Term && !gate.Closing.IsCancellationRequested ? await Login.AttachAsync(gate, null) : null;
         Detach(probe is null ? link : throw new SessionClosedException(CloseReasons.EndedByServer, lastWord));
     }
 
@@ -197,7 +197,7 @@ internal sealed class Attachment : IDisposable
         {
             await Drain.SaveAsync(link);
             State.Last.Replace();
-            if (await Login.IdentifyAsync(link, link.Epoch))
+            if (await Login.IdentifyAsync(link, link.Term))
             {
                 return false;
             }
@@ -216,7 +216,7 @@ internal sealed class Attachment : IDisposable
     {
         if (State.Hidden.MayHoldLock)
         {
-            _proxy.Jobs.Lose(Login.Job, _epoch);
+            _proxy.Jobs.Lose(Login.Job, _term);
         }
     }
 
@@ -233,7 +233,7 @@ internal sealed class Attachment : IDisposable
         var ended = new TaskCompletionSource();
         ended.SetResult();
         _ = Interlocked.Exchange(ref _wanted, ended)?.TrySetResult();
-        Locks.Claim(mayHold: false, _epoch);
+        Locks.Claim(mayHold: false, _term);
         _link?.Dispose();
         Login.Dispose();
         State.Dispose();
@@ -241,7 +241,7 @@ internal sealed class Attachment : IDisposable
 
     /// <summary>A server sends nothing between commands, unless it is closing the connection.</summary>
     private bool IsLost(ServerLink link, Gate gate) =>
-        link.Wire.Has(1) || link.Wire.HasEnded || link.Target.Node != gate.Leader?.Node || Locks.JobLostOne;
+        link.Wire.Has(1) || link.Wire.HasEnded || !gate.LeadsTo(link.Target) || Locks.JobLostOne;
 
     private void UpdateHidden(Gate gate)
     {
@@ -251,7 +251,7 @@ internal sealed class Attachment : IDisposable
         }
 
         State.Review(_proxy.Agents);
-        Locks.Claim(State.Hidden.MayHoldLock, _epoch);
+        Locks.Claim(State.Hidden.MayHoldLock, _term);
     }
 
     private async Task OrLoseAsync(Task work)
@@ -270,7 +270,7 @@ internal sealed class Attachment : IDisposable
     {
         while (true)
         {
-            while (Locks.AwaitsJob(_epoch))
+            while (Locks.AwaitsJob(_term))
             {
                 await _proxy.Cluster.News.WaitAsync(Retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -286,7 +286,7 @@ internal sealed class Attachment : IDisposable
                 continue;
             }
 
-            if (gate.IsOpen && !Drain.IsHeld && link?.Epoch == gate.Epoch)
+            if (gate.IsOpen && !Drain.IsHeld && link?.Term == gate.Term)
             {
                 return link;
             }
@@ -309,12 +309,12 @@ internal sealed class Attachment : IDisposable
     {
         if (_link is { } kept)
         {
-            // The same server leads a new epoch.
-            kept.Epoch = gate.Epoch;
+            // The same server leads a new term.
+            kept.Term = gate.Term;
             if (State.CanBeRead)
             {
                 _ = await StateReader.ConfirmAsync(kept, State);
-                _ = await Login.IdentifyAsync(kept, gate.Epoch);
+                _ = await Login.IdentifyAsync(kept, gate.Term);
             }
 
             Arrived(gate);
@@ -332,7 +332,7 @@ internal sealed class Attachment : IDisposable
         link.Wire.Wakeup = _client.Wakeup;
         _link = link;
         var lostLocks = copy is not null && copy != link;
-        if (lostLocks || gate.Epoch == _brokeIn)
+        if (lostLocks || gate.Term == _brokeIn)
         {
             throw new SessionClosedException(lostLocks ? CloseReasons.UserLock : CloseReasons.EndedByServer);
         }
@@ -348,9 +348,9 @@ internal sealed class Attachment : IDisposable
 
     private void Arrived(Gate gate)
     {
-        _epoch = gate.Epoch;
-        Login.FirstEpoch = Math.Min(Login.FirstEpoch, _epoch);
-        Locks.Claim(State.Hidden.MayHoldLock, _epoch);
+        _term = gate.Term;
+        Login.FirstTerm = Math.Min(Login.FirstTerm, _term);
+        Locks.Claim(State.Hidden.MayHoldLock, _term);
         _ = Interlocked.Exchange(ref _wanted, null)?.TrySetResult();
     }
 
@@ -387,7 +387,7 @@ internal sealed class Attachment : IDisposable
         if (Locks.Copy is null)
         {
             link.Dispose();
-            Locks.Claim(mayHold: false, _epoch);
+            Locks.Claim(mayHold: false, _term);
         }
         else
         {

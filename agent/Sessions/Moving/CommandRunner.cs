@@ -174,7 +174,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
 
         if (command.Has(SqlTraits.TakesLock))
         {
-            attachment.Locks.Claim(mayHold: true, link.Epoch); // other proxies learn of it before the client does
+            attachment.Locks.Claim(mayHold: true, link.Term); // other proxies learn of it before the client does
         }
 
         return true;
@@ -257,7 +257,7 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
                 return false;
             }
 
-            if (!proxy.Cluster.Gate.IsOpen || proxy.Cluster.Gate.Epoch != link.Epoch)
+            if (!proxy.Cluster.Gate.IsOpen || proxy.Cluster.Gate.Term != link.Term)
             {
                 throw new WireEndedException(link.Wire); // the next leader tells what has become of it
             }
@@ -303,6 +303,11 @@ internal sealed class CommandRunner(SessionProxy proxy, Wire client, Attachment 
         }
 
         State.EndCommand(command, wasInTransaction, recorded, failed);
+        if (link.Target.IsSource())
+        {
+            State.Last.ForgetRead(); // a server without GTIDs reports no commits
+        }
+
         if (!failed)
         {
             _lostValues.Succeeded(command);

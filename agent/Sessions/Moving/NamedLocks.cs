@@ -35,9 +35,9 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
     }
 
     /// <summary>Whether the session has moved, and a lock of its job has not arrived yet. Throws if one is lost or late.</summary>
-    public bool AwaitsJob(long epoch)
+    public bool AwaitsJob(long term)
     {
-        if (_movedAt is not null && !jobs.IsMoving(login.Job, login.FirstEpoch, epoch))
+        if (_movedAt is not null && !jobs.IsMoving(login.Job, login.FirstTerm, term))
         {
             _movedAt = null;
         }
@@ -50,10 +50,10 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
         return _movedAt is not null;
     }
 
-    /// <summary>Tells all proxies whether the session may hold a lock on the leader of this epoch.</summary>
-    public void Claim(bool mayHold, long epoch)
+    /// <summary>Tells all proxies whether the session may hold a lock on the leader of this term.</summary>
+    public void Claim(bool mayHold, long term)
     {
-        var claimedIn = mayHold ? epoch : 0;
+        var claimedIn = mayHold ? term : 0;
         if (claimedIn == _claimedIn)
         {
             return;
@@ -62,7 +62,7 @@ internal sealed class NamedLocks(JobLocks jobs, SessionLogin login)
         _claimedIn = claimedIn;
         if (mayHold)
         {
-            jobs.Claim(this, login.Job, epoch);
+            jobs.Claim(this, login.Job, term);
         }
         else
         {

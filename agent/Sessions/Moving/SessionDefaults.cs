@@ -10,8 +10,21 @@ internal sealed class SessionDefaults
 {
     private const int ReadsPerBeat = 100;
     private readonly Recent<string, SessionSettings> _recent = new(TimeSpan.FromSeconds(0.1));
-    private volatile SessionSettings _last = SessionSettings.Unread;
     private int _sessions;
+
+    /// <summary>Settings with the inherited variables that this server has. A link's source may be older than MySQL 8.4.</summary>
+    public static async Task<SessionSettings> VariablesOfAsync(ServerLink link)
+    {
+        if (link.Server.LastSettings is null && link.Target.IsSource())
+        {
+            // The second statement leaves FOUND_ROWS() as after a login.
+            var shown = (await link.Add("SHOW SESSION VARIABLES").Add("SELECT 0 LIMIT 0").RunAllAsync())[0];
+            var names = Enumerable.Range(0, shown.Rows.Count).Select(row => shown.Text(0, row));
+            link.Server.LastSettings = SessionSettings.Unread.Without(SystemVariables.Inherited.Except(names));
+        }
+
+        return link.Server.LastSettings ?? SessionSettings.Unread;
+    }
 
     public void Beat()
     {
@@ -23,7 +36,7 @@ internal sealed class SessionDefaults
     {
         var context = state.Context;
         var kind = request.Capabilities & Capabilities.ChangeDefaults;
-        var key = $"{link.Epoch} {(uint)kind} {request.Collation} {context.WasReset} {request.UserName}";
+        var key = $"{link.Term} {(uint)kind} {request.Collation} {context.WasReset} {request.UserName}";
         var isBusy = Interlocked.Increment(ref _sessions) > ReadsPerBeat;
         if (isBusy && _recent.Find(key) is { } shared)
         {
@@ -31,11 +44,11 @@ internal sealed class SessionDefaults
             return;
         }
 
-        context.Inherit(_last, isAssumed: true); // equal values share their memory
+        context.Inherit(await VariablesOfAsync(link), isAssumed: true); // equal values share their memory
         if (await StateReader.ConfirmAsync(link, state))
         {
             context.Inherit(context.Settings, isAssumed: false);
-            _last = context.Settings;
+            link.Server.LastSettings = context.Settings;
             _recent.Keep(key, context.Settings);
         }
     }

@@ -16,11 +16,12 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(2);
     private static readonly string[] Identity = ["@@server_uuid", "@@global.gtid_executed", "@@read_only", "CURRENT_USER()"];
     private static readonly string FirstQuery =
-        ServerLink.Select([.. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "CURRENT_ROLE()"]);
+        ServerLink.Select([.. Identity, "USER()", "DATABASE()", "@@max_allowed_packet", "CURRENT_ROLE()", LinkSide.SystemZoneQuery]);
 
     private readonly KeptPassword _kept = KeptPassword.Of(request.User, password);
     private (NodeId Node, Task<ServerLink?> Link)? _spare;
-    private string _cluster = "";
+    private long _lineage;
+    private LinkSide? _side;
     private AccountFacts _facts = AccountFacts.Unknown;
 
     public LoginRequest Request { get; set; } = request;
@@ -30,7 +31,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
 
     public long LongestCommand { get; private set; } = Packet.Longest;
 
-    public long FirstEpoch { get; set; } = long.MaxValue;
+    public long FirstTerm { get; set; } = long.MaxValue;
 
     /// <summary>Proxies beside different applications all see a loopback address.</summary>
     public ClientJob Job => field ??= new(
@@ -56,7 +57,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     /// <param name="holdsLocks">See <see cref="StateRestorer.AddCommands"/>.</param>
     public async Task<ServerLink?> AttachAsync(Gate gate, SessionState? state, bool holdsLocks = false)
     {
-        var spare = Account is null ? proxy.FreeLinks.Take(KindIn(gate.Epoch)) : null;
+        var spare = Account is null ? proxy.FreeLinks.Take(KindIn(gate.Term)) : null;
         if (_spare is var (node, early) && node == gate.Leader!.Node)
         {
             (spare, _spare) = (await early, null);
@@ -69,15 +70,15 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
                 return await LoginFirstAsync(link, gate, state!);
             }
 
-            await (gate.Cluster != _cluster ? throw new SessionClosedException(CloseReasons.Refused)
+            await (gate.Lineage != _lineage ? throw new SessionClosedException(CloseReasons.Refused)
                 : spare is null ? LoginAgainAsync(link) : Task.CompletedTask);
-            return await (state is null ? IdentifyAsync(link, gate.Epoch) : RestoreAsync(link, gate.Epoch, state, holdsLocks));
+            return await (state is null ? IdentifyAsync(link, gate.Term) : RestoreAsync(link, gate.Term, state, holdsLocks));
         }, gate.Closing);
     }
 
     /// <summary>Reads which server this is and what it has committed. False: it is read-only.</summary>
-    public async Task<bool> IdentifyAsync(ServerLink link, long epoch) =>
-        Identify(link, epoch, await link.Add(ServerLink.Select(Identity)).RunAsync());
+    public async Task<bool> IdentifyAsync(ServerLink link, long term) =>
+        Identify(link, term, await link.Add(ServerLink.Select(Identity)).RunAsync());
 
     /// <summary>Logs in at the next leader in the background, which also keeps one of its connections for the session.</summary>
     public void Prepare(RouteTarget next, bool isIdle, CancellationToken closing)
@@ -95,7 +96,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
     {
         // The server applies these flags only to the first session of a connection.
         var hasFlags = (Request.Capabilities & Capabilities.ChangeDefaults) != 0;
-        var kind = KindIn(link.Epoch);
+        var kind = KindIn(link.Term);
         if (hasFlags || isPinned || !_facts.MayReuseLinks || !proxy.FreeLinks.Wants(kind))
         {
             await link.QuitAsync();
@@ -131,10 +132,20 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         _kept.Dispose();
     }
 
-    private string KindIn(long epoch) => $"{epoch} {(uint)Request.Capabilities} {_kept.Key}";
+    private string KindIn(long term) => $"{term} {(uint)Request.Capabilities} {_kept.Key}";
 
-    private async Task<bool> RestoreAsync(ServerLink link, long epoch, SessionState state, bool holdsLocks)
+    private async Task<bool> RestoreAsync(ServerLink link, long term, SessionState state, bool holdsLocks)
     {
+        if (_side!.IsSource != link.Target.IsSource())
+        {
+            if (!await IdentifyAsync(link, term))
+            {
+                return false;
+            }
+
+            _side = await _side.CrossAsync(link, state);
+        }
+
         var allowsSeveral = Request.Capabilities.HasFlag(Capabilities.MultiStatements);
         if (link.AllowsSeveralStatements != allowsSeveral)
         {
@@ -145,7 +156,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         var restorer = new StateRestorer(link.Add(ServerLink.Select(Identity)), state);
         restorer.AddCommands(holdsLocks);
         var results = await link.RunAllAsync(tolerated: SqlError.UnknownSchema);
-        if (!Identify(link, epoch, results[0]))
+        if (!Identify(link, term, results[0]))
         {
             return false;
         }
@@ -202,6 +213,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or AuthenticationException
             or RefusedException { Error.Number: SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted }
             or RefusedException { Error.SaysReadOnly: true }
+            || (e is RefusedException { Error.Number: SqlError.AccountLocked } && target.IsSource() && !proxy.Cluster.Gate.IsOpen)
             || (Account is not null && e is RefusedException { Error.Number: SqlError.TooManyConnections }))
         {
             Problem = $"{target.Name}: {e.Message}";
@@ -232,7 +244,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
 
         var ok = await link.LoginAsync(ForServer, _kept.Password, proxy.Cluster.TlsFor(link.Target));
         _kept.Confirm();
-        (proxy.Greeting, _cluster, link.Epoch) = (link.Greeting, gate.Cluster, gate.Epoch);
+        (proxy.Greeting, _lineage, link.Term) = (link.Greeting, gate.Lineage, gate.Term);
         _facts = await proxy.Agents.AccountAsync(Request.UserName);
         link.SparesQuota = _facts.LimitQueries;
         Result result;
@@ -248,7 +260,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         }
 
         // Behind NAT, the server sees another address than the proxy's own.
-        if (!Identify(link, gate.Epoch, result) || (IPAddress.TryParse(result.Text(4).Split('@')[^1], out var seen)
+        if (!Identify(link, gate.Term, result) || (IPAddress.TryParse(result.Text(4).Split('@')[^1], out var seen)
             && !seen.Equals(link.Wire.Local) && !await AdmitAsync(link, seen)))
         {
             return false;
@@ -258,12 +270,13 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         state.Status = OkPacket.Read(result.Ok).Status & ServerStatus.OfSession;
         state.Context.Schema = result.Text(5);
         state.Context.Roles = result.Text(7);
+        _side = new LinkSide(link.Target.IsSource(), result.Text(7), result.Text(8));
         await proxy.Defaults.InheritAsync(link, state, Request);
         Account = result.Text(3);
         return true;
     }
 
-    private bool Identify(ServerLink link, long epoch, Result result)
+    private bool Identify(ServerLink link, long term, Result result)
     {
         if (Account is not null && result.Text(3) != Account)
         {
@@ -271,7 +284,7 @@ internal sealed class SessionLogin(SessionProxy proxy, Wire client, LoginRequest
         }
 
         // A node's server_uuid can change with a crash, so it is read on each connection.
-        (link.Epoch, link.Server, link.Executed) = (epoch, proxy.Cluster.Server(result.Text(0)), GtidSet.Parse(result.Text(1)));
+        (link.Term, link.Server, link.Executed) = (term, proxy.Cluster.Server(result.Text(0)), GtidSet.Parse(result.Text(1)));
         if (result.Text(2) != "0")
         {
             Problem = $"{link.Target.Name} is read-only";

@@ -31,7 +31,7 @@ internal sealed class HiddenEffects
 
     public bool HasListedObjects => ListSince(Instant.Zero)?.Objects.Contains(_place.Id) == true;
 
-    public bool HasUnlistedChange => _changedAt > Instant.Zero && ListSince(_changedAt) is null;
+    public bool HasUnlistedChange => _changedAt > Instant.Zero && ListSince(_changedAt) is not { MayLackObjects: false };
 
     public bool MayHaveObjects =>
         HasUnlistedChange || (HasListedObjects && (_changedAt > Instant.Zero || CurrentList is not null));

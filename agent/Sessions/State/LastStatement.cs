@@ -101,6 +101,9 @@ internal sealed class LastStatement
         }
     }
 
+    /// <summary>The last read may have written, so it must not run again.</summary>
+    public void ForgetRead() => CountingRead = null;
+
     public void CountedAgain()
     {
         Lost &= ~SqlTraits.ReadsFoundRows;

@@ -24,6 +24,9 @@ internal sealed class PreparedStatement(byte[] prepare, SqlFacts facts, StrongBo
 
     public bool IsOn(ServerLink link) => _link == link;
 
+    public void Adapt(Func<SessionSettings, SessionSettings> change) =>
+        settings.Value = settings.Value is { } known ? change(known) : null;
+
     public void Prepared(ServerLink link, uint serverId) => (_link, _serverId, _serverKnowsTypes) = (link, serverId, false);
 
     /// <summary>Returns the server's error, or null.</summary>

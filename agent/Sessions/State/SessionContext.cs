@@ -19,7 +19,7 @@ internal sealed class SessionContext
     /// <summary>As CURRENT_ROLE() prints them.</summary>
     public string Roles { get; set; } = "NONE";
 
-    public SessionSettings Settings { get; private set; } = SessionSettings.Unread;
+    public SessionSettings Settings { get; set; } = SessionSettings.Unread;
 
     /// <summary>The settings after the login or the last reset.</summary>
     public SessionSettings Inherited { get; private set; } = SessionSettings.Unread;

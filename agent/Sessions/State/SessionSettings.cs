@@ -24,9 +24,11 @@ internal sealed record SessionSettings(ImmutableSortedDictionary<string, string>
     public bool Chains { get; private init; }
 
     /// <summary>Selects all values, for <see cref="WithSelected"/>.</summary>
-    public string Expression => Values.Count == Unread.Values.Count ? AllInherited : ExpressionFor(Values.Keys);
+    public string Expression => !LacksSome && Values.Count == Unread.Values.Count ? AllInherited : ExpressionFor(Values.Keys);
 
-    public static string Literal(string text) => $"_utf8mb4 X'{Convert.ToHexString(Encoding.UTF8.GetBytes(text))}'";
+    private bool LacksSome { get; init; }
+
+    public static string Literal(string text) => CellWriter.Compact(new Cell.Bytes(Encoding.UTF8.GetBytes(text), "utf8mb4"));
 
     public SessionSettings With(string name, string value) => Values.GetValueOrDefault(name) == value ? this : this with
     {
@@ -40,6 +42,8 @@ internal sealed record SessionSettings(ImmutableSortedDictionary<string, string>
             _ => Dialect,
         },
     };
+
+    public SessionSettings Without(IEnumerable<string> names) => this with { Values = Values.RemoveRange(names), LacksSome = true };
 
     public SessionSettings WithSelected(string selected)
     {

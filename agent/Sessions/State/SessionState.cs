@@ -155,7 +155,7 @@ internal sealed class SessionState : IDisposable
             Values.Add(variables);
         }
 
-        if (!_pins.IsEmpty && Hidden.CurrentList is not null && !Hidden.HasListedObjects)
+        if (!_pins.IsEmpty && Hidden.CurrentList is { MayLackObjects: false } && !Hidden.HasListedObjects)
         {
             _pins = _pins.Except(_pins.Where(IsListed));
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using MySqlHa.Packets;
+using MySqlHa.SqlText;
 
 namespace MySqlHa.Sessions;
 
@@ -92,15 +93,17 @@ internal sealed class SessionValues
     private static string Literal(Result result, int at)
     {
         var (bytes, collation) = (result.Rows[0][at + 1], result.Text(at + 2));
-        var number = Digits(at + 1);
-        return result.Columns[at] switch
+        var number = new Cell.Bare(Digits(at + 1));
+        var value = result.Columns[at] switch
         {
-            (Integer, var unsigned) => $"CAST({number} AS {(unsigned ? "UNSIGNED" : "SIGNED")})",
-            (Double, _) => $"CAST('{Digits(at)}' AS DOUBLE)",
-            (Decimal, _) => number.Contains('.', StringComparison.Ordinal) ? number : $"CAST({number} AS DECIMAL(65))",
-            _ when bytes is null => "NULL",
-            _ => $"_{collation.Split('_')[0]} X'{Convert.ToHexString(bytes)}' COLLATE `{collation}`",
+            (Integer, var unsigned) => new Cell.Cast(number, unsigned ? "UNSIGNED" : "SIGNED"),
+            (Double, _) => Cell.Double(Digits(at)),
+            (Decimal, _) when number.Text.Contains('.', StringComparison.Ordinal) => number,
+            (Decimal, _) => new Cell.Cast(number, "DECIMAL(65)"),
+            _ when bytes is null => Cell.Null,
+            _ => new Cell.Bytes(bytes, collation.Split('_')[0]),
         };
+        return CellWriter.Compact(value) + (value is Cell.Bytes ? $" COLLATE `{collation}`" : "");
 
         // The session's character set may be a wide one.
         string Digits(int column) => bytes is null ? "0" : result.Text(column).Replace("\0", "", StringComparison.Ordinal);

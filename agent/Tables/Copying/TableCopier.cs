@@ -11,6 +11,7 @@ namespace MySqlHa.Tables;
 internal sealed class TableCopier(TableReader source, TableReader target, TableShape table)
 {
     private const int KeysAtOnce = 500;
+    private const int MostAttempts = 50;
     private const int Deadlock = 1213;
     private const string Utc = "+00:00";
     private readonly TableSumStatements _sql = new(table);
@@ -69,11 +70,18 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
             return;
         }
 
-        var quarters = Enumerable.Range(-48, 105).OrderBy(n => (n % 4 != 0, n % 2 != 0, Math.Abs(n)));
-        await PassAsync([.. quarters.Select(n => $"{(n < 0 ? '-' : '+')}{Math.Abs(n) / 4:00}:{Math.Abs(n) % 4 * 15:00}")]);
+        await PassAsync(AllZones());
 
         // A value from a wrong zone may have replaced another row in a unique index.
         await PassAsync(zones: []);
+    }
+
+    /// <summary>All offsets from -12:00 to +14:00. Whole hours come first, then half hours, then quarters.</summary>
+    private static List<string> AllZones()
+    {
+        var offsets = Enumerable.Range(-12 * 4, (26 * 4) + 1).Select(quarters => TimeSpan.FromMinutes(15 * quarters));
+        var likelyFirst = offsets.OrderBy(offset => (offset.Minutes != 0, offset.Minutes % 30 != 0, offset.Duration()));
+        return [.. likelyFirst.Select(offset => $@"{(offset < TimeSpan.Zero ? '-' : '+')}{offset:hh\:mm}")];
     }
 
     /// <param name="zones">A zone that made rows equal moves to the front.</param>
@@ -173,10 +181,18 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
             throw new RefusedException(RefusalReason.Unfit, $"a row of {table.Name} is too long for a statement; raise max_allowed_packet");
         }
 
-        while (!await target.TryAsync(statement, Deadlock))
+        for (var attempt = 1; attempt < MostAttempts; attempt++)
         {
-            await Task.Delay(10);
+            var isWritten = await target.TryAsync(statement, Deadlock);
+            if (isWritten)
+            {
+                return;
+            }
+
+            await Task.Delay(10 * attempt);
         }
+
+        _ = await target.RunAsync(statement);
     }
 }
 

@@ -83,12 +83,18 @@ public sealed class LargeCopyTests(LinkCluster cluster, ITestOutputHelper output
         await using var source = await Old.ConnectAsync();
         var random = new Random(1);
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        var sinceTruncation = Stopwatch.StartNew();
         for (var tick = 0; !done.IsCancellationRequested && await pace.WaitForNextTickAsync(CancellationToken.None); tick++)
         {
-            await source.ExecuteAsync(tick % 100 == 0 ? "TRUNCATE s.hot"
-                : $"BEGIN; UPDATE s.{tables[random.Next(tables.Count)]} SET v = v + 1 WHERE id = {random.Next(RowsOfSmallTable)};"
-                    + $" REPLACE s.large VALUES ({random.Next(tables.Count * RowsOfSmallTable)}, {tick});"
-                    + " INSERT s.hot () VALUES (); COMMIT");
+            if (sinceTruncation.Elapsed >= TimeSpan.FromSeconds(5))
+            {
+                sinceTruncation.Restart();
+                await source.ExecuteAsync("TRUNCATE s.hot");
+            }
+
+            await source.ExecuteAsync(
+                $"BEGIN; UPDATE s.{tables[random.Next(tables.Count)]} SET v = v + 1 WHERE id = {random.Next(RowsOfSmallTable)};"
+                + $" REPLACE s.large VALUES ({random.Next(tables.Count * RowsOfSmallTable)}, {tick}); INSERT s.hot () VALUES (); COMMIT");
         }
     }
 }

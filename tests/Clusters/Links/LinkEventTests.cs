@@ -16,9 +16,10 @@ public sealed class LinkEventTests(LinkCluster cluster, ITestOutputHelper output
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task Events_of_a_source_without_a_scheduler_start_on_neither_side()
+    public async Task Switch_and_back_keep_sessions_and_start_no_event_of_a_source_without_a_scheduler()
     {
         Assert.Contains("stay disabled: `d`.`copied`", await StartAsync(), StringComparison.Ordinal);
+        using var writers = new SessionWriters(TimeSpan.FromMilliseconds(200));
         await Old.DoAsync(Event("replicated"));
         Assert.Matches("stay disabled: .*`copied`", await ChangeAsync("switch"));
         Assert.Equal("", await RunInClusterAsync());
@@ -29,6 +30,7 @@ public sealed class LinkEventTests(LinkCluster cluster, ITestOutputHelper output
         _ = await ChangeAsync("switch");
         Assert.Equal("wanted", await RunInClusterAsync());
         Assert.Equal("wanted", await Old.AskAsync(Names));
+        await writers.AssertExactAsync(Old);
     }
 
     [Fact]
@@ -91,7 +93,7 @@ public sealed class LinkEventTests(LinkCluster cluster, ITestOutputHelper output
         await Old.DoAsync(
         [
             "CREATE SCHEMA d", "CREATE TABLE d.runs (id SERIAL PRIMARY KEY, name VARCHAR(20))", "CREATE USER shop IDENTIFIED BY 'shop'",
-            "GRANT ALL ON d.* TO shop", Event("copied"), .. preparations,
+            "GRANT ALL ON d.* TO shop", SessionWriters.Table, Event("copied"), .. preparations,
         ]);
         var said = await LinkAsync(0, ["start", .. Source]);
         _ = await UntilAsync("the rows are equal", link => link.EqualAt is not null);

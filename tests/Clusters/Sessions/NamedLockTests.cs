@@ -1,3 +1,4 @@
+using MySqlHa.Sandbox;
 using MySqlHa.Tests.Clusters.Acceptance;
 using MySqlHa.Tests.Fixtures.Acceptance;
 using MySqlHa.Tests.Support;
@@ -77,6 +78,28 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         await SandboxCluster.RunAsync("kill", $"{leader}");
         Assert.Equal((Closed, "1"), (await worker.AskAsync("SELECT 1"), await bystander.AskAsync("SELECT 1")));
         _ = await Cluster.ReadyAsync(within: 120);
+    }
+
+    /// <summary>The other follower fails while the switchover waits for a transaction, so the controller gives up its target.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_lock_survives_a_switchover_that_takes_the_longer_way()
+    {
+        var (holder, worker) = await JobAsync(holderAt: 1);
+        var delaying = await AfterAsync("BEGIN", "INSERT t (v) VALUES ('open')");
+        var switchover = SwitchOverWithAsync("--wait", "5m");
+        await Eventually.HoldsAsync("a target is chosen", async () => await TargetAsync() != "");
+        var target = await TargetAsync();
+        var other = SandboxCluster.Numbers.Single(node => node != Status.LeaderNumber && SandboxCluster.AddressOf(node) != target);
+        _ = Signal.Send(LiveProcess.Read(Status.Nodes[other - 1].MysqldPid)!, Signal.Kill);
+        await Eventually.HoldsAsync("the target is given up", async () => await TargetAsync() == "the best follower");
+        _ = await Cluster.ExpectAsync("both followers could lead", 120, status => status.Whole);
+
+        await delaying.DoAsync("COMMIT");
+        await switchover;
+        Assert.Equal(("1", "1"), (await holder.AskAsync(Holds), await worker.AskAsync("SELECT 1")));
+
+        async Task<string?> TargetAsync() => (await Cluster.ViewAsync(Status.LeaderNumber)).GetProperty("switchover").GetString();
     }
 
     private async Task<(RawClient Holder, RawClient Worker)> JobAsync(int holderAt)

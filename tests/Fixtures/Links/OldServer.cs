@@ -64,7 +64,7 @@ internal sealed class OldServer : IAsyncDisposable
     public string CaFile => Path.Combine(_home, "data", "ca.pem");
 
     /// <summary>The time zone of its machine.</summary>
-    public string MachineZone { get; init; } = "UTC";
+    public string MachineZone { get; set; } = "UTC";
 
     /// <summary>False: RDS has only its defaults.</summary>
     public bool IsPrepared { get; set; } = true;

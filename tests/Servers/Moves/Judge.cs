@@ -1,5 +1,4 @@
 using System.Data.Common;
-using MySqlHa.Tables;
 
 namespace MySqlHa.Tests.Servers.Moves;
 

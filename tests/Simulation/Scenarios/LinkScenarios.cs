@@ -87,6 +87,24 @@ internal static class LinkScenarios
         _ = s.Write(s[0]);
     });
 
+    /// <summary>The proxy needs longer than the first two holds.</summary>
+    public static readonly Scenario Sessions = new("a link changes its direction only while proxies hold their clients", 3, s =>
+    {
+        var proxy = SimProxy.Start(s.World, sessions: 0);
+        proxy.SavingTime = TimeSpan.FromSeconds(0.6);
+        var link = s.FollowSource();
+        foreach (var (action, phase) in new[] { (LinkAction.Switch, LinkPhase.Switching), (LinkAction.Back, LinkPhase.Returning) })
+        {
+            s.For(3);
+            s.Ask(s[0], new LinkRequest(0, action));
+            s.Until("the hold is complete, or a side is closed", () => proxy.IsDrained || link.Checkers.Record!.Phase == phase);
+            s.Demand("NoSessionInterrupted", proxy.IsDrained, $"link {action} closed a side before the sessions were saved");
+            s.Until("a side is closed", () => link.Checkers.Record!.Phase == phase, 1);
+        }
+
+        s.Until("the hold has ended", () => !proxy.Holds, 1);
+    });
+
     public static readonly Scenario LateUnlock = new(
         "a former leader's statement unlocks the link's source late", 3, s => UnlockLate(s, "UnlockSource: unlock accounts"));
 

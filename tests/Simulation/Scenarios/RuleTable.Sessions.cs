@@ -30,5 +30,7 @@ internal static partial class RuleTable
             new() { Core = new NodeRules { AnnounceOnLongerWay = false } }, "NoSessionInterrupted"),
         new("R20", SessionScenarios.LateHandOver, "the switchover goes on after a released last hold",
             new() { Core = new NodeRules { RepeatLastHold = false } }, "NoSessionInterrupted"),
+        new("R20", LinkScenarios.Sessions, "a link does not wait for proxies",
+            new() { Core = new NodeRules { DrainForLink = false } }, "NoSessionInterrupted"),
     ];
 }

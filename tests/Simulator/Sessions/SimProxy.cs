@@ -51,6 +51,9 @@ internal sealed class SimProxy
 
     public bool Holds => Leader is not null && _links.GetValueOrDefault(Leader)?.Heard.Step == DrainStep.Hold;
 
+    /// <summary>The present hold is complete.</summary>
+    public bool IsDrained => Holds && _links[Leader!].Reported == _links[Leader!].Heard.Round;
+
     public bool MayBegin => !Holds && !_links.Values.Any(l => l.Heard.Epoch > Epoch || (l.Heard.Epoch == Epoch && l.Heard.Closed));
 
     public static SimProxy Start(World world, int sessions = 1, bool busy = false)

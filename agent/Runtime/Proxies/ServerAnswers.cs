@@ -1,0 +1,84 @@
+using System.Data.Common;
+using MySqlHa.Model;
+using MySqlHa.Packets;
+using MySqlHa.Replication;
+using MySqlHa.Sessions;
+
+namespace MySqlHa.Runtime;
+
+/// <summary>Answers the questions of session proxies that one server knows the answer to. Thread-safe.</summary>
+/// <param name="life">Cancelled when the server has ended.</param>
+internal sealed class ServerAnswers(ServerAccess access, Func<CancellationToken> life) : IAsyncDisposable
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CatalogTimeout = TimeSpan.FromSeconds(30);
+    private readonly Lazy<MysqlSession> _admissions = new(() => new MysqlSession(access));
+    private readonly Lazy<MysqlSession> _listings = new(() => new MysqlSession(access));
+    private readonly Lazy<MysqlSession> _catalog = new(() => new MysqlSession(access));
+    private readonly SharedQuery<HiddenState?> _hidden = new();
+    private readonly SharedQuery<GtidSet?> _executed = new();
+    private readonly SharedQuery<StoredCode?> _code = new();
+    private readonly StoredDefinitions _definitions = new();
+    private StoredCode? _lastCode;
+
+    public ServerAccess Access => access;
+
+    public async Task<AgentMessage> AnswerAsync(ProxyMessage question, bool leads) => question switch
+    {
+        { Admission: { } login } => new() { Admission = await QueryAsync(_admissions, c => ProxyQueries.AdmitAsync(c, login, leads)) },
+        { Hidden: true } => new() { Hidden = await _hidden.NextAsync(() => QueryAsync(_listings, ProxyQueries.HiddenAsync)) },
+        { Executed: true } => new() { Executed = await _executed.NextAsync(() => QueryAsync(_admissions, ProxyQueries.ExecutedAsync)) },
+        { Code: { } known } => new() { Code = await CodeAsync(known) },
+        { Inserts: { } inserts } => new() { GenerateIds = await QueryAsync(_catalog, c => ProxyQueries.GenerateIdsAsync(c, inserts)) },
+        { Account: { } account } => new() { Account = await QueryAsync(_admissions, c => DescribeAsync(c, account)) },
+        _ => new(),
+    };
+
+    /// <summary>Closes the connections when the questions under way are over.</summary>
+    public async Task RetireAsync()
+    {
+        await Task.Delay(2 * CatalogTimeout);
+        await DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var session in new[] { _admissions, _listings, _catalog }.Where(s => s.IsValueCreated))
+        {
+            await session.Value.DisposeAsync();
+        }
+    }
+
+    /// <summary>The stored hashes stay here. A proxy gets a secret only for a client that has proved to know it.</summary>
+    private static async Task<AccountFacts?> DescribeAsync(DbConnection connection, AccountQuestion question)
+    {
+        var (facts, hashes) = await ProxyQueries.AccountsAsync(connection, question.User);
+        var secrets = hashes.Select(hash => PasswordProof.NativeSecret(hash, question.Nonce ?? [], question.Proof ?? []));
+        return facts with { NativeSecret = secrets.FirstOrDefault(secret => secret is not null) };
+    }
+
+    private async Task<StoredCode?> CodeAsync(string known)
+    {
+        var code = await _code.NextAsync(() => QueryAsync(_catalog, ReadCodeAsync, CatalogTimeout));
+        return code?.Version == known ? code with { Objects = null } : code;
+    }
+
+    private async Task<StoredCode?> ReadCodeAsync(DbConnection connection)
+    {
+        if (await _definitions.ReadIfChangedAsync(connection) is { } definitions)
+        {
+            _lastCode = CodeIndex.Summarize(definitions);
+        }
+
+        return _lastCode;
+    }
+
+    /// <summary>Tries twice, because the connection may be one to an earlier mysqld.</summary>
+    private async Task<T?> QueryAsync<T>(Lazy<MysqlSession> session, Func<DbConnection, Task<T?>> query, TimeSpan? timeout = null)
+    {
+        var limit = ServerCalls.Within(timeout ?? Timeout, life());
+        var done = await LocalServer.RunAsync(session.Value, query, limit) as Outcome<T?>.Done
+            ?? await LocalServer.RunAsync(session.Value, query, limit) as Outcome<T?>.Done;
+        return done is null ? default : done.Value;
+    }
+}

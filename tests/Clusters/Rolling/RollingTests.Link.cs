@@ -1,0 +1,56 @@
+using System.Text.Json;
+using MySqlHa.Model;
+using MySqlHa.Replication;
+using MySqlHa.Tests.Clusters.Links;
+using MySqlHa.Tests.Clusters.Sessions;
+using MySqlHa.Tests.Fixtures.Acceptance;
+using MySqlHa.Tests.Fixtures.Links;
+using MySqlHa.Tests.Fixtures.RealMysqld;
+using MySqlHa.Tests.Support;
+using Xunit;
+
+namespace MySqlHa.Tests.Clusters.Rolling;
+
+public sealed partial class RollingTests
+{
+    /// <summary>A lock on the source keeps the release's copy from ending.</summary>
+    [Theory(Skip = "needs git's whole history", SkipUnless = nameof(Has.Releases), SkipType = typeof(Has))]
+    [InlineData("copying")]
+    [InlineData("following")]
+    [Trait(Tier.Name, Tier.Nightly)]
+    public async Task A_link_that_the_newest_release_began_is_finished(string phase)
+    {
+        await using var old = new OldServer();
+        await Task.WhenAll(old.StartAsync(MysqldOnThisMachine.Mysqld, isRds: false, gtids: false), CreateClusterAsync(Release.All[^1]));
+        await old.DoAsync([.. OldShop.Statements(phase == "copying" ? 20 : 1), "ALTER EVENT my_shop.tick DISABLE"]);
+        var leader = await LeaderAsync();
+        _ = await leader.TypeAsync($"mysqlha link start admin@{OldServer.Host} --password-file {old.PasswordFile}");
+        await using (var locking = await old.ConnectAsync())
+        {
+            await UntilLinkAsync(phase, link => link.Copied > 0);
+            await locking.ExecuteAsync("LOCK TABLES my_shop.orders WRITE, my_shop.ticks WRITE");
+            foreach (var node in _nodes.OrderBy(node => node == leader))
+            {
+                await UntilLinkAsync(phase, _ => true);
+                await UpgradeAsync(node, Today);
+            }
+        }
+
+        using var session = await RawClient.OpenAsync(leader.Agent.Host, SessionWriters.Shop, "my_shop");
+        await session.DoAsync("SET @a = 'kept'", "INSERT orders (token, writer) VALUES (1, 1)");
+        await UntilLinkAsync("following", link => link.WaitsFor.IsEmpty);
+        _ = await leader.TypeAsync("mysqlha link switch");
+        _ = await leader.TypeAsync("mysqlha link end --yes");
+
+        Assert.Equal($"kept {leader.Agent.Host}", await session.AskAsync("SELECT @a, @@report_host"));
+        await using var source = await old.ConnectAsync();
+        await using var copy = await SandboxCluster.OpenAsync(MysqlDriver.Remote(leader.Agent.Host, 3306, "shop", "shop"), within: 30);
+        Assert.Equal(await OldShop.ReadAsync(source), await OldShop.ReadAsync(copy));
+    }
+
+    private Task UntilLinkAsync(string phase, Func<LinkView, bool> holds) => _nodes[0].Agent.UntilAsync(
+        $"the link is {phase}",
+        async () => (await _nodes[0].Agent.ViewAsync()).GetProperty("link").Deserialize(ViewJson.Default.LinkView) is { } link
+            && link.Phase == Enum.Parse<LinkPhase>(phase, ignoreCase: true) && holds(link),
+        within: 240);
+}
