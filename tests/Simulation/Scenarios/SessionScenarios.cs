@@ -99,6 +99,7 @@ internal static class SessionScenarios
         s.For(0.1);
         s.Ask(s[1], new SwitchoverRequest(0, s[1].Id, WaitMilliseconds: 500));
         s.Until("the proxy holds", () => proxy.Holds);
+        s[1].Mysqld.ShownLag = 3;
         DelayApplier(s, s[1], seconds: 4);
         DemandLocksKept(s, proxy);
     });
@@ -137,6 +138,7 @@ internal static class SessionScenarios
         s.Write(s[0]);
         s.For(seconds);
         follower.Mysqld.ApplierStalled = false;
+        follower.Mysqld.Apply();
     }
 
     private static void DemandLocksKept(Script s, SimProxy proxy)

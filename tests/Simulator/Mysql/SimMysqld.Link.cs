@@ -9,11 +9,13 @@ internal sealed partial class SimMysqld
 
     public bool TakesClientWrites => Running && !ReadOnly && !Offline && !_refusesClients;
 
-    /// <summary>A follower that is behind shows one second.</summary>
+    /// <summary>The seconds that a follower shows while it is behind.</summary>
+    public double ShownLag { get; set; } = 1;
+
     private double Lag => Executed.Contains(Received) ? 0
         : world.Mutation.Effects.LagsFromOriginalCommit && Relay.Find(t => !IsCommitted(t))?.OriginalCommit is { } at
             ? (world.Now - at).TotalSeconds
-        : 1;
+        : ShownLag;
 
     public void CloseForClients() => _refusesClients = true;
 
