@@ -66,7 +66,7 @@ internal sealed class LinkRunner(ILinkNode node) : IDisposable
             : StepsOf(server, leads, life).RunAsync(step, link!, request, limit.Token));
         var why = !limit.IsCancellationRequested ? ServerCalls.Sentence(outcome)
             : drains ? "writes would have paused for more than 2 s; try again at a quieter moment"
-            : "the source or the leader did not answer in time; check that the nodes reach the source";
+            : "the source or the leader did not answer in time; check that the nodes reach the source, and try again";
         return outcome is Outcome<LinkResult>.Done done ? done.Value
             : new LinkResult { Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("link", why)) };
     }

@@ -385,7 +385,5 @@ internal static class Statements
         "SELECT STATE AS state, ERROR_NO AS error_number, ERROR_MESSAGE AS error_text, SOURCE AS source"
         + " FROM performance_schema.clone_status";
 
-    public static string HoldsAll(GtidSet set) => $"SELECT GTID_SUBSET({Sql.Quoted(set.ToString())}, @@global.gtid_executed) AS holds";
-
     public static string WaitFor(GtidSet set) => $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted(set.ToString())}) AS late";
 }

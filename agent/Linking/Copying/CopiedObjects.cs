@@ -9,7 +9,8 @@ namespace MySqlHa.Linking;
 /// Gives the cluster the source's schemas and tables, and holds the other definitions for the end of the copy. A table of the cluster
 /// records from which definition each table was created, so that the next leader can keep their rows.
 /// </summary>
-internal sealed class CopiedObjects(LinkSessions both)
+/// <param name="report">Gets the present work as a verb, and the number of tables that remain for it.</param>
+internal sealed class CopiedObjects(LinkSessions both, Action<string, int> report)
 {
     private const string Records = "mysqlha.link_table";
     private HashSet<TableName> _namesInCode = [];
@@ -63,7 +64,12 @@ internal sealed class CopiedObjects(LinkSessions both)
             await both.Cluster.DropAsync(gone);
         }
 
-        var definitions = await both.Source.DefinitionsAsync(names.Except(Tables.Keys).Select(SchemaObject.Of));
+        var definitions = new List<Definition>();
+        foreach (var some in WithProgress("read", names.Except(Tables.Keys)))
+        {
+            definitions.AddRange(await both.Source.DefinitionsAsync(some.Select(SchemaObject.Of)));
+        }
+
         await CreateAsync(definitions);
         definitions.ForEach(table => Tables[table.What.FullName()] = table);
         changes.Redefined.Clear();
@@ -90,7 +96,8 @@ internal sealed class CopiedObjects(LinkSessions both)
         var existing = (await ListAsync(both.Cluster)).ToHashSet();
         var records = (await both.Cluster.RunAsync($"SELECT * FROM {Records}")).ToDictionary(row => row.First, row => row["definition"]);
         var missing = tables.FindAll(table => !existing.Contains(table.What));
-        foreach (var table in tables.Where(table => existing.Contains(table.What)))
+        var present = tables.Where(table => existing.Contains(table.What));
+        foreach (var table in WithProgress("check", present).SelectMany(some => some))
         {
             var isRecorded = records.GetValueOrDefault($"{table.What}") == table.Fingerprint();
             if (!isRecorded || !table.Matches(await both.Cluster.DefinitionAsync(table.What)))
@@ -100,11 +107,25 @@ internal sealed class CopiedObjects(LinkSessions both)
             }
         }
 
-        foreach (var some in missing.Chunk(100))
+        foreach (var some in WithProgress("create", missing))
         {
             await both.Cluster.CreateAllAsync(some);
             var rows = some.Select(table => $"({Sql.Quoted($"{table.What}")}, '{table.Fingerprint()}')");
             _ = await both.Cluster.RunAsync($"REPLACE {Records} VALUES {string.Join(", ", rows)}");
         }
+    }
+
+    private IEnumerable<T[]> WithProgress<T>(string work, IEnumerable<T> tables)
+    {
+        var all = tables.ToList();
+        var remaining = all.Count;
+        foreach (var some in all.Chunk(100))
+        {
+            report(work, remaining);
+            yield return some;
+            remaining -= some.Length;
+        }
+
+        report(work, 0);
     }
 }

@@ -46,7 +46,8 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     {
         await using var self = this;
         _ = await Task.WhenAll(_both.Source.RunAsync(Stay), _both.Cluster.RunAsync($"{Stay}; {Session}"));
-        var (objects, changes) = (new CopiedObjects(_both), new SourceChanges(_both.Source, await SourceLog.EndAsync(_both.Source)));
+        var objects = new CopiedObjects(_both, ReportTables);
+        var changes = new SourceChanges(_both.Source, await SourceLog.EndAsync(_both.Source));
         await objects.BeginAsync();
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
@@ -60,6 +61,9 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     }
 
     public ValueTask DisposeAsync() => _both.DisposeAsync();
+
+    private void ReportTables(string work, int remaining) =>
+        WaitsFor = remaining > 0 ? $"{Incomplete} (tables to {work}: {remaining})" : Incomplete;
 
     /// <summary>DDL on the source can cause any error, so an error counts only if there was none, or if it comes again.</summary>
     private async Task<LinkPosition?> TryAsync(CopiedObjects objects, SourceChanges changes)

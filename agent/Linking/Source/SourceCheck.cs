@@ -177,10 +177,11 @@ internal sealed class SourceCheck(LinkSessions both, ServerProfile source, Serve
             await FindAsync("COLUMNS", AdoptionNotes.UsesOldHash, "these tables compute a column with MD5() or SHA1()", "use SHA2()");
         }
 
-        Add(_obstacles, (await both.Source.ColumnAsync(
-            "SELECT t.NAME FROM information_schema.INNODB_TABLES t LEFT JOIN information_schema.INNODB_DATAFILES f USING (SPACE)"
-            + " WHERE t.SPACE_TYPE = 'General' OR t.SPACE_TYPE = 'Single' AND f.PATH NOT LIKE './%'"))
-            .Where(name => UserSchemas.Include(name.Split('/')[0])),
+        // MySQL would run a join of these views for each pair of tables.
+        var elsewhere = await both.Source.ColumnAsync(
+            "SELECT NAME FROM information_schema.INNODB_TABLES WHERE SPACE_TYPE = 'General' OR SPACE_TYPE = 'Single'"
+            + " AND SPACE IN (SELECT CAST(SPACE AS UNSIGNED) FROM information_schema.INNODB_DATAFILES WHERE PATH NOT LIKE './%')");
+        Add(_obstacles, elsewhere.Where(name => UserSchemas.Include(name.Split('/')[0])),
             "these tables are in a general tablespace or another folder", "run ALTER TABLE … TABLESPACE = innodb_file_per_table");
         var keyless = await both.Source.UseAsync(UserSchemas.WithoutKeyAsync);
         If(keyless.Length > 0, _notes, KeyAdvice.For(NewNames.List([.. keyless.Select(t => t.ToString())])));

@@ -56,6 +56,8 @@ public sealed class LargeCopyTests(LinkCluster cluster, ITestOutputHelper output
             await Eventually.HoldsAsync($"node {node} has the source's rows", async () =>
                 (await copy.QueryAsync(checksums)).Select(row => row.Number("Checksum")).SequenceEqual(expected));
         }
+
+        _ = await ChangeAsync("switch");
     }
 
     private void SayMemory(SandboxStatus status)

@@ -60,10 +60,11 @@ public abstract class LinkStory(SandboxCluster cluster, ITestOutputHelper output
 
             leastLag = link?.LagSeconds is { } lag && lag < leastLag - 20 ? lag : leastLag;
             var lags = leastLag < double.MaxValue ? $"lag {(int)leastLag} s" : "";
-            if (FormattableString.Invariant($"{link?.Phase} {link?.Copied:0.00} {link?.Compared:0.0} {lags} {link?.Problem}") is var now
-                && now != last)
+            var copyStep = link is { Phase: LinkPhase.Copying, WaitsFor: [var step] } ? step : "";
+            var now = FormattableString.Invariant($"{link?.Phase} {link?.Copied:0.00} {link?.Compared:0.0} {lags} {link?.Problem}");
+            if (now + copyStep != last)
             {
-                (deadline, last) = (DateTime.UtcNow.AddMinutes(3), now);
+                (deadline, last) = (DateTime.UtcNow.AddMinutes(3), now + copyStep);
                 Say($"{now} {string.Join("; ", link?.WaitsFor ?? [])}");
             }
 

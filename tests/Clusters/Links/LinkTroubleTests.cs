@@ -18,13 +18,16 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
     [Fact(Skip = "needs micromamba", SkipUnless = nameof(Has.Mysql80), SkipType = typeof(Has))]
     public async Task Each_trouble_is_named_and_its_remedy_works()
     {
+        var otherFolder = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(Old.PasswordFile)!, "other")).FullName;
+
         // Without ordered commits, the snapshot needs its lock.
         await Old.StartAsync(
-            Programs.Mysql80!, isRds: true, gtids: false, "--binlog-order-commits=OFF", "--binlog-format=MIXED", "--performance-schema=ON");
+            Programs.Mysql80!, isRds: true, gtids: false, "--binlog-order-commits=OFF", "--binlog-format=MIXED", "--performance-schema=ON",
+            $"--innodb-directories={otherFolder}");
         await Old.DoAsync([.. OldShop.Statements(1)]);
         await NewClusterAsync("--backup", Path.Combine(Path.GetDirectoryName(Old.PasswordFile)!, "backups"));
         Assert.Equal(0, (await MysqlhaProgram.RunAsync("backup", "now")).Exit);
-        await CheckAsync();
+        await CheckAsync(otherFolder);
         await Old.DoAsync("CREATE USER app IDENTIFIED BY 'old app' DEFAULT ROLE rds_superuser_role");
 
         await using var customers = new Customers(perSecond: 20);
@@ -113,11 +116,11 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         Assert.Equal("0", await Old.AskAsync("SELECT COUNT(*) FROM performance_schema.replication_connection_configuration"));
     }
 
-    private async Task CheckAsync()
+    private async Task CheckAsync(string otherFolder)
     {
         await Old.DoAsync(
             "CREATE SCHEMA bad", "USE bad", "CREATE TABLE isam (n INT) ENGINE = MyISAM",
-            "CREATE TABLE f (n FLOAT AUTO_INCREMENT PRIMARY KEY)",
+            "CREATE TABLE f (n FLOAT AUTO_INCREMENT PRIMARY KEY)", $"CREATE TABLE away (n INT) DATA DIRECTORY {Sql.Quoted(otherFolder)}",
             "CREATE TABLE gone (n INT)", "CREATE VIEW broken AS TABLE gone", "DROP TABLE gone", "CREATE TABLESPACE s",
             "CREATE TABLE spaced (n INT) TABLESPACE s", "CREATE TABLE p (a VARCHAR(9), b INT, PRIMARY KEY (a(3), b)) PARTITION BY KEY ()",
             "CREATE USER native IDENTIFIED WITH mysql_native_password BY 'x', app", "SET GLOBAL event_scheduler = OFF", "DO SLEEP(0.5)");
@@ -126,7 +129,7 @@ public sealed class LinkTroubleTests(LinkCluster cluster, ITestOutputHelper outp
         var obstacles =
             (await LinkAsync(Refused, ["check", .. Source])).Split('\n').Where(l => l.StartsWith("obstacle:", StringComparison.Ordinal));
         Assert.All(
-            (string[])["bad.isam", "bad.f;", "bad.broken", "bad/spaced", "bad.p;", "'native'", "'app'"],
+            (string[])["bad.isam", "bad.f;", "bad.broken", "bad/spaced", "bad/away", "bad.p;", "'native'", "'app'"],
             name => Assert.Contains(obstacles, line => line.Contains(name, StringComparison.Ordinal)));
         Assert.Equal(before, await Old.AskAsync(Log));
 

@@ -24,12 +24,14 @@ internal sealed partial class ScriptJudge(ScriptClient server, SessionScript scr
             _excuses |= step.Number < script.Change || !script.Waits ? step.Excuse : 0;
             _defersCharacteristics |= step.Text.Contains("SET SESSION TRANSACTION", StringComparison.Ordinal);
             var problem = await (step.Number < script.Change ? DifferenceAsync(step, answer) : JudgeAsync(step, answer));
-            if (_defersCharacteristics && step.Text.Contains("autocommit", StringComparison.Ordinal))
+            var inTransaction = server.Status.HasFlag(ServerStatus.InTransaction);
+            var endedByAutocommit = !inTransaction && step.Text.Contains("autocommit", StringComparison.Ordinal);
+            if (_defersCharacteristics && endedByAutocommit)
             {
                 _excuses |= Excuse.Pins;
             }
 
-            _defersCharacteristics &= server.Status.HasFlag(ServerStatus.InTransaction);
+            _defersCharacteristics &= inTransaction;
             if (problem is not null)
             {
                 return ($"'{step.Text}' got '{answer}', but {problem}", step.Number);
