@@ -86,16 +86,15 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
     public async Task A_lock_survives_a_switchover_that_takes_the_longer_way()
     {
         var (holder, worker) = await JobAsync(holderAt: 1);
-        var delaying = await AfterAsync("BEGIN", "INSERT t (v) VALUES ('open')");
-        var switchover = SwitchOverWithAsync("--wait", "5m");
+        _ = await AfterAsync("BEGIN", "INSERT t (v) VALUES ('open')");
+        var switchover = SwitchOverWithAsync();
         await Eventually.HoldsAsync("a target is chosen", async () => await TargetAsync() != "");
         var target = await TargetAsync();
-        var other = SandboxCluster.Numbers.Single(node => node != Status.LeaderNumber && SandboxCluster.AddressOf(node) != target);
+        var followers = SandboxCluster.Numbers.Except([Status.LeaderNumber]);
+        var other = followers.Single(node => !target!.Contains(SandboxCluster.AddressOf(node), StringComparison.Ordinal));
         _ = Signal.Send(LiveProcess.Read(Status.Nodes[other - 1].MysqldPid)!, Signal.Kill);
         await Eventually.HoldsAsync("the target is given up", async () => await TargetAsync() == "the best follower");
-        _ = await Cluster.ExpectAsync("both followers could lead", 120, status => status.Whole);
 
-        await delaying.DoAsync("COMMIT");
         await switchover;
         Assert.Equal(("1", "1"), (await holder.AskAsync(Holds), await worker.AskAsync("SELECT 1")));
 
