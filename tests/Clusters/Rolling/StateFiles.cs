@@ -28,7 +28,7 @@ internal static class StateFiles
                 var file = Path.GetRelativePath(state, path);
                 var target = Path.Combine(copy, file);
                 _ = Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-                File.Copy(path, target);
+                File.Copy(path, target, overwrite: true); // reading the Raft log creates its lock file
                 lost.AddRange(file switch
                 {
                     "raft/raft.log" => Log(Path.GetDirectoryName(target)!),

@@ -80,23 +80,28 @@ public sealed class NamedLockTests(SandboxCluster cluster) : SessionStory(cluste
         _ = await Cluster.ReadyAsync(within: 120);
     }
 
-    /// <summary>The other follower fails while the switchover waits for a transaction, so the controller gives up its target.</summary>
+    /// <summary>The other follower hangs while the switchover waits for a transaction, so the controller gives up its target.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Nightly)]
     public async Task A_lock_survives_a_switchover_that_takes_the_longer_way()
     {
         var (holder, worker) = await JobAsync(holderAt: 1);
         _ = await AfterAsync("BEGIN", "INSERT t (v) VALUES ('open')");
+        var earlier = await AbandonedAsync();
         var switchover = SwitchOverWithAsync();
         await Eventually.HoldsAsync("a target is chosen", async () => await TargetAsync() != "");
         var target = await TargetAsync();
         var followers = SandboxCluster.Numbers.Except([Status.LeaderNumber]);
         var other = followers.Single(node => !target!.Contains(SandboxCluster.AddressOf(node), StringComparison.Ordinal));
-        _ = Signal.Send(LiveProcess.Read(Status.Nodes[other - 1].MysqldPid)!, Signal.Kill);
-        await Eventually.HoldsAsync("the target is given up", async () => await TargetAsync() == "the best follower");
+        var hanging = LiveProcess.Read(Status.Nodes[other - 1].MysqldPid)!;
+        _ = Signal.Send(hanging, Signal.Stop);
+        await Eventually.HoldsAsync("the target is given up", async () => await AbandonedAsync() > earlier);
+        _ = Signal.Send(hanging, Signal.Continue);
 
         await switchover;
         Assert.Equal(("1", "1"), (await holder.AskAsync(Holds), await worker.AskAsync("SELECT 1")));
+
+        async Task<int> AbandonedAsync() => (await Cluster.EventsAsync(1, "placement-abandoned")).Count;
 
         async Task<string?> TargetAsync() => (await Cluster.ViewAsync(Status.LeaderNumber)).GetProperty("switchover").GetString();
     }
