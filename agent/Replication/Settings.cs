@@ -84,6 +84,14 @@ internal static partial class Settings
         }
 
         name = name == "default_time_zone" ? "time_zone" : name; // the option and the variable have different names
+
+        // For these, DEFAULT means the value with which the server was started.
+        value ??= name switch
+        {
+            "lc_time_names" or "lc_messages" => "en_US",
+            "time_zone" => "SYSTEM",
+            _ => null,
+        };
         var (error, why) = await TryAsync(
             connection, $"SET GLOBAL {Sql.Name(name)} = {(value is null ? "DEFAULT" : Literal(value))}{suffix}");
         return error == WrongType && why.Contains($"'{name}'", StringComparison.Ordinal) && value is not null && Literal(value)[0] != '\''

@@ -219,6 +219,14 @@ public sealed class MovingStateTests(SandboxCluster cluster) : SessionStory(clus
         }
 
         _ = await MysqlhaAsync("config", "unset", "lc_time_names", "transaction_isolation");
+        foreach (var address in SandboxCluster.Numbers.Select(SandboxCluster.AddressOf))
+        {
+            // After a crash, one of the servers was started with the setting.
+            using var direct = await RawClient.OpenAsync(address, App, port: 3306);
+            await Eventually.HoldsAsync(
+                $"{address} has the default again", async () => await direct.AskAsync("SELECT @@global.lc_time_names") == "en_US");
+        }
+
         Repository.None(wrong);
         Assert.Equal(variables, await changed.AskAsync(AllVariables));
         var row = (await prepared.ExchangeAsync(Execute(statement, "after", withTypes: false)))[^2].Payload;
