@@ -52,13 +52,13 @@ config:
   # Applications outside the nodes have no access until you list them here.
   mysql-ha-stack:clientsFrom: []
   # What port 9631 shows to callers without a token. census: members, roles and health checks; the page and Prometheus then need a token
-  # (docs/security.md). all, the default: also versions, metrics, names of accounts and tables, and the audit.
+  # (docs/operation/security.md). all, the default: also versions, metrics, names of accounts and tables, and the audit.
   mysql-ha-stack:withoutToken: census
 
   # A network load balancer in front of the nodes, open to clientsFrom: none, internal (private addresses only) or internet-facing. The
   # outputs sessionEndpoint, writerEndpoint and readerEndpoint give its ports 6450, 6446 and 6447.
   mysql-ha-stack:loadBalancer: none
-  # Port 6450 sees the client's address, for accounts that are limited by host. false avoids rare connection errors (docs/aws.md).
+  # Port 6450 sees the client's address, for accounts that are limited by host. false avoids rare connection errors (docs/start/aws.md).
   mysql-ha-stack:preserveClientIp: true
 
   # To use your own key pair instead of a generated one, set an authorized_keys line (ssh-ed25519 or ssh-rsa) and run
@@ -111,7 +111,7 @@ config:
   # Copies and follows a running MySQL server, once, if the cluster has no tables. Also run `pulumi config set --secret linkPassword`,
   # and `pulumi config set linkCa < bundle.pem` to verify the server.
   # mysql-ha-stack:linkFrom: admin@shop.example.com:3306
-  # Tags of individual nodes (docs/switchover.md), like {node3: {nofailover: true, priority: 50}}.
+  # Tags of individual nodes (docs/operation/switchover.md), like {node3: {nofailover: true, priority: 50}}.
   mysql-ha-stack:tags: {}
   # The MySQL account created for people and applications; its password is the output adminPassword.
   mysql-ha-stack:clientUser: admin

@@ -1,4 +1,4 @@
-# A cluster for the tests of an application: three nodes, each in a container of its own. docs/containers.md explains it.
+# A cluster for the tests of an application: three nodes, each in a container of its own. docs/start/containers.md explains it.
 #   docker compose up --wait     returns when clients can write
 #   docker compose down -v       removes the containers and their data
 name: mysqlha
@@ -41,7 +41,7 @@ services:
     depends_on:
       node1: { condition: service_healthy }
     environment:
-      # For MySqlConnector (C#); docs/clients.md has other drivers.
+      # For MySqlConnector (C#); docs/applications/clients.md has other drivers.
       CONNECTION_STRING: >-
         Server=node1,node2,node3;Port=6450;Load Balance=FailOver;User ID=shop;Password=only-for-tests;Database=shop;SSL Mode=Required
       MYSQL_PWD: only-for-tests

@@ -1,4 +1,4 @@
-# Changes a dump of a single server so that the application's account of a cluster can load it (docs/own-data.md):
+# Changes a dump of a single server so that the application's account of a cluster can load it (docs/start/own-data.md):
 #   sed -E -f dump.sed dump.sql | mysql --defaults-file=client.cnf -h 10.0.0.11 -P 6446 shop
 # Prefer 'mysqlha import'. This filter reads lines, not statements. It leaves rows alone only as mysqldump writes them: on lines that begin
 # with INSERT, REPLACE or a bracket, with line breaks escaped. In other rows it can change text that looks like SQL. It notices neither a

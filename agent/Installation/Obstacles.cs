@@ -25,7 +25,7 @@ internal static partial class Obstacles
         if (nodes.Count == 0 && all.Count < FewestMachines)
         {
             yield return $"{all.Count} machines are too few for a cluster: name {FewestMachines} or more; "
-                + "for a single node see docs/members.md";
+                + "for a single node see docs/operation/members.md";
         }
 
         foreach (var same in all.Where(c => c.Address is not null).GroupBy(c => c.Address).Where(g => g.Count() > 1))
@@ -56,7 +56,7 @@ internal static partial class Obstacles
             foreach (var node in nodes.Where(n => n.Survey.Node!.IsAlone || n.Survey.Node.HasOwnPorts))
             {
                 var special = node.Survey.Node!.IsAlone ? "topology: standalone" : "ports of its own";
-                yield return $"{node.Machine.Host.Name}: is a node with {special}: add others to it as docs/members.md says";
+                yield return $"{node.Machine.Host.Name}: is a node with {special}: add others to it as docs/operation/members.md says";
             }
         }
     }
@@ -145,7 +145,7 @@ internal static partial class Obstacles
 
         if (survey.Node is null && survey.Databases is { } databases)
         {
-            yield return $"/var/lib/mysql has databases ({databases}): move them away, or import them as docs/own-data.md says";
+            yield return $"/var/lib/mysql has databases ({databases}): move them away, or import them as docs/start/own-data.md says";
         }
 
         if (survey.Mysqld is { } mysqld)
@@ -162,7 +162,8 @@ internal static partial class Obstacles
         else if (survey is { LacksMysql: true, Offered: null })
         {
             yield return survey.ReachesArchive
-                ? $"the archive of {survey.System} has no MySQL {OldestMysql} or newer: add MySQL's own archive as docs/install.md says"
+                ? $"the archive of {survey.System} has no MySQL {OldestMysql} or newer: "
+                    + "add MySQL's own archive as docs/start/install.md says"
                 : "its package archive does not answer, and it has no MySQL: run 'apt-get update' there to see why";
         }
     }

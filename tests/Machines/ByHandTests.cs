@@ -5,7 +5,7 @@ using static MySqlHa.Tests.Machines.InstallSteps;
 
 namespace MySqlHa.Tests.Machines;
 
-/// <summary>Follows docs/install.md line by line. The tests run in order and share state.</summary>
+/// <summary>Follows docs/start/install.md line by line. The tests run in order and share state.</summary>
 [Collection("machines")]
 [TestMethodOrderer(typeof(StoryOrder))]
 [Trait(Tier.Name, Tier.Nightly)]
@@ -109,7 +109,8 @@ public sealed class ByHandTests(InstallFixture room) : IClassFixture<InstallFixt
     /// <summary>Writes the file that the page shows, with each machine's own name and address.</summary>
     private async Task ConfigureAsync(IEnumerable<Machine> machines)
     {
-        var yaml = string.Join('\n', Repository.Lines("docs/install.md").SkipWhile(l => l != "```yaml").Skip(1).TakeWhile(l => l != "```"));
+        var page = Repository.Lines("docs/start/install.md");
+        var yaml = string.Join('\n', page.SkipWhile(l => l != "```yaml").Skip(1).TakeWhile(l => l != "```"));
         foreach (var machine in machines)
         {
             var own = room.Here(yaml).Replace("name: db1", $"name: {machine.Record.Name}", StringComparison.Ordinal)

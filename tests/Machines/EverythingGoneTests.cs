@@ -10,8 +10,8 @@ using Xunit;
 namespace MySqlHa.Tests.Machines;
 
 /// <summary>
-/// Follows docs/backups.md: a cluster is backed up to a bucket and loses all machines. New machines restore its data, with only the backup
-/// key.
+/// Follows docs/operation/backups.md: a cluster is backed up to a bucket and loses all machines. New machines restore its data,
+/// with only the backup key.
 /// </summary>
 [Collection("machines")]
 [Trait(Tier.Name, Tier.Nightly)]
@@ -86,7 +86,7 @@ public sealed class EverythingGoneTests : IAsyncLifetime, IDisposable
     /// <summary>The command that the page shows, for this bucket.</summary>
     private string Restore()
     {
-        var line = Repository.Lines("docs/backups.md").Select(l => l.Trim())
+        var line = Repository.Lines("docs/operation/backups.md").Select(l => l.Trim())
             .First(l => l.StartsWith("$ mysqlha restore ", StringComparison.Ordinal));
         return line["$ ".Length..].Replace("my-bucket", S3Server.Bucket, StringComparison.Ordinal)
             + $" --endpoint {Endpoint} --credentials /etc/mysqlha/bucket";

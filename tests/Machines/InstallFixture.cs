@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Machines;
 
-/// <summary>Machines on which docs/install.md is followed, with the packages and the archive that it names.</summary>
+/// <summary>Machines on which docs/start/install.md is followed, with the packages and the archive that it names.</summary>
 public sealed class InstallFixture : IAsyncLifetime, IDisposable
 {
     /// <summary>The PATH of a root login. The PATH under sudo may lack the folders of unpackaged programs.</summary>

@@ -2,7 +2,7 @@ using MySqlHa.Tests.Support;
 
 namespace MySqlHa.Tests.Machines;
 
-/// <summary>The commands of docs/install.md, and where the tests run them.</summary>
+/// <summary>The commands of docs/start/install.md, and where the tests run them.</summary>
 internal static class InstallSteps
 {
     private static readonly string Package = $"mysqlha_{Repository.Version}_amd64.deb";

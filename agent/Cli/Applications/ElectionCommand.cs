@@ -34,7 +34,8 @@ internal static class ElectionCommand
     public static Command BuildForSandbox() => Build((name, description, file, run, symbols) =>
         Bare(name, description, symbols).Client(NodeAddresses.OfSandbox, Connected(file, run)));
 
-    private static Command Build(Maker one) => new("election", "Leader election for your own services: leases in SQL (docs/election.md)")
+    private static Command Build(Maker one) => new(
+        "election", "Leader election for your own services: leases in SQL (docs/applications/election.md)")
     {
         one("install", "Creates or upgrades the schema mysqlha_election; leases are kept", ElectionAccount.Installer, InstallAsync, []),
         one("uninstall", "Removes the schema; needs --yes", ElectionAccount.Installer, UninstallAsync, [Yes]),

@@ -108,7 +108,7 @@ internal sealed class Planner
                 break;
             case ("GRANT" or "REVOKE", _):
             case ("CREATE" or "ALTER" or "DROP" or "RENAME" or "SET", "USER" or "ROLE" or "PASSWORD" or "DEFAULT"):
-                _plan.Adapted.Add(t.Place, "left out accounts and their rights; create them as docs/accounts.md says");
+                _plan.Adapted.Add(t.Place, "left out accounts and their rights; create them as docs/applications/accounts.md says");
                 break;
             case ("CREATE" or "ALTER" or "DROP", "TABLESPACE" or "LOGFILE"):
                 _plan.Adapted.Add(t.Place, "left out a tablespace; each table gets its own file");

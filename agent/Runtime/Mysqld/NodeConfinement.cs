@@ -50,6 +50,6 @@ internal static partial class NodeConfinement
     [LoggerMessage(4170, LogLevel.Warning, "mysqld is not confined; use Linux 5.19 or later, with Landlock enabled")]
     private static partial void NotAvailable(ILogger logger);
 
-    [LoggerMessage(4171, LogLevel.Warning, "mysqld can read {Path}, because it needs {Folder}; see docs/confinement.md")]
+    [LoggerMessage(4171, LogLevel.Warning, "mysqld can read {Path}, because it needs {Folder}; see docs/operation/confinement.md")]
     private static partial void Exposed(ILogger logger, string path, string folder);
 }

@@ -7,7 +7,7 @@ namespace MySqlHa.Tests.Agent.Client;
 public sealed class DocumentTests
 {
     [Theory]
-    [InlineData("docs/clients.md", "tests/Clusters/Applications/WebShop.cs")]
+    [InlineData("docs/applications/clients.md", "tests/Clusters/Applications/WebShop.cs")]
     [InlineData("client/README.md", "tests/Clusters/Applications/WebShop.cs")]
     public void CSharp_examples_are_excerpts_of_a_tested_program(string document, string program)
     {

@@ -52,7 +52,7 @@ public sealed class InstallerTests
             [
                 "db3: ssh: connect to host db3 port 22: Connection refused",
                 "db1: port 3306 is taken by mysqld (process 812): stop that service and disable it",
-                "db1: /var/lib/mysql has databases (shop,blog): move them away, or import them as docs/own-data.md says",
+                "db1: /var/lib/mysql has databases (shop,blog): move them away, or import them as docs/start/own-data.md says",
                 "db2: 300 MiB are free in /, and 1200 are needed: make room there",
                 "db4: no package was given for its architecture arm64: pass one with --package FILE",
                 "db1: does not reach db2 (10.0.0.12) on 3306/tcp, 9638/udp: open these ports in the firewalls between them",

@@ -66,11 +66,11 @@ public sealed class SurveyTests
                 "the machines belong to several clusters: mysql.a has db1; mysql.b has db2",
                 "the machines have different ring keys: db1; db2. If the key is being replaced, finish that first; else they belong to"
                     + " different clusters",
-                "db2: is a node with topology: standalone: add others to it as docs/members.md says",
+                "db2: is a node with topology: standalone: add others to it as docs/operation/members.md says",
             ],
             Obstacles.Among(all, null));
         Assert.Equal(
-            ["2 machines are too few for a cluster: name 3 or more; for a single node see docs/members.md"],
+            ["2 machines are too few for a cluster: name 3 or more; for a single node see docs/operation/members.md"],
             Obstacles.Among(Of(FakeMachine.Fresh("10.0.0.1"), FakeMachine.Fresh("10.0.0.2")), null));
     }
 

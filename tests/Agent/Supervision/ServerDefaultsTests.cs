@@ -15,11 +15,11 @@ public sealed class ServerDefaultsTests : IDisposable
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    /// <summary>The table in docs/mysqld-settings.md must match the computed defaults.</summary>
+    /// <summary>The table in docs/operation/mysqld-settings.md must match the computed defaults.</summary>
     [Fact]
     public void The_documented_table_matches_the_defaults()
     {
-        var rows = Repository.Lines("docs/mysqld-settings.md").Where(line => line.Split(" GiB |").Length > 1)
+        var rows = Repository.Lines("docs/operation/mysqld-settings.md").Where(line => line.Split(" GiB |").Length > 1)
             .Select(line => line.Trim('|', ' ').Split('|').Select(cell => cell.Trim()).ToArray()).ToList();
         Assert.True(rows.Count >= 4, "the table is not there");
         foreach (var row in rows)

@@ -7,13 +7,13 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Acceptance;
 
-/// <summary>Types the commands of docs/tutorial.md, in a folder that looks like a checkout and has a sandbox of its own.</summary>
+/// <summary>Types the commands of docs/start/tutorial.md, in a folder that looks like a checkout and has a sandbox of its own.</summary>
 [Trait(Tier.Name, Tier.Nightly)]
 [Collection(AgentCollection.Name)]
 public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
 {
     private const int NoLeader = 3;
-    private static readonly string[] Page = [.. Repository.Lines("docs/tutorial.md").SkipWhile(l => l != "## 1. Start a cluster")];
+    private static readonly string[] Page = [.. Repository.Lines("docs/start/tutorial.md").SkipWhile(l => l != "## 1. Start a cluster")];
 
     /// <summary>Before these commands the reader waits until all nodes are healthy.</summary>
     private static readonly string[] NeedAllNodes = ["kill leader", "switchover", "drill", "mysql leader", "election"];

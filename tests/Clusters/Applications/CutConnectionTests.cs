@@ -7,7 +7,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// The web application from docs/clients.md loses its connection at each message of an order, and once more at a random later one.
+/// The web application from docs/applications/clients.md loses its connection at each message of an order, and once more at a
+/// random later one.
 /// </summary>
 [Collection(AgentCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]

@@ -79,7 +79,7 @@ public sealed class DriverStringTests(SandboxCluster cluster)
             """), StringComparison.Ordinal);
     }
 
-    /// <summary>The first error that most users get. docs/clients.md lists it by number.</summary>
+    /// <summary>The first error that most users get. docs/applications/clients.md lists it by number.</summary>
     [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
     public async Task Drivers_that_do_not_encrypt_by_default_get_error_3159()
     {

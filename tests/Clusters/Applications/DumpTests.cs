@@ -6,13 +6,15 @@ using Xunit;
 
 namespace MySqlHa.Tests.Clusters.Applications;
 
-/// <summary>Data that moves into a cluster and out of it, by the commands of docs/own-data.md and docs/accounts.md.</summary>
+/// <summary>
+/// Data that moves into a cluster and out of it, by the commands of docs/start/own-data.md and docs/applications/accounts.md.
+/// </summary>
 [Collection(ClusterCollection.Name)]
 public sealed class DumpTests(SandboxCluster cluster)
 {
     private const string Everything = ForeignServer.Contents + "\n" + ForeignServer.Code;
 
-    /// <summary>Debian's mydumper, 0.10, leaves columns out that have a default like NOW() (docs/accounts.md).</summary>
+    /// <summary>Debian's mydumper, 0.10, leaves columns out that have a default like NOW() (docs/applications/accounts.md).</summary>
     private const string NoColumnThatMydumperLeavesOut = "ALTER TABLE shop.orders MODIFY made TIMESTAMP NULL";
 
     private const string OldEngines = "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'shop' AND engine <> 'InnoDB'";

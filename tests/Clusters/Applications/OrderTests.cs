@@ -9,8 +9,8 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// Small applications in several languages follow docs/clients.md: they reconnect and retry the transaction. They write through a
-/// switchover and a kill of the leader, and every confirmed order must be on every node.
+/// Small applications in several languages follow docs/applications/clients.md: they reconnect and retry the transaction. They
+/// write through a switchover and a kill of the leader, and every confirmed order must be on every node.
 /// </summary>
 [Collection(ClusterCollection.Name)]
 public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
@@ -66,12 +66,13 @@ public sealed class OrderTests(SandboxCluster cluster, ITestOutputHelper output)
         }
 
         await Shops.CloseAsync(terminal);
-        var known = string.Join('\n', Repository.Lines("docs/clients.md").Where(line => line.StartsWith("| ", StringComparison.Ordinal)));
+        var page = Repository.Lines("docs/applications/clients.md");
+        var known = string.Join('\n', page.Where(line => line.StartsWith("| ", StringComparison.Ordinal)));
         Assert.All(
             programs.SelectMany(p => p.Errors.Select(e => (p.Shop, Error: e))).DistinctBy(e => (e.Shop, e.Error.Number)),
             e => Assert.True(
                 Regex.IsMatch(known, $@"(?<!\w){Regex.Escape(e.Error.Number)}(?!\w)"),
-                $"docs/clients.md has no row for an error that {e.Shop} received: {e.Error.Number} {e.Error.Text}"));
+                $"docs/applications/clients.md has no row for an error that {e.Shop} received: {e.Error.Number} {e.Error.Text}"));
     }
 
     private static Task WaitForOrdersAsync(IEnumerable<WritingProgram> programs) =>

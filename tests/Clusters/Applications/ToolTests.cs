@@ -17,7 +17,7 @@ public sealed class ToolTests(SandboxCluster cluster)
 
     private const string Sums = "CHECKSUM TABLE sbtest.sbtest1, sbtest.sbtest2";
 
-    /// <summary>sysbench can encrypt, but then needs a certificate with the host's name. See docs/accounts.md.</summary>
+    /// <summary>sysbench can encrypt, but then needs a certificate with the host's name. See docs/applications/accounts.md.</summary>
     [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
     [Trait(Tier.Name, Tier.Nightly)]
     public Task Sysbench_prepares_and_runs_if_the_cluster_allows_unencrypted_clients() => WithSysbenchAsync(
@@ -170,7 +170,8 @@ public sealed class ToolTests(SandboxCluster cluster)
         using var terminal = await Shops.PrepareAsync(cluster);
         var password = await terminal.AccountAsync("schema-change", ClusterTerminal.Host, 6446, "ssl-verify-server-cert=0");
         terminal.Options("clean.cnf", ClusterTerminal.Named("schema-change"), password, ClusterTerminal.Host, 6446);
-        var cleanUp = string.Join('\n', Repository.Lines("docs/accounts.md").Where(l => l.StartsWith("DROP T", StringComparison.Ordinal)))
+        var page = Repository.Lines("docs/applications/accounts.md");
+        var cleanUp = string.Join('\n', page.Where(l => l.StartsWith("DROP T", StringComparison.Ordinal)))
             .Replace("shop", "orders", StringComparison.Ordinal);
         const string Change = "exec pt-online-schema-change --defaults-file=schema-change.cnf --recursion-method=none --no-version-check"
             + " --set-vars explain_format=TRADITIONAL --execute --alter 'ADD COLUMN note INT DEFAULT 1' D=orders,t=orders,s=1";

@@ -10,8 +10,9 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// The web application from docs/clients.md takes orders with MySqlConnector and EF Core while the leader changes. Customers see no error,
-/// every confirmed order is on every node, and none is written twice, which would be a duplicate key error.
+/// The web application from docs/applications/clients.md takes orders with MySqlConnector and EF Core while the leader changes.
+/// Customers see no error, every confirmed order is on every node, and none is written twice, which would be a duplicate key
+/// error.
 /// </summary>
 [Collection(ClusterCollection.Name)]
 [Trait(Tier.Name, Tier.Nightly)]

@@ -73,9 +73,9 @@ public sealed partial class DocumentedCommandTests
 
         Assert.True(links.Count > 40, "so few links were found that the search itself is broken");
         Repository.None(links.Select(l => CheckLink(l.File, l.Place, l.To)).OfType<string>());
-        Assert.NotNull(CheckLink("docs/api.md", "here", "no-such.md"));
-        Assert.NotNull(CheckLink("docs/api.md", "here", "security.md#no-such-heading"));
-        Assert.Null(CheckLink("docs/api.md", "here", "../README.md"));
+        Assert.NotNull(CheckLink("docs/reference/api.md", "here", "no-such.md"));
+        Assert.NotNull(CheckLink("docs/reference/api.md", "here", "security.md#no-such-heading"));
+        Assert.Null(CheckLink("docs/reference/api.md", "here", "../README.md"));
     }
 
     [Fact]

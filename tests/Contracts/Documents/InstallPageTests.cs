@@ -7,12 +7,12 @@ using static MySqlHa.Tests.Machines.InstallSteps;
 namespace MySqlHa.Tests.Contracts.Documents;
 
 /// <summary>
-/// Each command of docs/install.md is run by a test on booted machines: by <see cref="ByHandTests"/>, and <c>mysqlha install</c> by
+/// Each command of docs/start/install.md is run by a test on booted machines: by <see cref="ByHandTests"/>, and <c>mysqlha install</c> by
 /// <see cref="InstallCommandOnMachinesTests"/>.
 /// </summary>
 public sealed partial class InstallPageTests
 {
-    private const string Page = "docs/install.md";
+    private const string Page = "docs/start/install.md";
 
     /// <summary>
     /// Inline commands, each with the name of the test that runs it. Most run in the same tests, on machines installed by following the

@@ -61,7 +61,8 @@ public sealed partial class ReferenceTests
     public void Ports_that_the_stack_opens()
     {
         var settings = SettingsReader.Read("dev", "eu-central-1", new Dictionary<string, string>());
-        var rows = Reference.Of("docs/security.md").Rows("What the stack opens").SelectMany(r => Number().Matches(Reference.Cells(r)[0]))
+        var rows = Reference.Of("docs/operation/security.md").Rows("What the stack opens")
+            .SelectMany(r => Number().Matches(Reference.Cells(r)[0]))
             .Select(m => int.Parse(m.Value, CultureInfo.InvariantCulture)).Order();
         Assert.Equal(Openings.Of(settings).Select(o => o.Port).Distinct().Order(), rows);
     }
@@ -122,7 +123,7 @@ public sealed partial class ReferenceTests
             .Where(p => !p.StartsWith("/v1", StringComparison.Ordinal)).Select(p => Reference.Row($"`{p}`", "WHAT IT ANSWERS")),
         First));
 
-    /// <summary>Covers the agent, its package, ./sandbox and the tools. Variables passed to hooks are in docs/hooks.md.</summary>
+    /// <summary>Covers the agent, its package, ./sandbox and the tools. Variables passed to hooks are in docs/operation/hooks.md.</summary>
     [Fact]
     public void Environment_variables()
     {

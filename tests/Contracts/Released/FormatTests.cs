@@ -45,7 +45,7 @@ public sealed class FormatTests
         from drift in Drifts(format, sample, new JsonDrift(known, closed))
         select $"{release}/{format.File}, {sample.Name}: {drift}. This breaks {format.Who}: {Promise}";
 
-    private const string Promise = "docs/compatibility.md says what is promised, and how a new format is brought in";
+    private const string Promise = "docs/reference/compatibility.md says what is promised, and how a new format is brought in";
 
     private static IEnumerable<string> Drifts(Format format, Sample sample, JsonDrift drift)
     {

@@ -34,13 +34,13 @@ public sealed partial class ComponentExamplesTests
     [Fact]
     public void The_page_begins_with_the_example_in_TypeScript() => Assert.Contains(
         string.Join('\n', Repository.Lines("docs/pulumi/typescript/index.ts")),
-        string.Join('\n', Repository.Lines("docs/component.md")),
+        string.Join('\n', Repository.Lines("docs/start/component.md")),
         StringComparison.Ordinal);
 
     [Fact]
     public void The_page_describes_every_argument()
     {
-        var page = Repository.Lines("docs/component.md");
+        var page = Repository.Lines("docs/start/component.md");
         Assert.All(Names, name => Assert.Contains(page, line => line.StartsWith($"| `{name}` | ", StringComparison.Ordinal)));
     }
 

@@ -6,8 +6,8 @@ using Xunit;
 namespace MySqlHa.Tests.Infra.Stacks;
 
 /// <summary>
-/// The preview role in docs/aws.md permits every read that a preview makes: the program's look-ups, and the refresh of all resources of the
-/// stack.
+/// The preview role in docs/start/aws.md permits every read that a preview makes: the program's look-ups, and the refresh of all
+/// resources of the stack.
 /// </summary>
 [Collection(PulumiCollection.Name)]
 public sealed partial class PreviewRightsTests
@@ -73,12 +73,12 @@ public sealed partial class PreviewRightsTests
         Repository.None(
             from token in read
             where !Rights.TryGetValue(token, out var right) || !allowed.Contains(right)
-            select $"{token}: add its read action to Rights, and allow that action for the role in docs/aws.md");
+            select $"{token}: add its read action to Rights, and allow that action for the role in docs/start/aws.md");
     }
 
     internal static HashSet<string> Allowed()
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "aws.md"));
+        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "start", "aws.md"));
         var policies = JsonPattern().Matches(page)
             .Select(m => JsonDocument.Parse(m.Groups[1].Value).RootElement.GetProperty("Statement")).ToList();
         Assert.Equal(2, policies.Count); // the trust policy and the permissions policy

@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
-// docs/election.md shows this class; ElectionSampleTests checks that the two match.
+// docs/applications/election.md shows this class; ElectionSampleTests checks that the two match.
 /// <summary>One candidate for the lead of one service.</summary>
 public sealed class Election(DbDataSource database, string service, string me, TimeSpan lease)
 {

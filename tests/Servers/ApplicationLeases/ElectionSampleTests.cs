@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.ApplicationLeases;
 
-/// <summary>Tests the sample code in docs/election.md.</summary>
+/// <summary>Tests the sample code in docs/applications/election.md.</summary>
 [Collection(ElectionServer.Name)]
 [Trait(Tier.Name, Tier.Full)]
 public sealed partial class ElectionSampleTests(ElectionServer server)
@@ -34,7 +34,7 @@ public sealed partial class ElectionSampleTests(ElectionServer server)
     [Fact]
     public void The_documentation_shows_the_class_that_is_tested()
     {
-        var shown = CSharp().Match(File.ReadAllText(Path.Combine(Repository.Root, "docs/election.md"))).Groups[1].Value;
+        var shown = CSharp().Match(File.ReadAllText(Path.Combine(Repository.Root, "docs/applications/election.md"))).Groups[1].Value;
         var tested = File.ReadAllText(Path.Combine(Repository.Root, "tests/Servers/ApplicationLeases/Election.cs"));
         Assert.Contains(shown.Trim(), tested, StringComparison.Ordinal);
         Assert.Contains("CampaignAsync", shown, StringComparison.Ordinal);

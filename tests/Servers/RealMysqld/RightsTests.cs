@@ -149,7 +149,7 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
         Assert.False((await leader.StatusAsync()).SuperReadOnly);
     }
 
-    /// <summary>Statements that people and their tools send, and the remedies of docs/accounts.md.</summary>
+    /// <summary>Statements that people and their tools send, and the remedies of docs/applications/accounts.md.</summary>
     [Fact]
     public async Task Statements_denied_to_the_application_account_are_documented_with_a_working_remedy()
     {
@@ -169,7 +169,8 @@ public sealed class RightsTests(MysqldTemplate template) : IClassFixture<MysqldT
             "CREATE DATABASE shop", "CREATE USER one IDENTIFIED BY 'o'", "GRANT ALL ON shop.* TO one", "GRANT SELECT ON *.* TO one");
         var (user, password) = await AccountAsync(leader, Application);
         await using var ann = await OpenAsync(leader, user, password);
-        var rows = Repository.Lines("docs/accounts.md").Where(line => line.StartsWith("| ", StringComparison.Ordinal)).ToList();
+        var rows = Repository.Lines("docs/applications/accounts.md")
+            .Where(line => line.StartsWith("| ", StringComparison.Ordinal)).ToList();
         foreach (var (statement, error, remedy) in all)
         {
             var refused = await Assert.ThrowsAnyAsync<DbException>(() => ann.ExecuteAsync(statement));

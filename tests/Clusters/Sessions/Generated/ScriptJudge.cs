@@ -5,7 +5,7 @@ namespace MySqlHa.Tests.Clusters.Sessions;
 
 /// <summary>
 /// Runs a script on an undisturbed server, and compares the proxy's answers with its. Where the proxy gave an error of its own, the server
-/// gets the effect that docs/proxy.md names for that error.
+/// gets the effect that docs/applications/proxy.md names for that error.
 /// </summary>
 /// <param name="isAbrupt">The leader crashed, or the switchover may have cut a command off.</param>
 internal sealed partial class ScriptJudge(ScriptClient server, SessionScript script, bool isAbrupt)

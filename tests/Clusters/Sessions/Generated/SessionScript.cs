@@ -1,6 +1,6 @@
 namespace MySqlHa.Tests.Clusters.Sessions;
 
-/// <summary>What docs/proxy.md allows the proxy to do because of a step.</summary>
+/// <summary>What docs/applications/proxy.md allows the proxy to do because of a step.</summary>
 [Flags]
 internal enum Excuse
 {

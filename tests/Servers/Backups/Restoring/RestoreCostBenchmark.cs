@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MySqlHa.Tests.Servers.Backups.Restoring;
 
-/// <summary>Prints figures for docs/backups.md, and asserts only that the results are right.</summary>
+/// <summary>Prints figures for docs/operation/backups.md, and asserts only that the results are right.</summary>
 [Trait(Tier.Name, Tier.Script)]
 public sealed class RestoreCostBenchmark(MysqldTemplate template) : IClassFixture<MysqldTemplate>
 {
