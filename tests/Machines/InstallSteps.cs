@@ -61,7 +61,7 @@ internal static class InstallSteps
         (On.Each, "mysqlha status", "leads"),
         (
             On.First,
-            "mysql --defaults-file=/var/lib/mysqlha/client.cnf -h 10.0.0.11 -P 6446 -e \"CREATE DATABASE shop\"",
+            "mysql --defaults-file=/var/lib/mysqlha/client.cnf -h 10.0.0.11 -P 6450 -e \"CREATE DATABASE shop\"",
             ""),
         (
             On.Repository,
@@ -85,7 +85,7 @@ internal static class InstallSteps
         (On.Other, "systemctl enable mysqlha-fence mysqlha-guard mysqlha", ""),
     ];
 
-    /// <summary>The block below "Moving to the package" in docs/operations.md, run on a machine that was installed without it.</summary>
+    /// <summary>The block below "Moving to the package" in upgrade-agent.md, run on a machine that was installed without it.</summary>
     internal static readonly string[] Moving =
     [
         $"apt-get install ./mysqlha_{Repository.Version}_amd64.deb",

@@ -21,7 +21,7 @@ return await Deployment.RunAsync(() =>
     });
     return new Dictionary<string, object?>
     {
-        ["writerEndpoint"] = orders.WriterEndpoint,
+        ["sessionEndpoint"] = orders.SessionEndpoint,
         ["adminPassword"] = orders.AdminPassword,
     };
 });

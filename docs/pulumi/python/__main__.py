@@ -18,5 +18,5 @@ orders = mysqlha.MySqlCluster(
     resource_tags={"CostCenter": "42"},
 )
 
-pulumi.export("writerEndpoint", orders.writer_endpoint)
+pulumi.export("sessionEndpoint", orders.session_endpoint)
 pulumi.export("adminPassword", orders.admin_password)

@@ -16,5 +16,5 @@ const orders = new mysqlha.MySqlCluster("orders", {
     resourceTags: { CostCenter: "42" },
 });
 
-export const writerEndpoint = orders.writerEndpoint;
+export const sessionEndpoint = orders.sessionEndpoint;
 export const adminPassword = orders.adminPassword;

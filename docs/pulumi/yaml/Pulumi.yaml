@@ -22,5 +22,5 @@ resources:
       tags: { node3: { nofailover: true } }
       resourceTags: { CostCenter: "42" }
 outputs:
-  writerEndpoint: ${orders.writerEndpoint}
+  sessionEndpoint: ${orders.sessionEndpoint}
   adminPassword: ${orders.adminPassword}

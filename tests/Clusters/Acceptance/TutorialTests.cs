@@ -16,7 +16,7 @@ public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
     private static readonly string[] Page = [.. Repository.Lines("docs/start/tutorial.md").SkipWhile(l => l != "## 1. Start a cluster")];
 
     /// <summary>Before these commands the reader waits until all nodes are healthy.</summary>
-    private static readonly string[] NeedAllNodes = ["kill leader", "switchover", "drill", "mysql leader", "election"];
+    private static readonly string[] NeedAllNodes = ["kill-node leader", "switchover", "drill", "mysql leader", "election", "config set"];
 
     private readonly Terminal _terminal = new() { HasOwnSessions = true };
     private string _exports = ":";
@@ -93,7 +93,7 @@ public sealed class TutorialTests(ITestOutputHelper output) : IDisposable
         {
             command = command.Replace(example, _found.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], StringComparison.Ordinal);
         }
-        else if (command == "./sandbox kill leader")
+        else if (command == "./sandbox kill-node leader")
         {
             StartClient();
             await MoreRowsAsync();

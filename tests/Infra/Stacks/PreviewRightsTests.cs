@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using MySqlHa.Tests.Support;
 using Xunit;
 
@@ -10,7 +9,7 @@ namespace MySqlHa.Tests.Infra.Stacks;
 /// resources of the stack.
 /// </summary>
 [Collection(PulumiCollection.Name)]
-public sealed partial class PreviewRightsTests
+public sealed class PreviewRightsTests
 {
     // Maps a Pulumi token to the action with which the AWS provider reads it.
     private static readonly Dictionary<string, string> Rights = new()
@@ -73,19 +72,25 @@ public sealed partial class PreviewRightsTests
         Repository.None(
             from token in read
             where !Rights.TryGetValue(token, out var right) || !allowed.Contains(right)
-            select $"{token}: add its read action to Rights, and allow that action for the role in docs/start/aws.md");
+            select $"{token}: add its read action to Rights, and allow that action in docs/start/preview/rights.json");
+    }
+
+    [Fact]
+    public void The_preview_role_is_assumed_only_with_a_web_identity()
+    {
+        var statement = Assert.Single(StatementsOf("trust.json").EnumerateArray());
+        Assert.Equal("sts:AssumeRoleWithWebIdentity", statement.GetProperty("Action").GetString());
     }
 
     internal static HashSet<string> Allowed()
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "start", "aws.md"));
-        var policies = JsonPattern().Matches(page)
-            .Select(m => JsonDocument.Parse(m.Groups[1].Value).RootElement.GetProperty("Statement")).ToList();
-        Assert.Equal(2, policies.Count); // the trust policy and the permissions policy
-        return [.. policies[1].EnumerateArray().Select(statement => statement.GetProperty("Action")).SelectMany(action =>
+        return [.. StatementsOf("rights.json").EnumerateArray().Select(statement => statement.GetProperty("Action")).SelectMany(action =>
             action.ValueKind == JsonValueKind.Array ? action.EnumerateArray().Select(a => a.GetString()!) : [action.GetString()!])];
     }
 
-    [GeneratedRegex(@"```json\s*(\{.*?\})\s*```", RegexOptions.Singleline)]
-    private static partial Regex JsonPattern();
+    private static JsonElement StatementsOf(string file)
+    {
+        using var policy = JsonDocument.Parse(File.ReadAllText(Path.Combine(Repository.Root, "docs", "start", "preview", file)));
+        return policy.RootElement.GetProperty("Statement").Clone();
+    }
 }
