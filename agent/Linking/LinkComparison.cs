@@ -10,7 +10,12 @@ namespace MySqlHa.Linking;
 /// <param name="equalAt">A clean result in the other direction, which counts until there is a new one.</param>
 /// <param name="start">The place in the writable side's log from which on statements count.</param>
 internal sealed class LinkComparison(
-    ILinkNode node, LinkSource source, bool isWayIn, DateTimeOffset? equalAt, LinkPosition start, CancellationToken cancellation)
+    ILinkNode node,
+    LinkSource source,
+    bool isWayIn,
+    DateTimeOffset? equalAt,
+    LinkPosition start,
+    CancellationToken cancellation)
 {
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(30);
     private readonly ServerAccess _source = LinkSessions.AccessTo(source, node.OnSource);
@@ -20,7 +25,11 @@ internal sealed class LinkComparison(
     private Queue<SchemaObject>? _left;
     private TablePosition? _position;
     private RowCount _rows = new(0);
-    private volatile LinkProgress _result = new() { EqualAt = equalAt, Compared = equalAt is null ? null : 1 };
+    private volatile LinkProgress _result = new()
+    {
+        EqualAt = equalAt,
+        Compared = equalAt is null ? null : 1,
+    };
     private volatile string? _interruption;
 
     public bool IsWayIn => isWayIn;
@@ -54,40 +63,33 @@ internal sealed class LinkComparison(
 
     public async Task<Nothing> RunAsync()
     {
-        var (clock, nextWhole, wholeAt) = (Stopwatch.StartNew(), TimeSpan.Zero, DateTimeOffset.UtcNow);
+        var clock = Stopwatch.StartNew();
+        var nextWhole = TimeSpan.Zero;
+        var wholeAt = DateTimeOffset.UtcNow;
         while (true)
         {
             var begun = clock.Elapsed;
             (_doubts, var statements) = Statements.Take();
             _doubts.All |= begun >= nextWhole;
-            while (await LinkRunner.OutcomeAsync(ContinueAsync) is var outcome and not Outcome<Nothing>.Done)
-            {
-                _interruption = $"the comparison is interrupted: {ServerCalls.Sentence(outcome)}";
-                await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
-            }
+            await CompareAsync();
 
             var took = clock.Elapsed - begun;
             if (_doubts.All)
             {
-                (nextWhole, wholeAt) = (clock.Elapsed + Every + (took * 10), DateTimeOffset.UtcNow);
+                nextWhole = clock.Elapsed + Every + (took * 10);
+                wholeAt = DateTimeOffset.UtcNow;
             }
 
-            // Definitions are read without a lock, so only a fault that is found twice counts.
-            var sure = _faults.Values.Where(f => f.Times > 1).Select(f => f.What).ToList();
-            var remedy = isWayIn ? "run 'mysqlha link start --again'" : "correct the source, or go back with --unverified";
-            _result = new LinkProgress
-            {
-                Compared = 1,
-                EqualAt = _faults.Count == 0 ? wholeAt : null,
-                Problem = sure.Count == 0 ? null : $"{NewNames.List(sure)}; {remedy}",
-            };
+            var confirmedFaults = PublishResult(wholeAt);
             Volatile.Write(ref _coveredStatements, statements);
             _left = null;
-            var rest = TimeSpan.FromSeconds(2) + (sure.Count < _faults.Count ? TimeSpan.Zero : took * 10);
+            var needsConfirmation = confirmedFaults < _faults.Count;
+            var rest = TimeSpan.FromSeconds(2) + (needsConfirmation ? TimeSpan.Zero : took * 10);
             var due = _faults.Count == 0 ? nextWhole : clock.Elapsed + rest;
 
             // Writes that are logged as statements may never pause.
-            await Task.Delay(Statements.LastWrite > statements ? took : TimeSpan.Zero, cancellation);
+            await Task.Delay(
+                Statements.LastWrite > statements ? took : TimeSpan.Zero, cancellation);
             do
             {
                 await Task.Delay(250, cancellation);
@@ -96,10 +98,46 @@ internal sealed class LinkComparison(
         }
     }
 
+    /// <summary>Goes on after each interruption, until all objects in doubt are compared.</summary>
+    private async Task CompareAsync()
+    {
+        while (true)
+        {
+            var outcome = await LinkRunner.OutcomeAsync(ContinueAsync);
+            if (outcome is Outcome<Nothing>.Done)
+            {
+                return;
+            }
+
+            _interruption = $"the comparison is interrupted: {ServerCalls.Sentence(outcome)}";
+            await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
+        }
+    }
+
+    /// <summary>Returns the number of confirmed faults.</summary>
+    private int PublishResult(DateTimeOffset wholeAt)
+    {
+        // Definitions are read without a lock, so only a fault that is found twice counts.
+        var confirmed = _faults.Values.Where(f => f.Times > 1).Select(f => f.What).ToList();
+        var remedy = isWayIn
+            ? "run 'mysqlha link start --again'"
+            : "correct the source, or go back with --unverified";
+        _result = new LinkProgress
+        {
+            Compared = 1,
+            EqualAt = _faults.Count == 0 ? wholeAt : null,
+            Problem = confirmed.Count == 0 ? null : $"{NewNames.List(confirmed)}; {remedy}",
+        };
+        return confirmed.Count;
+    }
+
     private async Task<Nothing> ContinueAsync()
     {
         var (writable, copy) = isWayIn ? (_source, node.Agent) : (node.Agent, _source);
-        await using var comparer = new LiveComparer(writable, copy, cancellation, acrossLink: true) { Position = _position };
+        await using var comparer = new LiveComparer(writable, copy, cancellation, acrossLink: true)
+        {
+            Position = _position,
+        };
         if (isWayIn)
         {
             comparer.WaitStatement = WayIn.WaitStatementAsync;
@@ -108,28 +146,49 @@ internal sealed class LinkComparison(
         if (_left is null)
         {
             await using var counted = new TableReader(writable, cancellation);
-            _rows = _result.Compared is null ? new RowCount(await RowCount.EstimateAsync(counted)) : _rows;
-            _left = new Queue<SchemaObject>(_doubts.Among(await comparer.ObjectsAsync(null, null)).Union(_faults.Keys));
+            if (_result.Compared is null)
+            {
+                _rows = new RowCount(await RowCount.EstimateAsync(counted));
+            }
+
+            var objects = await comparer.ObjectsAsync(null, null);
+            _left = new Queue<SchemaObject>(_doubts.Among(objects).Union(_faults.Keys));
         }
 
         var reported = 0L;
         comparer.Pause = _ =>
         {
             _rows.Add(comparer.Rows - reported);
-            (reported, _position, _interruption) = (comparer.Rows, comparer.Position, null);
+            reported = comparer.Rows;
+            _position = comparer.Position;
+            _interruption = null;
             return Task.CompletedTask;
         };
         while (_left.TryPeek(out var what))
         {
             var verdict = await comparer.CompareAsync(what);
-            var fault = verdict.Difference is not { Keys: var keys } ? verdict.WhyNotCompared
-                : $"{what} differs between the source and the cluster{(keys.IsEmpty ? "" : $" at {Quoted.Of(keys[0])}")}";
-            _ = _faults.Remove(what, out var earlier);
-            _ = fault is not null && _faults.TryAdd(what, (earlier.Times + 1, fault));
-            _result = fault is null ? _result : _result with { EqualAt = null };
-            (_, _position) = (_left.Dequeue(), null);
+            Record(what, verdict);
+            _ = _left.Dequeue();
+            _position = null;
         }
 
         return default;
+    }
+
+    private void Record(SchemaObject what, Verdict verdict)
+    {
+        var fault = verdict.WhyNotCompared;
+        if (verdict.Difference is { Keys: var keys })
+        {
+            var atKey = keys.IsEmpty ? "" : $" at {Quoted.Of(keys[0])}";
+            fault = $"{what} differs between the source and the cluster{atKey}";
+        }
+
+        _ = _faults.Remove(what, out var earlier);
+        if (fault is not null)
+        {
+            _faults.Add(what, (earlier.Times + 1, fault));
+            _result = _result with { EqualAt = null };
+        }
     }
 }

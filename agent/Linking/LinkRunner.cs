@@ -38,7 +38,8 @@ internal sealed class LinkRunner(ILinkNode node) : IDisposable
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return new Outcome<T>.Refused(new Replication.Refusal(RefusalReason.Unfit, $"unexpected error {Quoted.Of(e.Message)}"));
+            var why = $"unexpected error {Quoted.Of(e.Message)}";
+            return new Outcome<T>.Refused(new Replication.Refusal(RefusalReason.Unfit, why));
         }
     }
 
@@ -48,7 +49,8 @@ internal sealed class LinkRunner(ILinkNode node) : IDisposable
         lock (_gate)
         {
             _ = _leads.CancelAsync();
-            (_leads, _steps) = (new CancellationTokenSource(), null);
+            _leads = new CancellationTokenSource();
+            _steps = null;
         }
     }
 
@@ -56,19 +58,31 @@ internal sealed class LinkRunner(ILinkNode node) : IDisposable
 
     /// <param name="leads"><see cref="Leads"/> at the time when the step was ordered.</param>
     public async Task<LinkResult> RunAsync(
-        LocalServer server, LinkStep step, LinkRecord? link, LinkRequest? request, CancellationToken leads, CancellationToken life)
+        LocalServer server,
+        LinkStep step,
+        LinkRecord? link,
+        LinkRequest? request,
+        CancellationToken leads,
+        CancellationToken life)
     {
         var drains = step is LinkStep.DrainSource or LinkStep.DrainCluster;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(leads, life);
-        limit.CancelAfter(drains ? DrainTimeout : request is null ? TimeSpan.FromMinutes(2) : RequestTimeout);
+        var usualTimeout = request is null ? TimeSpan.FromMinutes(2) : RequestTimeout;
+        limit.CancelAfter(drains ? DrainTimeout : usualTimeout);
         var outcome = await OutcomeAsync(() => step == LinkStep.Enrol
             ? Enrolment.RunAsync(node, request!, limit.Token)
             : StepsOf(server, leads, life).RunAsync(step, link!, request, limit.Token));
-        var why = !limit.IsCancellationRequested ? ServerCalls.Sentence(outcome)
-            : drains ? "writes would have paused for more than 2 s; try again at a quieter moment"
+        if (outcome is Outcome<LinkResult>.Done done)
+        {
+            return done.Value;
+        }
+
+        var tooLate = drains
+            ? "writes would have paused for more than 2 s; try again at a quieter moment"
             : "the source or the leader did not answer in time; check that the nodes reach the source, and try again";
-        return outcome is Outcome<LinkResult>.Done done ? done.Value
-            : new LinkResult { Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("link", why)) };
+        var why = limit.IsCancellationRequested ? tooLate : ServerCalls.Sentence(outcome);
+        var refusal = new OperatorAnswer(OperatorOutcome.Refused, new Reason("link", why));
+        return new LinkResult { Answer = refusal };
     }
 
     private LinkSteps StepsOf(LocalServer server, CancellationToken leads, CancellationToken life)
@@ -76,7 +90,12 @@ internal sealed class LinkRunner(ILinkNode node) : IDisposable
         lock (_gate)
         {
             leads.ThrowIfCancellationRequested();
-            return _steps = _steps?.Server == server ? _steps : new LinkSteps(node, server, leads, life);
+            if (_steps?.Server != server)
+            {
+                _steps = new LinkSteps(node, server, leads, life);
+            }
+
+            return _steps;
         }
     }
 }

@@ -5,7 +5,8 @@ using MySqlHa.Tables;
 namespace MySqlHa.Linking;
 
 /// <summary>One session on the source and one on the leader. Each logs in when it is first used.</summary>
-internal sealed class LinkSessions(ILinkNode node, LinkSource source, MysqlAccount account, CancellationToken cancellation)
+internal sealed class LinkSessions(
+    ILinkNode node, LinkSource source, MysqlAccount account, CancellationToken cancellation)
     : IAsyncDisposable
 {
     /// <summary>Patterns of the tables that stay on their side. The first one also keeps account statements there.</summary>
@@ -15,7 +16,10 @@ internal sealed class LinkSessions(ILinkNode node, LinkSource source, MysqlAccou
 
     public CancellationToken Cancellation => cancellation;
 
-    public TableReader Source { get; } = new(AccessTo(source, account), cancellation) { LimitsScans = false };
+    public TableReader Source { get; } = new(AccessTo(source, account), cancellation)
+    {
+        LimitsScans = false,
+    };
 
     public TableReader Cluster { get; } = new(node.Agent, cancellation) { LimitsScans = false };
 
@@ -34,15 +38,19 @@ internal sealed class LinkSessions(ILinkNode node, LinkSource source, MysqlAccou
     public async Task FenceAsync()
     {
         var name = Sql.Quoted(account.User);
-        if ((await Source.RowAsync($"SELECT COALESCE(NULLIF(IS_USED_LOCK({name}), CONNECTION_ID()), 0) AS id"))
-            .Number("id") is > 0 and var id)
+        var holder = await Source.RowAsync(
+            $"SELECT COALESCE(NULLIF(IS_USED_LOCK({name}), CONNECTION_ID()), 0) AS id");
+        var id = holder.Number("id");
+        if (id > 0)
         {
             _ = await Source.TryAsync(Statements.Kill(id), Leading.UnknownThread);
         }
 
-        if ((await Source.RowAsync($"SELECT GET_LOCK({name}, 5) AS taken"))["taken"] != "1" || !node.LeaseRuns())
+        var locked = await Source.RowAsync($"SELECT GET_LOCK({name}, 5) AS taken");
+        if (locked["taken"] != "1" || !node.LeaseRuns())
         {
-            throw Refused("another agent is changing the source, or the lease has ended; try again");
+            throw Refused(
+                "another agent is changing the source, or the lease has ended; try again");
         }
     }
 

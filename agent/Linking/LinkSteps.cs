@@ -5,16 +5,18 @@ using MySqlHa.Tables;
 namespace MySqlHa.Linking;
 
 /// <summary>The steps of one leader, one at a time, and its one job in the background: the copy or the comparison.</summary>
-internal sealed class LinkSteps(ILinkNode node, LocalServer server, CancellationToken leads, CancellationToken life)
+internal sealed class LinkSteps(
+    ILinkNode node, LocalServer server, CancellationToken leads, CancellationToken life)
 {
-    private const string NoWayBack = "the switch was made without a way back; run 'mysqlha link end'";
+    private const string NoWayBack =
+        "the switch was made without a way back; run 'mysqlha link end'";
     private const int Interrupted = 1317;
     private readonly WayIn _in = new(server);
     private readonly WayBack _back = new();
     private (CancellationTokenSource Stop, Task Running)? _job;
     private (long Revision, FirstCopy Copy, Task<Outcome<LinkRecord>> Result)? _copy;
     private LinkComparison? _comparison;
-    private ServerProfile? _facts;
+    private ServerProfile? _source;
     private bool _replayAlike;
     private bool _goesBackUnverified;
 
@@ -26,7 +28,8 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
 
     public LocalServer Server => server;
 
-    public async Task<LinkResult> RunAsync(LinkStep step, LinkRecord link, LinkRequest? request, CancellationToken cancellation)
+    public async Task<LinkResult> RunAsync(
+        LinkStep step, LinkRecord link, LinkRequest? request, CancellationToken cancellation)
     {
         await using var both = new LinkSessions(node, link.Source, node.OnSource, cancellation);
         if (step is not (LinkStep.Close or LinkStep.End or LinkStep.Lead or LinkStep.UnlockSource))
@@ -38,7 +41,8 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         {
             LinkStep.Copy => await CopyAsync(both, link),
             LinkStep.Follow => await FollowAsync(both, link),
-            LinkStep.PrepareSwitch => await PrepareSwitchAsync(both, link, withWayBack: !request!.Force),
+            LinkStep.PrepareSwitch =>
+                await PrepareSwitchAsync(both, link, withWayBack: !request!.Force),
             LinkStep.Lead => new LinkResult { Progress = await LeadAsync(both, link) },
             _ => new LinkResult { Link = await ChangeAsync(step, both, link, request) },
         };
@@ -52,50 +56,87 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         }
     }
 
-    private async Task<LinkRecord> ChangeAsync(LinkStep step, LinkSessions both, LinkRecord link, LinkRequest? request)
+    private static void Require(bool holds, string obstacle) => Require(holds ? [] : [obstacle]);
+
+    private async Task<LinkRecord> ChangeAsync(
+        LinkStep step, LinkSessions both, LinkRecord link, LinkRequest? request)
     {
         switch (step)
         {
             case LinkStep.Close:
                 await Writers.CloseClusterAsync(both);
-                Require(await SourceCheck.ContentAsync(both.Cluster) is { Count: > 0 } content ? [SourceCheck.NotEmpty(content)] : []);
+                var content = await SourceCheck.ContentAsync(both.Cluster);
+                Require(content.Count == 0, SourceCheck.NotEmpty(content));
                 return link;
             case LinkStep.DrainSource:
-                await Writers.LockSourceAsync(both, link, _facts ?? await ServerProfile.ReadAsync(both.Source));
-                Require(await WayIn.CatchUpAsync(both) ? [] : ["the cluster did not catch up within a second; try again"]);
-                if (!_settledEvents.IsSupersetOf(await ScheduledEvents.NamesAsync(both.Cluster)))
-                {
-                    throw LinkSessions.Refused("an event of the source has just changed; try again");
-                }
-
-                await RequireStillEqualAsync(both.Source);
-                _drainedAt = await SourceLog.EndAsync(both.Cluster);
-                return link with { Shared = link.Shared is null ? null : await both.Cluster.ExecutedAsync() };
+                return await DrainSourceAsync(both, link);
             case LinkStep.PrepareBack:
-                _goesBackUnverified = request!.Force;
-                Require(link.Shared is null ? [NoWayBack] : []);
-                await AwaitComparisonAsync(both, link, isWayIn: false);
-                Require((await BackProgressAsync(both, link, compares: !request.Force)).WaitsFor);
-                return link with { Locks = link.Locks! with { Events = [.. await ScheduledEvents.ObserveClusterAsync(both.Cluster)] } };
+                return await PrepareBackAsync(both, link, isUnverified: request!.Force);
             case LinkStep.DrainCluster:
-                await Writers.CloseClusterAsync(both);
-                Require(await Writers.LongWorkAsync(both.Cluster, both.Cluster)); // read_only would not prevent XA COMMIT
-                Require(await WayBack.CatchUpAsync(both) ? [] : ["the source did not catch up within a second; try again"]);
-                await (_goesBackUnverified ? Task.CompletedTask : RequireStillEqualAsync(both.Cluster));
-                _drainedAt = await SourceLog.EndAsync(both.Source);
-                return link with { Position = _drainedAt };
+                return await DrainClusterAsync(both, link);
             case LinkStep.UnlockSource:
                 await Writers.UnlockSourceAsync(both, link.Locks!);
                 return link;
             case LinkStep.Skip:
-                link = link.Phase == LinkPhase.Leading ? link with { Shared = await WayBack.SkipAsync(both, link, request!.Transaction) }
-                    : link with { Position = await _in.SkipAsync(both, link, request!.Transaction) };
+                var transaction = request!.Transaction;
+                var skipped = link.Phase == LinkPhase.Leading
+                    ? link with { Shared = await WayBack.SkipAsync(both, link, transaction) }
+                    : link with { Position = await _in.SkipAsync(both, link, transaction) };
                 await EndJobAsync();
-                return link;
+                return skipped;
             default:
-                await EndAsync(both, link);
+                await EndJobAsync();
+                await _in.RemoveAsync(both);
+                await LinkRemoval.RunAsync(both, link);
                 return new LinkRecord(link.Source with { Authority = null });
         }
+    }
+
+    private async Task<LinkRecord> DrainSourceAsync(LinkSessions both, LinkRecord link)
+    {
+        var source = _source ?? await ServerProfile.ReadAsync(both.Source);
+        await Writers.LockSourceAsync(both, link, source);
+        var hasCaughtUp = await WayIn.CatchUpAsync(both);
+        Require(hasCaughtUp, "the cluster did not catch up within a second; try again");
+
+        var events = await ScheduledEvents.NamesAsync(both.Cluster);
+        Require(
+            _settledEvents.IsSupersetOf(events),
+            "an event of the source has just changed; try again");
+
+        await RequireStillEqualAsync(both.Source);
+        _drainedAt = await SourceLog.EndAsync(both.Cluster);
+        var shared = link.Shared is null ? null : await both.Cluster.ExecutedAsync();
+        return link with { Shared = shared };
+    }
+
+    private async Task<LinkRecord> PrepareBackAsync(
+        LinkSessions both, LinkRecord link, bool isUnverified)
+    {
+        _goesBackUnverified = isUnverified;
+        Require(link.Shared is not null, NoWayBack);
+        await AwaitComparisonAsync(both, link, isWayIn: false);
+        var progress = await BackProgressAsync(both, link, compares: !isUnverified);
+        Require(progress.WaitsFor);
+        var events = await ScheduledEvents.ObserveClusterAsync(both.Cluster);
+        return link with { Locks = link.Locks! with { Events = [.. events] } };
+    }
+
+    private async Task<LinkRecord> DrainClusterAsync(LinkSessions both, LinkRecord link)
+    {
+        await Writers.CloseClusterAsync(both);
+
+        // read_only would not prevent XA COMMIT.
+        Require(await Writers.LongWorkAsync(both.Cluster, both.Cluster));
+        var hasCaughtUp = await WayBack.CatchUpAsync(both);
+        Require(hasCaughtUp, "the source did not catch up within a second; try again");
+        if (!_goesBackUnverified)
+        {
+            await RequireStillEqualAsync(both.Cluster);
+        }
+
+        _drainedAt = await SourceLog.EndAsync(both.Source);
+        return link with { Position = _drainedAt };
     }
 
     /// <summary>Gives the comparison a moment for the newest statements.</summary>
@@ -111,17 +152,24 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
     /// <summary>Call it when no client can write any more.</summary>
     private async Task RequireStillEqualAsync(TableReader drained)
     {
-        await (_comparison?.Statements.AdvanceAsync(drained, _replayAlike) ?? Task.CompletedTask);
-        Require(_comparison?.EqualAt is null ? ["a statement has just run whose result is not compared yet; try again"] : []);
+        if (_comparison is not null)
+        {
+            await _comparison.Statements.AdvanceAsync(drained, _replayAlike);
+        }
+
+        var isEqual = _comparison?.EqualAt is not null;
+        Require(isEqual, "a statement has just run whose result is not compared yet; try again");
     }
 
     /// <summary>Positions mean nothing on another server that has taken the source's name.</summary>
     private async Task RequireSameServerAsync(LinkSessions both, LinkRecord link)
     {
-        if ((await both.Source.RowAsync("SELECT @@server_uuid")).First != link.Source.ServerUuid)
+        var uuid = await both.Source.RowAsync("SELECT @@server_uuid");
+        if (uuid.First != link.Source.ServerUuid)
         {
             await _in.RemoveAsync(both);
-            throw LinkSessions.Refused($"{link.Source} is another server than before; bring that one back, or run 'mysqlha link end'");
+            throw LinkSessions.Refused(
+                $"{link.Source} is another server than before; bring that one back, or run 'mysqlha link end'");
         }
     }
 
@@ -131,7 +179,9 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         {
             await EndJobAsync();
             await _in.RemoveAsync(both);
-            await both.FenceAsync(); // the copy drops schemas, so no former leader may still start the way back
+
+            // The copy drops schemas, so no former leader may still start the way back.
+            await both.FenceAsync();
             await WayBack.RemoveAsync(both);
             var stop = CancellationTokenSource.CreateLinkedTokenSource(leads, life);
             var begun = new FirstCopy(node, link, stop.Token);
@@ -142,7 +192,12 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         var (_, copy, result) = _copy.Value;
         if (!result.IsCompleted)
         {
-            var progress = new LinkProgress { Copied = copy.Rows.Share, SecondsLeft = copy.Rows.SecondsLeft, WaitsFor = [copy.WaitsFor] };
+            var progress = new LinkProgress
+            {
+                Copied = copy.Rows.Share,
+                SecondsLeft = copy.Rows.SecondsLeft,
+                WaitsFor = [copy.WaitsFor],
+            };
             return new LinkResult { Progress = progress };
         }
 
@@ -153,68 +208,91 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         }
 
         var why = ServerCalls.Sentence(outcome).TrimEnd('.');
-        var hasLostSession = outcome is Outcome<LinkRecord>.Unknown or Outcome<LinkRecord>.Failed { ErrorNumber: Interrupted }
+        var hasLostSession = outcome is Outcome<LinkRecord>.Unknown
+            or Outcome<LinkRecord>.Failed { ErrorNumber: Interrupted }
             or Outcome<LinkRecord>.Refused { Refusal.Reason: RefusalReason.NotInForce };
-        _copy = hasLostSession ? null : _copy;
-        throw LinkSessions.Refused(hasLostSession
-            ? $"the copy was interrupted, and goes on from where it was: {why}"
-            : $"the copy failed: {why}; then run 'mysqlha link start --again'");
+        if (hasLostSession)
+        {
+            _copy = null;
+            throw LinkSessions.Refused(
+                $"the copy was interrupted, and goes on from where it was: {why}");
+        }
+
+        throw LinkSessions.Refused(
+            $"the copy failed: {why}; then run 'mysqlha link start --again'");
     }
 
     private async Task<LinkResult> FollowAsync(LinkSessions both, LinkRecord link)
     {
         await WayBack.RemoveAsync(both);
         await CopiedObjects.ForgetAsync(both.Cluster);
-        var next = link with
-        {
-            Source = link.Source with { Address = await Enrolment.ResolveAsync(link.Source.Host, link.Source.Address, both.Cancellation) },
-            Position = await _in.KeepAsync(both, link) ?? link.Position,
-        };
-        return new LinkResult { Link = next == link ? null : next, Progress = await InProgressAsync(both, link, withWayBack: true) };
+        var source = link.Source;
+        var address = await Enrolment.ResolveAsync(source.Host, source.Address, both.Cancellation);
+        var position = await _in.KeepAsync(both, link) ?? link.Position;
+        var next = link with { Source = source with { Address = address }, Position = position };
+        var progress = await InProgressAsync(both, link, withWayBack: true);
+        return new LinkResult { Link = next == link ? null : next, Progress = progress };
     }
 
-    private async Task<LinkProgress> InProgressAsync(LinkSessions both, LinkRecord link, bool withWayBack)
+    private async Task<LinkProgress> InProgressAsync(
+        LinkSessions both, LinkRecord link, bool withWayBack)
     {
-        _facts = await ServerProfile.ReadAsync(both.Source);
+        _source = await ServerProfile.ReadAsync(both.Source);
         var cluster = await ServerProfile.ReadAsync(both.Cluster);
-        _replayAlike = SettingDifferences.ReplayAlike(_facts, cluster);
-        await ScheduledEvents.ObserveAsync(both, _facts);
-        var seen = (await ComparisonAsync(both, link, isWayIn: true)).AddTo(await WayIn.ProgressAsync(both, link));
-        var noWayBack = withWayBack ? await WayBack.ObstaclesAsync(both, _facts) : [];
-        return seen with
+        _replayAlike = SettingDifferences.ReplayAlike(_source, cluster);
+        await ScheduledEvents.ObserveAsync(both, _source);
+        var comparison = await ComparisonAsync(both, link, isWayIn: true);
+        var progress = comparison.AddTo(await WayIn.ProgressAsync(both, link));
+        var wayBackObstacles = withWayBack ? await WayBack.ObstaclesAsync(both, _source) : [];
+        var noWayBack = wayBackObstacles.Select(why => $"{why}, or switch with --no-way-back");
+        var longWork = await Writers.LongWorkAsync(both.Source, both.Cluster);
+        var obstacles = await SourceCheck.BeforeSwitchAsync(both, _source, cluster);
+        return progress with
         {
             Copied = 1,
-            WaitsFor =
-            [
-                .. seen.WaitsFor, .. await Writers.LongWorkAsync(both.Source, both.Cluster),
-                .. await SourceCheck.BeforeSwitchAsync(both, _facts, cluster),
-                .. noWayBack.Select(why => $"{why}, or switch with --no-way-back"),
-            ],
+            WaitsFor = [.. progress.WaitsFor, .. longWork, .. obstacles, .. noWayBack],
         };
     }
 
-    private async Task<LinkResult> PrepareSwitchAsync(LinkSessions both, LinkRecord link, bool withWayBack)
+    private async Task<LinkResult> PrepareSwitchAsync(
+        LinkSessions both, LinkRecord link, bool withWayBack)
     {
         await AwaitComparisonAsync(both, link, isWayIn: true);
-        Require((await InProgressAsync(both, link, withWayBack)).WaitsFor);
+        var progress = await InProgressAsync(both, link, withWayBack);
+        Require(progress.WaitsFor);
         await Counters.RaiseAsync(both);
-        await (withWayBack ? WayBack.ProveAsync(both) : Task.CompletedTask);
+        if (withWayBack)
+        {
+            await WayBack.ProveAsync(both);
+        }
+
         var accounts = await SourceAccount.ReadAllAsync(both.Source);
         _settledEvents = await ScheduledEvents.NamesAsync(both.Cluster);
-        await ScheduledEvents.ObserveAsync(both, _facts!); // some may be newer than the last look at the source
+
+        // Some events may be newer than the last look at the source.
+        await ScheduledEvents.ObserveAsync(both, _source!);
         var note = await ScheduledEvents.HoldBackAsync(both.Cluster);
+        var copied = await AccountCopy.RunAsync(both, _source!, accounts, link.Accounts);
+        var toLock = accounts.Where(a => a.MustBeLocked).Select(a => a.Name);
+        var toDisable = _source!.CanNameDefiners
+            ? await ScheduledEvents.EnabledAsync(both.Source)
+            : [];
         var next = link with
         {
-            Accounts = await AccountCopy.RunAsync(both, _facts!, accounts, link.Accounts),
+            Accounts = copied,
             Shared = withWayBack ? GtidSet.Empty : null,
-            Locks = new SourceLocks(
-                [.. accounts.Where(a => a.MustBeLocked).Select(a => a.Name)],
-                _facts!.CanNameDefiners ? [.. await ScheduledEvents.EnabledAsync(both.Source)] : []),
+            Locks = new SourceLocks([.. toLock], [.. toDisable]),
         };
-        await AwaitComparisonAsync(both, link, isWayIn: true); // leaves little of the log to read while clients wait
-        Require((await WayIn.ProgressAsync(both, link)).WaitsFor);
+
+        // This leaves little of the log to read while clients wait.
+        await AwaitComparisonAsync(both, link, isWayIn: true);
+        var channel = await WayIn.ProgressAsync(both, link);
+        Require(channel.WaitsFor);
         var findings = note is null ? null : new LinkFindings([], [], [], [note]);
-        var answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("link", "")) { Findings = findings };
+        var answer = new OperatorAnswer(OperatorOutcome.Done, new Reason("link", ""))
+        {
+            Findings = findings,
+        };
         return new LinkResult { Link = next, Answer = answer };
     }
 
@@ -232,56 +310,30 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
         return await BackProgressAsync(both, link, compares: true);
     }
 
-    private async Task<LinkProgress> BackProgressAsync(LinkSessions both, LinkRecord link, bool compares)
+    private async Task<LinkProgress> BackProgressAsync(
+        LinkSessions both, LinkRecord link, bool compares)
     {
-        var (comparison, seen) = (await ComparisonAsync(both, link, isWayIn: false), await WayBack.ProgressAsync(both));
-        seen = compares ? comparison.AddTo(seen) : seen;
-        return seen with { WaitsFor = [.. seen.WaitsFor, .. await Writers.LongWorkAsync(both.Cluster, both.Cluster)] };
-    }
-
-    /// <summary>It works without the source, which may be gone.</summary>
-    private async Task EndAsync(LinkSessions both, LinkRecord link)
-    {
-        await EndJobAsync();
-        await _in.RemoveAsync(both);
-        await using var brief =
-            new LinkSessions(node, link.Source, node.OnSource, ServerCalls.Within(TimeSpan.FromSeconds(10), both.Cancellation));
-        var removed = await LinkRunner.OutcomeAsync(async () =>
-        {
-            await brief.FenceAsync();
-            await WayBack.RemoveAsync(brief);
-            return default(Nothing);
-        });
-        if (removed is not Outcome<Nothing>.Done)
-        {
-            node.ReportEvent(new Reason("link", $"{link.Source} did not answer, and may still follow the cluster; stop its replication"));
-        }
-
-        await CopiedObjects.ForgetAsync(both.Cluster);
-        _ = await both.Cluster.RunAsync($"DROP USER IF EXISTS {AccountStatements.Account(node.WayBack.User, "%")}");
-        await (link is { Phase: LinkPhase.Copying } && (removed is Outcome<Nothing>.Done || link.Position is null)
-            ? FirstCopy.ClearAsync(both.Cluster) : Task.CompletedTask);
-        if (link.KeepsClusterReadOnly())
-        {
-            var note = await ScheduledEvents.HoldBackAsync(both.Cluster);
-            if (note is not null)
-            {
-                node.ReportEvent(new Reason("link", note));
-            }
-        }
+        var comparison = await ComparisonAsync(both, link, isWayIn: false);
+        var channel = await WayBack.ProgressAsync(both);
+        var progress = compares ? comparison.AddTo(channel) : channel;
+        var longWork = await Writers.LongWorkAsync(both.Cluster, both.Cluster);
+        return progress with { WaitsFor = [.. progress.WaitsFor, .. longWork] };
     }
 
     /// <summary>A result counts only for this leader, and until a transaction is skipped.</summary>
-    private async Task<LinkComparison> ComparisonAsync(LinkSessions both, LinkRecord link, bool isWayIn)
+    private async Task<LinkComparison> ComparisonAsync(
+        LinkSessions both, LinkRecord link, bool isWayIn)
     {
         var writable = isWayIn ? both.Source : both.Cluster;
         if (_comparison?.IsWayIn != isWayIn)
         {
             var equalAt = isWayIn && _goesBackUnverified ? null : _comparison?.EqualAt;
-            var start = (equalAt is null ? null : _drainedAt) ?? await SourceLog.EndAsync(writable);
+            var equalUpTo = equalAt is null ? null : _drainedAt;
+            var start = equalUpTo ?? await SourceLog.EndAsync(writable);
             await EndJobAsync();
             var stop = CancellationTokenSource.CreateLinkedTokenSource(leads, life);
-            _comparison = new LinkComparison(node, link.Source, isWayIn, equalAt, start, stop.Token);
+            _comparison = new LinkComparison(
+                node, link.Source, isWayIn, equalAt, start, stop.Token);
             _job = (stop, LinkRunner.OutcomeAsync(_comparison.RunAsync));
         }
 
@@ -291,7 +343,10 @@ internal sealed class LinkSteps(ILinkNode node, LocalServer server, Cancellation
 
     private async Task EndJobAsync()
     {
-        (var job, _job, _copy, _comparison) = (_job, null, null, null);
+        var job = _job;
+        _job = null;
+        _copy = null;
+        _comparison = null;
         if (job is var (stop, running))
         {
             await stop.CancelAsync();

@@ -13,53 +13,112 @@ internal static class AccountCopy
     private static readonly int[] ObjectIsGone = [1049, 1054, 1146, 1305, 3523];
 
     public static Task<List<string>> PluginsAsync(TableReader cluster) =>
-        cluster.ColumnAsync("SELECT PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE'");
+        cluster.ColumnAsync(
+            "SELECT PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE'");
 
     /// <summary>Replaces the accounts that have changed since the last copy, and returns the new checksums.</summary>
     public static async Task<ImmutableSortedDictionary<string, string>> RunAsync(
-        LinkSessions both, ServerProfile source, List<SourceAccount> accounts, ImmutableSortedDictionary<string, string> before)
+        LinkSessions both,
+        ServerProfile source,
+        List<SourceAccount> accounts,
+        ImmutableSortedDictionary<string, string> before)
     {
         var plugins = await PluginsAsync(both.Cluster);
-        if (SourceCheck.AccountObstacles(accounts, plugins, both.Node.ClientUser, source) is { Count: > 0 } obstacles)
+        var obstacles = SourceCheck.AccountObstacles(
+            accounts, plugins, both.Node.ClientUser, source);
+        if (obstacles.Count > 0)
         {
             throw LinkSessions.Refused(string.Join("; ", obstacles));
         }
 
-        var schemas = source["partial_revokes"] == "ON" ? null : await both.Source.ColumnAsync($"{Statements.Schemas} ORDER BY 1");
-        var wanted = (
-            from account in accounts
-            where account.IsCopied
-            orderby account.Create.Contains(" DEFAULT ROLE ", StringComparison.Ordinal)
-            let create = plugins.Contains(account.Plugin) ? account.Create : $"CREATE ROLE {account.Name}"
-            let grants = account.Grants.SelectMany(line => Grant.Read(line)?.For(account.Name, schemas)
-                ?? (line.StartsWith("GRANT `", StringComparison.Ordinal) ? [line] : []))
-                .Concat(source.ActivatesAllRoles ? [$"SET DEFAULT ROLE ALL TO {account.Name}"] : []).ToList()
-            select (account.Name, account.IsLocked, Create: create, Grants: grants, Sum: Sum(both, grants.Append(create)))).ToList();
-        var changed = wanted.FindAll(a => before.GetValueOrDefault(a.Name) != a.Sum);
-        changed = changed.Exists(a => a.IsLocked) ? [.. wanted] : changed; // its users lose a role that is dropped
+        var wanted = await WantedAsync(both, source, accounts, plugins);
+        var changed = wanted.FindAll(
+            account => before.GetValueOrDefault(account.Name) != account.Sum);
+        if (changed.Exists(account => account.IsLocked))
+        {
+            changed = [.. wanted]; // its users lose a role that is dropped
+        }
+
+        // The cluster's own account is never dropped. It only gets a second password.
         var own = AccountStatements.Account(both.Node.ClientUser, "%");
-        _ = changed.RemoveAll(a => a.Name == own);
-        if (accounts.Find(a => a.Name == own) is { } merged)
+        _ = changed.RemoveAll(account => account.Name == own);
+        if (accounts.Find(account => account.Name == own) is { } merged)
         {
-            _ = await both.Cluster.UseAsync(c => ApplicationPassword.AdmitAsync(c, merged.User, both.Node.Agent.User, merged.Hash));
+            _ = await both.Cluster.UseAsync(
+                c => ApplicationPassword.AdmitAsync(c, merged.User, both.Node.Agent.User, merged.Hash));
         }
 
-        foreach (var statement in before.Keys.Except([own, .. wanted.Select(a => a.Name)]).Concat(changed.Select(a => a.Name))
-            .Select(name => $"DROP USER IF EXISTS {name}").Concat(changed.Select(a => a.Create)))
+        var gone = before.Keys.Except([own, .. wanted.Select(account => account.Name)]);
+        await ReplaceAsync(both.Cluster, gone, changed);
+        return wanted.ToImmutableSortedDictionary(account => account.Name, account => account.Sum);
+    }
+
+    /// <summary>Roles come before the accounts that have them as defaults.</summary>
+    private static async Task<List<WantedAccount>> WantedAsync(
+        LinkSessions both, ServerProfile source, List<SourceAccount> accounts, List<string> plugins)
+    {
+        var schemas = source["partial_revokes"] == "ON"
+            ? null
+            : await both.Source.ColumnAsync($"{Statements.Schemas} ORDER BY 1");
+        var copied = accounts
+            .Where(a => a.IsCopied)
+            .OrderBy(a => a.Create.Contains(" DEFAULT ROLE ", StringComparison.Ordinal));
+        var wanted = new List<WantedAccount>();
+        foreach (var account in copied)
         {
-            _ = await both.Cluster.RunAsync(statement);
+            var name = account.Name;
+            var create = plugins.Contains(account.Plugin) ? account.Create : $"CREATE ROLE {name}";
+            var grants = account.Grants.SelectMany(line => GrantsFor(name, line, schemas)).ToList();
+            if (source.ActivatesAllRoles)
+            {
+                grants.Add($"SET DEFAULT ROLE ALL TO {name}");
+            }
+
+            var sum = Sum(both, grants.Append(create));
+            wanted.Add(new WantedAccount(name, account.IsLocked, create, grants, sum));
         }
 
-        foreach (var grant in changed.SelectMany(a => a.Grants))
+        return wanted;
+    }
+
+    private static IEnumerable<string> GrantsFor(string account, string line, List<string>? schemas)
+    {
+        if (Grant.Read(line) is { } grant)
         {
-            _ = await both.Cluster.TryAsync(grant, ObjectIsGone);
+            return grant.For(account, schemas);
         }
 
-        return wanted.ToImmutableSortedDictionary(a => a.Name, a => a.Sum);
+        var grantsRoles = line.StartsWith("GRANT `", StringComparison.Ordinal);
+        return grantsRoles ? [line] : [];
+    }
+
+    private static async Task ReplaceAsync(
+        TableReader cluster, IEnumerable<string> gone, List<WantedAccount> changed)
+    {
+        foreach (var name in gone.Concat(changed.Select(account => account.Name)))
+        {
+            _ = await cluster.RunAsync($"DROP USER IF EXISTS {name}");
+        }
+
+        foreach (var account in changed)
+        {
+            _ = await cluster.RunAsync(account.Create);
+        }
+
+        foreach (var grant in changed.SelectMany(account => account.Grants))
+        {
+            _ = await cluster.TryAsync(grant, ObjectIsGone);
+        }
     }
 
     /// <summary>With a key, so that no password can be guessed from it.</summary>
-    private static string Sum(LinkSessions both, IEnumerable<string> statements) => Convert.ToHexStringLower(
-        HMACSHA256.HashData(Encoding.UTF8.GetBytes(both.Node.OnSource.Password), Encoding.UTF8.GetBytes(string.Join('\n', statements))), 0,
-        8);
+    private static string Sum(LinkSessions both, IEnumerable<string> statements)
+    {
+        var key = Encoding.UTF8.GetBytes(both.Node.OnSource.Password);
+        var text = Encoding.UTF8.GetBytes(string.Join('\n', statements));
+        return Convert.ToHexStringLower(HMACSHA256.HashData(key, text), 0, 8);
+    }
+
+    private sealed record WantedAccount(
+        string Name, bool IsLocked, string Create, List<string> Grants, string Sum);
 }

@@ -21,22 +21,36 @@ internal sealed partial class ChannelState(Row channel, Row? error)
 
     public bool HasStopped => channel["receiver"] == "OFF" || channel["applier"] == "OFF";
 
-    /// <summary>Where the event ends that could not be applied.</summary>
-    public (string File, long Offset)? FailedAt => Place().Match(error?.Text("said") ?? "") is { Success: true, Groups: var parts }
-        ? (parts[1].Value, long.Parse(parts[2].Value, CultureInfo.InvariantCulture))
-        : null;
+    /// <summary>Where the event ends that could not be applied. MySQL tells that only in the error's text.</summary>
+    public (string File, long Offset)? FailedAt =>
+        Place().Match(error?.Text("said") ?? "") is { Success: true, Groups: var parts }
+            ? (parts[1].Value, long.Parse(parts[2].Value, CultureInfo.InvariantCulture))
+            : null;
 
     /// <summary>The GTID of the transaction that could not be applied, or else its place.</summary>
-    public string? StoppedAt => Gtid().Match(error?.Text("said") ?? "") is { Success: true } gtid && !IsAssigned(gtid.Groups[1].Value)
-        ? gtid.Groups[1].Value
-        : FailedAt is var (file, offset) ? FormattableString.Invariant($"{file}:{offset}") : null;
+    public string? StoppedAt
+    {
+        get
+        {
+            var gtid = Gtid().Match(error?.Text("said") ?? "").Groups[1];
+            if (gtid.Success && !IsAssigned(gtid.Value))
+            {
+                return gtid.Value;
+            }
+
+            return FailedAt is var (file, offset)
+                ? FormattableString.Invariant($"{file}:{offset}")
+                : null;
+        }
+    }
 
     /// <summary>The uuid that the channel gives to transactions without a GTID.</summary>
     public string? Assigns { get; init; }
 
     /// <summary>Null: there is no such channel.</summary>
     /// <param name="where">A condition on its configuration c.</param>
-    public static async Task<ChannelState?> ReadAsync(TableReader server, string where, string? assigns = null)
+    public static async Task<ChannelState?> ReadAsync(
+        TableReader server, string where, string? assigns = null)
     {
         var answers = await server.UseAsync(connection => connection.QueryAllAsync(
             $"""
@@ -55,36 +69,69 @@ internal sealed partial class ChannelState(Row channel, Row? error)
               JOIN performance_schema.replication_applier_status_by_coordinator USING (CHANNEL_NAME)
               WHERE {where} AND LAST_ERROR_NUMBER <> 0
             """));
-        return answers[0] is [var found, ..]
-            ? new ChannelState(found, answers[1].Concat(answers[2]).FirstOrDefault()) { Assigns = assigns }
-            : null;
+        if (answers[0] is not [var found, ..])
+        {
+            return null;
+        }
+
+        var firstError = answers[1].Concat(answers[2]).FirstOrDefault();
+        return new ChannelState(found, firstError) { Assigns = assigns };
     }
 
     /// <param name="who">The side that follows.</param>
     /// <param name="catchUp">Waits a second for what the other side has now. The time that it takes is the lag.</param>
     public async Task<LinkProgress> ProgressAsync(string who, Func<Task<bool>> catchUp)
     {
-        var problem = error is not null
-            ? $"{who} cannot apply a transaction ({MysqlWords.OfApplier((int)error.Number("number"), error.Text("said"))});"
-                + " remove the cause" + (StoppedAt is { } at ? $", or run 'mysqlha link skip {at}'" : "")
-            : !Receives && channel.Number("number") != 0
-                ? $"{who} cannot receive from {Host} ({Quoted.Of(channel.Text("said"))}); check the network and the binary logs"
-            : null;
+        var problem = ProblemOf(who);
         if (problem is not null || !Receives || HasStopped)
         {
-            return new LinkProgress { Problem = problem, StoppedAt = StoppedAt, WaitsFor = [problem ?? $"{who} is connecting"] };
+            var cause = problem ?? $"{who} is connecting";
+            return new LinkProgress
+            {
+                Problem = problem,
+                StoppedAt = StoppedAt,
+                WaitsFor = [cause],
+            };
         }
 
         var begun = Stopwatch.GetTimestamp();
-        return await catchUp() ? new LinkProgress { LagSeconds = Math.Round(Stopwatch.GetElapsedTime(begun).TotalSeconds, 3) }
-            : new LinkProgress
-            {
-                LagSeconds = channel["age"] is null ? null : Math.Max(1, Math.Round(channel.Number("age") / 1e6, 1)),
-                WaitsFor = [$"{who} lags by more than a second"],
-            };
+        var hasCaughtUp = await catchUp();
+        if (hasCaughtUp)
+        {
+            var took = Stopwatch.GetElapsedTime(begun);
+            return new LinkProgress { LagSeconds = Math.Round(took.TotalSeconds, 3) };
+        }
+
+        double? lag = channel["age"] is null
+            ? null
+            : Math.Max(1, Math.Round(channel.Number("age") / 1e6, 1));
+        return new LinkProgress
+        {
+            LagSeconds = lag,
+            WaitsFor = [$"{who} lags by more than a second"],
+        };
     }
 
-    private bool IsAssigned(string gtid) => Assigns is { } uuid && gtid.StartsWith(uuid, StringComparison.Ordinal);
+    private string? ProblemOf(string who)
+    {
+        if (error is not null)
+        {
+            var cause = MysqlWords.OfApplier((int)error.Number("number"), error.Text("said"));
+            var orSkip = StoppedAt is { } at ? $", or run 'mysqlha link skip {at}'" : "";
+            return $"{who} cannot apply a transaction ({cause}); remove the cause{orSkip}";
+        }
+
+        if (!Receives && channel.Number("number") != 0)
+        {
+            var cause = Quoted.Of(channel.Text("said"));
+            return $"{who} cannot receive from {Host} ({cause}); check the network and the binary logs";
+        }
+
+        return null;
+    }
+
+    private bool IsAssigned(string gtid) =>
+        Assigns is { } uuid && gtid.StartsWith(uuid, StringComparison.Ordinal);
 
     [GeneratedRegex(@" log (\S*), end_log_pos ([0-9]{1,18})")]
     private static partial Regex Place();

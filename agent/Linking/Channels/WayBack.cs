@@ -9,8 +9,10 @@ namespace MySqlHa.Linking;
 /// <summary>The source's channel from the cluster, by MySQL's statements or else by the procedures of RDS.</summary>
 internal sealed class WayBack
 {
-    private const string Channel = "mysqlha", For = $"FOR CHANNEL '{Channel}'";
-    private const string SetSource = "rds_set_external_source_with_auto_position", AddPurged = "rds_set_external_source_gtid_purged";
+    private const string Channel = "mysqlha";
+    private const string For = $"FOR CHANNEL '{Channel}'";
+    private const string SetSource = "rds_set_external_source_with_auto_position";
+    private const string AddPurged = "rds_set_external_source_gtid_purged";
     private const int ProcedureFailed = 1644;
     private static readonly TimeSpan Reconnect = TimeSpan.FromSeconds(5);
     private static readonly string NeedsFilter = "the source would apply the cluster's own tables and accounts;"
@@ -25,44 +27,75 @@ internal sealed class WayBack
             return [limit];
         }
 
-        // Without performance_schema, the filter shows only once the source has a channel.
-        var filter = source.CanReplicate || source["performance_schema"] != "ON" ? LinkSessions.OwnTables : (await both.Source.ColumnAsync(
-            "SELECT FILTER_RULE FROM performance_schema.replication_applier_global_filters"
-            + " WHERE FILTER_NAME = 'REPLICATE_WILD_IGNORE_TABLE'"))
-            .SelectMany(rule => rule.Split(','));
-        (bool Holds, string Sentence)[] all =
-        [
-            (source["gtid_mode"] == "OFF", "with gtid_mode=OFF the source cannot follow the cluster; set gtid_mode=OFF_PERMISSIVE"),
-            (!source.CanReplicate && (source.Procedure(SetSource) is null || source.Procedure(AddPurged) is null),
-                "the account cannot make the source a replica; use RDS 8.0.37 or newer, or MySQL 8.0.23 or newer with the privileges"
-                + " REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN and RELOAD"),
-            (LinkSessions.OwnTables.Except(filter).Any(), NeedsFilter),
-            (source["rpl_semi_sync_replica_enabled"] == "ON" || source["rpl_semi_sync_slave_enabled"] == "ON",
-                "the source would acknowledge commits as if it were a member; set rpl_semi_sync_replica_enabled=OFF"),
-        ];
-        return [.. all.Where(o => o.Holds).Select(o => o.Sentence)];
+        var obstacles = new List<string>();
+        if (source["gtid_mode"] == "OFF")
+        {
+            obstacles.Add("with gtid_mode=OFF the source cannot follow the cluster; set gtid_mode=OFF_PERMISSIVE");
+        }
+
+        var hasProcedures = source.Procedure(SetSource) is not null
+            && source.Procedure(AddPurged) is not null;
+        if (!source.CanReplicate && !hasProcedures)
+        {
+            obstacles.Add(
+                "the account cannot make the source a replica; use RDS 8.0.37 or newer,"
+                + " or MySQL 8.0.23 or newer with the privileges"
+                + " REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN and RELOAD");
+        }
+
+        if (await LacksFilterAsync(both, source))
+        {
+            obstacles.Add(NeedsFilter);
+        }
+
+        var acknowledges = source["rpl_semi_sync_replica_enabled"] == "ON"
+            || source["rpl_semi_sync_slave_enabled"] == "ON";
+        if (acknowledges)
+        {
+            obstacles.Add(
+                "the source would acknowledge commits as if it were a member; set rpl_semi_sync_replica_enabled=OFF");
+        }
+
+        return obstacles;
     }
 
-    public static Task CreateAccountAsync(LinkSessions both) =>
-        both.Cluster.RunAsync(string.Join("; ", BootstrapSql.ReplicationAccount(both.Node.WayBack)
-            .Append(BootstrapSql.RenewReplicationAccount(both.Node.WayBack))));
+    public static Task CreateAccountAsync(LinkSessions both)
+    {
+        var create = BootstrapSql.ReplicationAccount(both.Node.WayBack);
+        var renew = BootstrapSql.RenewReplicationAccount(both.Node.WayBack);
+        return both.Cluster.RunAsync(string.Join("; ", create.Append(renew)));
+    }
 
-    public static async Task<bool> CatchUpAsync(LinkSessions both, int seconds = 1) =>
-        !(await both.Source.RowAsync(await both.Cluster.WaitStatementAsync(seconds))).Flag("late");
+    public static async Task<bool> CatchUpAsync(LinkSessions both, int seconds = 1)
+    {
+        var wait = await both.Cluster.WaitStatementAsync(seconds);
+        var waited = await both.Source.RowAsync(wait);
+        return !waited.Flag("late");
+    }
 
-    public static async Task<LinkProgress> ProgressAsync(LinkSessions both) => await StateAsync(both) is { } state
-        ? await state.ProgressAsync("the source", () => CatchUpAsync(both))
-        : new LinkProgress { WaitsFor = ["the source is connecting"] };
+    public static async Task<LinkProgress> ProgressAsync(LinkSessions both) =>
+        await StateAsync(both) is { } state
+            ? await state.ProgressAsync("the source", () => CatchUpAsync(both))
+            : new LinkProgress { WaitsFor = ["the source is connecting"] };
 
     /// <summary>On RDS the reset stops the threads. Its procedure that only stops them fails if they have stopped.</summary>
     public static async Task RemoveAsync(LinkSessions both)
     {
-        if (await StateAsync(both) is { } state)
+        if (await StateAsync(both) is not { } state)
         {
-            await both.FenceAsync();
-            _ = await both.Source.RunAsync(state.Name == Channel ? $"STOP REPLICA {For}; RESET REPLICA ALL {For}"
-                : $"CALL mysql.{(await ServerProfile.ReadAsync(both.Source)).Procedure("rds_reset_external_source")}");
+            return;
         }
+
+        await both.FenceAsync();
+        if (state.Name == Channel)
+        {
+            _ = await both.Source.RunAsync($"STOP REPLICA {For}; RESET REPLICA ALL {For}");
+            return;
+        }
+
+        var source = await ServerProfile.ReadAsync(both.Source);
+        var reset = source.Procedure("rds_reset_external_source");
+        _ = await both.Source.RunAsync($"CALL mysql.{reset}");
     }
 
     /// <summary>Before a switch: lets one commit of the cluster reach the source, whose filter drops it.</summary>
@@ -70,11 +103,19 @@ internal sealed class WayBack
     {
         var before = await both.Cluster.ExecutedAsync();
         await StartAsync(both, before);
-        var own = (await both.Cluster.RowAsync($"{BootstrapSql.RenewReplicationAccount(both.Node.WayBack)}; SELECT @@server_uuid")).First;
-        var sent = Sql.Quoted((await both.Cluster.ExecutedAsync()).OnlyServer(own).ToString());
-        var why = (await both.Source.RowAsync($"SELECT WAIT_FOR_EXECUTED_GTID_SET({sent}, 8) AS late")).Flag("late")
-            ? (await ProgressAsync(both)).Problem ?? "the source did not follow the cluster within 8 s; let it reach the nodes' MySQL port"
-            : null;
+        var commit = BootstrapSql.RenewReplicationAccount(both.Node.WayBack);
+        var leader = await both.Cluster.RowAsync($"{commit}; SELECT @@server_uuid");
+        var executed = await both.Cluster.ExecutedAsync();
+        var sent = Sql.Quoted(executed.OnlyServer(leader.First).ToString());
+        var waited = await both.Source.RowAsync(
+            $"SELECT WAIT_FOR_EXECUTED_GTID_SET({sent}, 8) AS late");
+        string? why = null;
+        if (waited.Flag("late"))
+        {
+            var progress = await ProgressAsync(both);
+            why = progress.Problem ?? "the source did not follow the cluster within 8 s; let it reach the nodes' MySQL port";
+        }
+
         await RemoveAsync(both);
         if (why is not null)
         {
@@ -82,9 +123,16 @@ internal sealed class WayBack
         }
     }
 
-    public static async Task<GtidSet> SkipAsync(LinkSessions both, LinkRecord link, string? transaction)
+    public static async Task<GtidSet> SkipAsync(
+        LinkSessions both, LinkRecord link, string? transaction)
     {
-        if (link.Shared is null || transaction is null || (await StateAsync(both))?.StoppedAt != transaction)
+        if (link.Shared is null || transaction is null)
+        {
+            throw WayIn.NotStoppedAt(transaction);
+        }
+
+        var state = await StateAsync(both);
+        if (state?.StoppedAt != transaction)
         {
             throw WayIn.NotStoppedAt(transaction);
         }
@@ -96,30 +144,78 @@ internal sealed class WayBack
     public async Task KeepAsync(LinkSessions both, LinkRecord link)
     {
         var waited = _sinceStart.IsRunning ? _sinceStart.Elapsed : TimeSpan.MaxValue;
-        if (await StateAsync(both) is not { } state || (state.HasStopped && waited > ChannelState.Retry)
-            || (waited > Reconnect && (!state.Receives || Servers(both).TrueForAll(s => s.Host != state.Host))))
+        var state = await StateAsync(both);
+        if (state is not null && !NeedsRestart(both, state, waited))
         {
-            // The source's own transactions that arrived after the switch, such as heartbeats, must not return either.
-            await StartAsync(both, link.Shared!.Union((await both.Cluster.ExecutedAsync()).OnlyServer(link.Position!.Uuid)));
-            _sinceStart.Restart();
+            return;
         }
+
+        // The source's own transactions that arrived after the switch, such as heartbeats, must not return either.
+        var executed = await both.Cluster.ExecutedAsync();
+        var fromSource = executed.OnlyServer(link.Position!.Uuid);
+        await StartAsync(both, link.Shared!.Union(fromSource));
+        _sinceStart.Restart();
     }
 
+    private static bool NeedsRestart(LinkSessions both, ChannelState state, TimeSpan sinceStart)
+    {
+        if (state.HasStopped && sinceStart > ChannelState.Retry)
+        {
+            return true;
+        }
+
+        if (sinceStart <= Reconnect)
+        {
+            return false;
+        }
+
+        return !state.Receives || !Servers(both).Exists(server => server.Host == state.Host);
+    }
+
+    private static async Task<bool> LacksFilterAsync(LinkSessions both, ServerProfile source)
+    {
+        // Without performance_schema, the filter shows only once the source has a channel.
+        if (source.CanReplicate || source["performance_schema"] != "ON")
+        {
+            return false;
+        }
+
+        var rules = await both.Source.ColumnAsync(
+            "SELECT FILTER_RULE FROM performance_schema.replication_applier_global_filters"
+            + " WHERE FILTER_NAME = 'REPLICATE_WILD_IGNORE_TABLE'");
+        return !IgnoresOwnTables(rules);
+    }
+
+    private static bool IgnoresOwnTables(IEnumerable<string> rules) =>
+        rules.SelectMany(rule => rule.Split(',')).ToHashSet().IsSupersetOf(LinkSessions.OwnTables);
+
     private static Task<ChannelState?> StateAsync(LinkSessions both) =>
-        ChannelState.ReadAsync(both.Source, $"c.USER = {Sql.Quoted(both.Node.WayBack.User)} AND c.HOST <> ''");
+        ChannelState.ReadAsync(
+            both.Source, $"c.USER = {Sql.Quoted(both.Node.WayBack.User)} AND c.HOST <> ''");
 
     /// <summary>A leader would send commits before they are acknowledged, so it serves only if it needs no acknowledgement.</summary>
-    private static List<NodeAddress> Servers(LinkSessions both) => both.Node.View is not { } view ? [] :
-    [
-        .. view.Members.Where(m => view.AcksNeeded == 0 ? m.Id == view.Self
-            : m is { Role: MemberRole.Follower, Readable: true, ReceiverRunning: true, ApplierRunning: true, Defect: null })
-            .OrderBy(m => m.LagSeconds ?? double.MaxValue).Select(m => m.Address),
-    ];
+    private static List<NodeAddress> Servers(LinkSessions both)
+    {
+        if (both.Node.View is not { } view)
+        {
+            return [];
+        }
+
+        var servers = view.AcksNeeded == 0
+            ? view.Members.Where(member => member.Id == view.Self)
+            : view.Members.Where(IsHealthyFollower);
+        return [.. servers.OrderBy(m => m.LagSeconds ?? double.MaxValue).Select(m => m.Address)];
+    }
+
+    private static bool IsHealthyFollower(MemberView member) =>
+        member is { Role: MemberRole.Follower, Readable: true, Defect: null }
+        && member is { ReceiverRunning: true, ApplierRunning: true };
 
     /// <param name="shared">Transactions that the source must never apply, such as those of the copy.</param>
     private static async Task StartAsync(LinkSessions both, GtidSet shared)
     {
-        var from = Servers(both).FirstOrDefault() ?? throw LinkSessions.Refused("no follower can serve the source; see 'mysqlha status'");
+        var from = Servers(both).FirstOrDefault()
+            ?? throw LinkSessions.Refused("no follower can serve the source; see 'mysqlha status'");
         var source = await ServerProfile.ReadAsync(both.Source);
         if (await ObstaclesAsync(both, source) is [var obstacle, ..])
         {
@@ -128,19 +224,37 @@ internal sealed class WayBack
 
         await both.FenceAsync();
         await RemoveAsync(both);
-        foreach (var (uuid, (first, last)) in shared.Minus(await both.Source.ExecutedAsync()).Intervals())
+        await AddToPurgedAsync(both, source, shared);
+        await ConnectAsync(both, source, from);
+    }
+
+    private static async Task AddToPurgedAsync(
+        LinkSessions both, ServerProfile source, GtidSet shared)
+    {
+        var missing = shared.Minus(await both.Source.ExecutedAsync());
+        foreach (var (uuid, (first, last)) in missing.Intervals())
         {
-            _ = await both.Source.RunAsync(source.CanReplicate ? $"SET GLOBAL gtid_purged = '+{GtidSet.Of(uuid, first, last)}'"
-                : Invariant($"CALL mysql.{AddPurged}({Sql.Quoted(uuid)}, {first}, {last})"));
+            var add = source.CanReplicate
+                ? $"SET GLOBAL gtid_purged = '+{GtidSet.Of(uuid, first, last)}'"
+                : Invariant($"CALL mysql.{AddPurged}({Sql.Quoted(uuid)}, {first}, {last})");
+            _ = await both.Source.RunAsync(add);
         }
 
         // RDS' procedures may report a failure as a result.
-        if (!(await both.Source.ExecutedAsync()).Contains(shared))
+        var executed = await both.Source.ExecutedAsync();
+        if (!executed.Contains(shared))
         {
-            throw LinkSessions.Refused("the source did not add the cluster's transactions to gtid_purged; see its error log");
+            throw LinkSessions.Refused(
+                "the source did not add the cluster's transactions to gtid_purged; see its error log");
         }
+    }
 
-        var (host, user, password) = (Sql.Quoted(from.Host), Sql.Quoted(both.Node.WayBack.User), Sql.Quoted(both.Node.WayBack.Password));
+    private static async Task ConnectAsync(
+        LinkSessions both, ServerProfile source, NodeAddress from)
+    {
+        var host = Sql.Quoted(from.Host);
+        var user = Sql.Quoted(both.Node.WayBack.User);
+        var password = Sql.Quoted(both.Node.WayBack.Password);
         if (source.CanReplicate)
         {
             _ = await both.Source.RunAsync(Invariant($"""
@@ -151,9 +265,11 @@ internal sealed class WayBack
             return;
         }
 
-        _ = await both.Source.RunAsync($"CALL mysql.{source.Procedure(SetSource)}({host}, {from.MysqlPort}, {user}, {password}, 1, 0)");
+        _ = await both.Source.RunAsync(
+            $"CALL mysql.{source.Procedure(SetSource)}({host}, {from.MysqlPort}, {user}, {password}, 1, 0)");
         var channels = await both.Source.RunAsync("SHOW REPLICA STATUS");
-        if (LinkSessions.OwnTables.Except(channels.SelectMany(channel => channel.Text("Replicate_Wild_Ignore_Table").Split(','))).Any())
+        var rules = channels.Select(channel => channel.Text("Replicate_Wild_Ignore_Table"));
+        if (!IgnoresOwnTables(rules))
         {
             await RemoveAsync(both);
             throw LinkSessions.Refused(NeedsFilter);

@@ -14,9 +14,10 @@ namespace MySqlHa.Linking;
 internal sealed class WayIn(LocalServer server)
 {
     private static readonly TimeSpan LogEvery = TimeSpan.FromSeconds(30);
-    private readonly Stopwatch _sinceStart = new(), _sinceLogged = new();
-    private string? _proposed;
-    private string? _started;
+    private readonly Stopwatch _sinceStart = new();
+    private readonly Stopwatch _sinceLogged = new();
+    private string? _proposedUuid;
+    private string? _startedUuid;
 
     /// <summary>A statement for the leader that waits for all that the source has written by now.</summary>
     public static async Task<string> WaitStatementAsync(TableReader source, int seconds)
@@ -26,16 +27,22 @@ internal sealed class WayIn(LocalServer server)
             $"SELECT IFNULL(SOURCE_POS_WAIT({Sql.Quoted(end.File)}, {end.Offset}, {seconds}, '{LinkChannel.Name}'), -1) < 0 AS late");
     }
 
-    public static async Task<bool> CatchUpAsync(LinkSessions both) =>
-        !(await both.Cluster.RowAsync(await WaitStatementAsync(both.Source, 1))).Flag("late");
+    public static async Task<bool> CatchUpAsync(LinkSessions both)
+    {
+        var wait = await WaitStatementAsync(both.Source, 1);
+        var waited = await both.Cluster.RowAsync(wait);
+        return !waited.Flag("late");
+    }
 
-    public static async Task<LinkProgress> ProgressAsync(LinkSessions both, LinkRecord link) => await StateAsync(both, link) is { } state
-        ? await state.ProgressAsync("the cluster", () => CatchUpAsync(both))
-        : new LinkProgress { WaitsFor = ["the cluster is connecting"] };
+    public static async Task<LinkProgress> ProgressAsync(LinkSessions both, LinkRecord link) =>
+        await StateAsync(both, link) is { } state
+            ? await state.ProgressAsync("the cluster", () => CatchUpAsync(both))
+            : new LinkProgress { WaitsFor = ["the cluster is connecting"] };
 
     public Task RemoveAsync(LinkSessions both)
     {
-        (_proposed, _started) = (null, null);
+        _proposedUuid = null;
+        _startedUuid = null;
         return both.Cluster.UseAsync(LinkChannel.RemoveAsync);
     }
 
@@ -43,17 +50,21 @@ internal sealed class WayIn(LocalServer server)
     public async Task<LinkPosition?> KeepAsync(LinkSessions both, LinkRecord link)
     {
         var at = link.Position!;
-        if (_proposed == at.Uuid)
+        if (_proposedUuid == at.Uuid)
         {
-            _proposed = null;
+            _proposedUuid = null;
             await StartAsync(both, link);
             return null;
         }
 
-        if (_started != at.Uuid || await StateAsync(both, link) is not { } state
-            || (state.HasStopped && _sinceStart.Elapsed > ChannelState.Retry))
+        var state = _startedUuid == at.Uuid ? await StateAsync(both, link) : null;
+        var isDueForRetry = state is { HasStopped: true }
+            && _sinceStart.Elapsed > ChannelState.Retry;
+        if (state is null || isDueForRetry)
         {
-            return await RestAsync(both, at) with { Uuid = _proposed = SourceLog.NewUuid(), Counted = 0 };
+            var next = await StopAsync(both, at);
+            _proposedUuid = SourceLog.NewUuid();
+            return next with { Uuid = _proposedUuid, Counted = 0 };
         }
 
         if (_sinceLogged.Elapsed < LogEvery)
@@ -62,32 +73,44 @@ internal sealed class WayIn(LocalServer server)
         }
 
         _sinceLogged.Restart();
-        return await SourceLog.AdvanceAsync(both.Source, at, await both.Cluster.ExecutedAsync()) is var moved && moved != at ? moved : null;
+        var executed = await both.Cluster.ExecutedAsync();
+        var reached = await SourceLog.AdvanceAsync(both.Source, at, executed);
+        return reached != at ? reached : null;
     }
 
     /// <summary>Returns the position after the transaction at which the channel has stopped.</summary>
-    public async Task<LinkPosition> SkipAsync(LinkSessions both, LinkRecord link, string? transaction)
+    public async Task<LinkPosition> SkipAsync(
+        LinkSessions both, LinkRecord link, string? transaction)
     {
         var state = await StateAsync(both, link);
-        if (transaction is null || state is not { FailedAt: var (file, offset), HasStopped: true } || state.StoppedAt != transaction)
+        var isNamed = transaction is not null && state?.StoppedAt == transaction;
+        if (!isNamed || state is not { FailedAt: var (file, offset), HasStopped: true })
         {
             throw NotStoppedAt(transaction);
         }
 
-        var start = await RestAsync(both, link.Position!);
+        var start = await StopAsync(both, link.Position!);
         var next = await SourceLog.AfterAsync(both.Source, start);
-        return start.File == file && start.Offset < offset && (next.File != file || offset <= next.Offset) ? next
-            : throw LinkSessions.Refused("earlier transactions are still to be applied; try again");
+        var beginsBeforeFailure = start.File == file && start.Offset < offset;
+        var reachesFailure = next.File != file || offset <= next.Offset;
+        if (!beginsBeforeFailure || !reachesFailure)
+        {
+            throw LinkSessions.Refused("earlier transactions are still to be applied; try again");
+        }
+
+        return next;
     }
 
     internal static RefusedException NotStoppedAt(string? transaction) =>
-        LinkSessions.Refused($"the link has not stopped at '{transaction}'; see 'mysqlha link status'");
+        LinkSessions.Refused(
+            $"the link has not stopped at '{transaction}'; see 'mysqlha link status'");
 
     private static Task<ChannelState?> StateAsync(LinkSessions both, LinkRecord link) =>
-        ChannelState.ReadAsync(both.Cluster, $"CHANNEL_NAME = '{LinkChannel.Name}'", link.Position?.Uuid);
+        ChannelState.ReadAsync(
+            both.Cluster, $"CHANNEL_NAME = '{LinkChannel.Name}'", link.Position?.Uuid);
 
     /// <summary>Removes the channel, and returns where it has to go on.</summary>
-    private async Task<LinkPosition> RestAsync(LinkSessions both, LinkPosition at)
+    private async Task<LinkPosition> StopAsync(LinkSessions both, LinkPosition at)
     {
         await RemoveAsync(both);
         return await SourceLog.AdvanceAsync(both.Source, at, await both.Cluster.ExecutedAsync());
@@ -95,12 +118,16 @@ internal sealed class WayIn(LocalServer server)
 
     private async Task StartAsync(LinkSessions both, LinkRecord link)
     {
-        var (source, at, account, verifying) = (link.Source, link.Position!, both.Node.OnSource, "");
+        var source = link.Source;
+        var at = link.Position!;
+        var account = both.Node.OnSource;
+        var verifying = "";
         if (source.Authority is { } pem)
         {
             var file = Path.Combine(Path.GetDirectoryName(both.Node.Agent.Socket)!, "link-ca.pem");
             await File.WriteAllTextAsync(file, pem, both.Cancellation);
-            verifying = $"SOURCE_SSL_CA = {Sql.Quoted(file)}, SOURCE_SSL_VERIFY_SERVER_CERT = {(IPAddress.IsValid(source.Host) ? 0 : 1)},";
+            var verifiesName = IPAddress.IsValid(source.Host) ? 0 : 1;
+            verifying = $"SOURCE_SSL_CA = {Sql.Quoted(file)}, SOURCE_SSL_VERIFY_SERVER_CERT = {verifiesName},";
         }
 
         await server.StartLinkAsync(Invariant(
@@ -112,7 +139,7 @@ internal sealed class WayIn(LocalServer server)
             {LinkSessions.Filter(LinkChannel.Name)};
             START REPLICA USER = {Sql.Quoted(account.User)} PASSWORD = {Sql.Quoted(account.Password)} {LinkChannel.For}
             """), both.Cancellation);
-        _started = at.Uuid;
+        _startedUuid = at.Uuid;
         _sinceStart.Restart();
         _sinceLogged.Restart();
     }

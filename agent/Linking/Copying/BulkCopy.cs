@@ -15,15 +15,21 @@ internal sealed class BulkCopy(LinkSessions both, SourceChanges changes, RowCoun
     private readonly Stopwatch _sinceLogRead = Stopwatch.StartNew();
 
     public Task RunAsync(IEnumerable<TableName> tables) =>
-        CopySessions.EachAsync(both.Source, both.Cluster, RangesAsync(tables), async (piece, from, to) =>
-        {
-            var (job, begun) = (piece.Job, Stopwatch.GetTimestamp());
-            var written = await job.TryAsync(() => new TableCopier(from, to, job.Table).WriteAsync(piece.Range));
-            job.RangeRows = TableReader.NextRows(Math.Max(16, written), Stopwatch.GetElapsedTime(begun) / 8);
-            rows.Add(written);
-        });
+        CopySessions.EachAsync(both.Source, both.Cluster, RangesAsync(tables), CopyAsync);
 
-    private async IAsyncEnumerable<(Job Job, KeyRange Range)> RangesAsync(IEnumerable<TableName> tables)
+    private async Task CopyAsync((Job Job, KeyRange Range) piece, TableReader from, TableReader to)
+    {
+        var (job, range) = piece;
+        var begun = Stopwatch.GetTimestamp();
+        var copier = new TableCopier(from, to, job.Table);
+        var written = await job.TryAsync(() => copier.WriteAsync(range));
+        var took = Stopwatch.GetElapsedTime(begun);
+        job.RangeRows = TableReader.NextRows(Math.Max(16, written), took / 8);
+        rows.Add(written);
+    }
+
+    private async IAsyncEnumerable<(Job Job, KeyRange Range)> RangesAsync(
+        IEnumerable<TableName> tables)
     {
         foreach (var name in tables)
         {
@@ -32,10 +38,18 @@ internal sealed class BulkCopy(LinkSessions both, SourceChanges changes, RowCoun
                 continue;
             }
 
-            var (job, after) = (new Job(table), await both.Cluster.LastKeyAsync(table));
-            await using var ranges = both.Source.RangesAsync(table, null, after, () => job.RangeRows).GetAsyncEnumerator();
-            while (await job.TryAsync(() => ranges.MoveNextAsync().AsTask()) && ranges.Current.Last is not null)
+            var job = new Job(table);
+            var after = await both.Cluster.LastKeyAsync(table);
+            var remaining = both.Source.RangesAsync(table, null, after, () => job.RangeRows);
+            await using var ranges = remaining.GetAsyncEnumerator();
+            while (true)
             {
+                var hasRange = await job.TryAsync(() => ranges.MoveNextAsync().AsTask());
+                if (!hasRange || ranges.Current.Last is null)
+                {
+                    break;
+                }
+
                 yield return (job, ranges.Current);
                 if (_sinceLogRead.Elapsed > TimeSpan.FromSeconds(5))
                 {

@@ -35,7 +35,8 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
         _ = await both.Cluster.RunAsync($"CREATE TABLE IF NOT EXISTS {Records} (name VARCHAR(300) COLLATE utf8mb4_bin PRIMARY KEY,"
             + " definition CHAR(64) NOT NULL) ENGINE = InnoDB");
         var triggers = await both.Cluster.UseAsync(c => Catalog.TriggersAsync(c, null, null));
-        foreach (var what in (await ListAsync(both.Cluster)).Where(IsCode).Concat(triggers.Select(found => found.Trigger)))
+        var listed = await ListAsync(both.Cluster);
+        foreach (var what in listed.Where(IsCode).Concat(triggers.Select(found => found.Trigger)))
         {
             await both.Cluster.DropAsync(what);
         }
@@ -45,21 +46,26 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
     public async Task<List<TableName>> RefreshAsync(SourceChanges changes)
     {
         var listed = await ListAsync(both.Source);
-        if (changes.HasNewCode || changes.Redefined.Any(name => SourceLog.Meanings(name, _namesInCode).Any()))
+        var affectsCode = changes.HasNewCode
+            || changes.Redefined.Any(name => SourceLog.Meanings(name, _namesInCode).Any());
+        if (affectsCode)
         {
             await RefreshCodeAsync(listed);
         }
 
         // The definition of a child names the table and columns of its parent.
         var names = listed.Select(what => what.AsTable()).OfType<TableName>().ToList();
-        var redefined = changes.Redefined.SelectMany(name => SourceLog.Meanings(name, names)).ToHashSet();
-        var children = (await both.Source.UseAsync(Catalog.ForeignKeysAsync)).Where(k => redefined.Contains(k.Parent)).Select(k => k.Child);
+        var redefined = changes.Redefined.SelectMany(name => SourceLog.Meanings(name, names))
+            .ToHashSet();
+        var keys = await both.Source.UseAsync(Catalog.ForeignKeysAsync);
+        var children = keys.Where(key => redefined.Contains(key.Parent)).Select(key => key.Child);
         foreach (var outdated in Tables.Keys.Except(names).Concat(redefined).Concat(children).ToList())
         {
             _ = Tables.Remove(outdated);
         }
 
-        foreach (var gone in (await ListAsync(both.Cluster)).Except(listed))
+        var inCluster = await ListAsync(both.Cluster);
+        foreach (var gone in inCluster.Except(listed))
         {
             await both.Cluster.DropAsync(gone);
         }
@@ -71,7 +77,11 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
         }
 
         await CreateAsync(definitions);
-        definitions.ForEach(table => Tables[table.What.FullName()] = table);
+        foreach (var table in definitions)
+        {
+            Tables[table.What.FullName()] = table;
+        }
+
         changes.Redefined.Clear();
         changes.HasNewCode = false;
         return definitions.ConvertAll(table => table.What.FullName());
@@ -84,17 +94,22 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
 
     private async Task RefreshCodeAsync(ImmutableArray<SchemaObject> listed)
     {
-        await both.Cluster.CreateAllAsync(await both.Source.DefinitionsAsync(listed.Where(what => what.Kind == "schema")));
+        var schemas = await both.Source.DefinitionsAsync(
+            listed.Where(what => what.Kind == "schema"));
+        await both.Cluster.CreateAllAsync(schemas);
         var triggers = await both.Source.UseAsync(c => Catalog.TriggersAsync(c, null, null));
-        Code = await both.Source.DefinitionsAsync(listed.Where(IsCode).Concat(triggers.Select(found => found.Trigger)));
-        _namesInCode = [.. triggers.Select(found => found.Table), .. listed.Where(what => what.Kind == "view").Select(v => v.FullName())];
+        var code = listed.Where(IsCode).Concat(triggers.Select(found => found.Trigger));
+        Code = await both.Source.DefinitionsAsync(code);
+        var views = listed.Where(what => what.Kind == "view").Select(view => view.FullName());
+        _namesInCode = [.. triggers.Select(found => found.Table), .. views];
     }
 
     /// <summary>All outdated tables go first, because their foreign keys could refuse a new one.</summary>
     private async Task CreateAsync(List<Definition> tables)
     {
         var existing = (await ListAsync(both.Cluster)).ToHashSet();
-        var records = (await both.Cluster.RunAsync($"SELECT * FROM {Records}")).ToDictionary(row => row.First, row => row["definition"]);
+        var recorded = await both.Cluster.RunAsync($"SELECT * FROM {Records}");
+        var records = recorded.ToDictionary(row => row.First, row => row["definition"]);
         var missing = tables.FindAll(table => !existing.Contains(table.What));
         var present = tables.Where(table => existing.Contains(table.What));
         foreach (var table in WithProgress("check", present).SelectMany(some => some))
@@ -110,7 +125,8 @@ internal sealed class CopiedObjects(LinkSessions both, Action<string, int> repor
         foreach (var some in WithProgress("create", missing))
         {
             await both.Cluster.CreateAllAsync(some);
-            var rows = some.Select(table => $"({Sql.Quoted($"{table.What}")}, '{table.Fingerprint()}')");
+            var rows = some.Select(
+                table => $"({Sql.Quoted($"{table.What}")}, '{table.Fingerprint()}')");
             _ = await both.Cluster.RunAsync($"REPLACE {Records} VALUES {string.Join(", ", rows)}");
         }
     }

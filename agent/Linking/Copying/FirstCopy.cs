@@ -10,9 +10,11 @@ namespace MySqlHa.Linking;
 /// first copied without a snapshot. Then a pass compares them with a snapshot, and writes those that differ. If DDL spoils the snapshot,
 /// the next pass leaves out the tables that were done and have not changed since. A new instance keeps the rows of an earlier one.
 /// </summary>
-internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationToken cancellation) : IAsyncDisposable
+internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationToken cancellation)
+    : IAsyncDisposable
 {
-    public const string Session = $"{DefinitionWriter.AgentSession}, transaction_isolation = 'READ-COMMITTED'";
+    public const string Session =
+        $"{DefinitionWriter.AgentSession}, transaction_isolation = 'READ-COMMITTED'";
     private const string Stay = "SET SESSION wait_timeout = 31536000, net_write_timeout = 86400";
     private const string Incomplete = "the copy is not complete";
     private const int Attempts = 100;
@@ -35,7 +37,8 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     /// <summary>The cluster was empty when the link began, so all of this came from the source.</summary>
     public static async Task ClearAsync(TableReader cluster)
     {
-        foreach (var schema in (await cluster.ColumnAsync(Statements.Schemas)).Where(UserSchemas.Include))
+        var schemas = await cluster.ColumnAsync(Statements.Schemas);
+        foreach (var schema in schemas.Where(UserSchemas.Include))
         {
             _ = await cluster.RunAsync($"{Session}; DROP SCHEMA {Sql.Name(schema)}");
         }
@@ -45,19 +48,22 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     public async Task<LinkRecord> RunAsync()
     {
         await using var self = this;
-        _ = await Task.WhenAll(_both.Source.RunAsync(Stay), _both.Cluster.RunAsync($"{Stay}; {Session}"));
+        _ = await Task.WhenAll(
+            _both.Source.RunAsync(Stay), _both.Cluster.RunAsync($"{Stay}; {Session}"));
         var objects = new CopiedObjects(_both, ReportTables);
         var changes = new SourceChanges(_both.Source, await SourceLog.EndAsync(_both.Source));
         await objects.BeginAsync();
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            if (await TryAsync(objects, changes) is { } position)
+            var position = await TryAsync(objects, changes);
+            if (position is not null)
             {
                 return await FinishAsync(objects.Code) with { Position = position };
             }
         }
 
-        throw LinkSessions.Refused($"definitions of the source changed during each of {Attempts} passes; suspend such changes");
+        throw LinkSessions.Refused(
+            $"definitions of the source changed during each of {Attempts} passes; suspend such changes");
     }
 
     public ValueTask DisposeAsync() => _both.DisposeAsync();
@@ -73,11 +79,13 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
             await CopyNewTablesAsync(objects, changes);
             return await PassAsync(objects, changes);
         }
-        catch (Exception e) when (e is RefusedException { Refusal.Reason: RefusalReason.Unfit } || MysqlSession.IsServersAnswer(e))
+        catch (Exception e)
+            when (e is RefusedException { Refusal.Reason: RefusalReason.Unfit } || MysqlSession.IsServersAnswer(e))
         {
             await changes.AdvanceAsync();
             var isFirstTime = _errors.Add(e.Message);
-            var mayBeFromDdl = TableReader.IsAltered(e) || (isFirstTime && (changes.HasNewDefinitions || changes.Altered.Count > 0));
+            var hadDdl = changes.HasNewDefinitions || changes.Altered.Count > 0;
+            var mayBeFromDdl = TableReader.IsAltered(e) || (isFirstTime && hadDdl);
             if (!mayBeFromDdl)
             {
                 throw;
@@ -100,7 +108,8 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
         if (isFirst)
         {
             var rows = await RowCount.EstimateAsync(_both.Source);
-            Rows = new RowCount(rows + (rows / PassSpeed), await RowCount.EstimateAsync(_both.Cluster));
+            var copied = await RowCount.EstimateAsync(_both.Cluster);
+            Rows = new RowCount(rows + (rows / PassSpeed), copied);
         }
 
         await new BulkCopy(_both, changes, Rows).RunAsync(fresh);
@@ -110,7 +119,8 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
     private async Task<LinkPosition?> PassAsync(CopiedObjects objects, SourceChanges changes)
     {
         var sizes = await _both.Source.UseAsync(Catalog.SizesAsync);
-        var children = (await _both.Cluster.UseAsync(Catalog.ForeignKeysAsync)).Select(key => key.Child).ToList();
+        var foreignKeys = await _both.Cluster.UseAsync(Catalog.ForeignKeysAsync);
+        var children = foreignKeys.Select(key => key.Child).ToList();
         await changes.AdvanceAsync();
         if (changes.HasNewDefinitions)
         {
@@ -129,11 +139,16 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
         _done.ExceptWith(Altered().Concat(children)); // the log lacks the rows of cascades
         _ = _done.RemoveWhere(changes.WasWritten);
         changes.Restart();
-        var left = objects.Tables.Keys.Except(_done).OrderBy(name => (!_volatile.Contains(name), sizes.GetValueOrDefault(name))).ToList();
+        var left = objects.Tables.Keys.Except(_done)
+            .OrderBy(name => (!_volatile.Contains(name), sizes.GetValueOrDefault(name)))
+            .ToList();
         foreach (var name in left)
         {
             var table = (await _both.Cluster.ShapeAsync(name))!;
-            var copier = new TableCopier(snapshot, _both.Cluster, table) { Report = rows => Rows.Add(rows / PassSpeed) };
+            var copier = new TableCopier(snapshot, _both.Cluster, table)
+            {
+                Report = rows => Rows.Add(rows / PassSpeed),
+            };
             await copier.EqualiseAsync(objects.Tables[name]);
 
             // Some DDL shows in a snapshot without an error.
@@ -148,11 +163,13 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
 
         return position;
 
-        IEnumerable<TableName> Altered() => changes.Altered.SelectMany(name => SourceLog.Meanings(name, objects.Tables.Keys));
+        IEnumerable<TableName> Altered() =>
+            changes.Altered.SelectMany(name => SourceLog.Meanings(name, objects.Tables.Keys));
     }
 
     /// <summary>The rows of a prepared XA transaction would be neither in the snapshot nor in the log after it.</summary>
-    private async Task<LinkPosition> BeginSnapshotAsync(TableReader snapshot, List<TableName> tables)
+    private async Task<LinkPosition> BeginSnapshotAsync(
+        TableReader snapshot, List<TableName> tables)
     {
         var seesXa = (await ServerProfile.ReadAsync(_both.Source)).May("XA_RECOVER_ADMIN");
         var access = LinkSessions.AccessTo(link.Source, node.OnSource);
@@ -160,7 +177,9 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
         while (true)
         {
             var mustWait = await HasPreparedAsync();
-            var position = mustWait ? null : await Snapshot.BeginAsync(snapshot, _both.Source, access, tables, cancellation);
+            var position = mustWait
+                ? null
+                : await Snapshot.BeginAsync(snapshot, _both.Source, access, tables, cancellation);
             if (position is not null && !await HasPreparedAsync())
             {
                 WaitsFor = Incomplete;
@@ -171,24 +190,32 @@ internal sealed class FirstCopy(ILinkNode node, LinkRecord link, CancellationTok
             await Task.Delay(100, cancellation);
         }
 
-        async Task<bool> HasPreparedAsync() => seesXa && await _both.Source.RunAsync("XA RECOVER") is [_, ..];
+        async Task<bool> HasPreparedAsync() =>
+            seesXa && await _both.Source.RunAsync("XA RECOVER") is [_, ..];
     }
 
     /// <summary>Accounts are copied twice: a view needs its definer, and a grant needs its view.</summary>
     private async Task<LinkRecord> FinishAsync(List<Definition> code)
     {
-        var (source, cluster) = (await ServerProfile.ReadAsync(_both.Source), await ServerProfile.ReadAsync(_both.Cluster));
+        var source = await ServerProfile.ReadAsync(_both.Source);
+        var cluster = await ServerProfile.ReadAsync(_both.Cluster);
         var zone = source.Zone == cluster.Zone ? SystemZone.Keyword : source.Zone.Name();
-        var accounts = await CopyAccountsAsync(link.Accounts);
-        await _both.Cluster.CreateAllAsync(code.Select(one => one.TimeZone == SystemZone.Keyword ? one with { TimeZone = zone } : one));
+        var accounts = await CopyAccountsAsync(source, link.Accounts);
+        var inZone = code.Select(
+            one => one.TimeZone == SystemZone.Keyword ? one with { TimeZone = zone } : one);
+        await _both.Cluster.CreateAllAsync(inZone);
         await RunningEvents.ClearAsync(_both.Cluster);
         await ScheduledEvents.ObserveAsync(_both, source);
         _ = await ScheduledEvents.HoldBackAsync(_both.Cluster);
         await WayBack.CreateAccountAsync(_both);
-        return link with { Accounts = await CopyAccountsAsync(accounts) };
+        return link with { Accounts = await CopyAccountsAsync(source, accounts) };
+    }
 
-        async Task<ImmutableSortedDictionary<string, string>> CopyAccountsAsync(ImmutableSortedDictionary<string, string> before) =>
-            await AccountCopy.RunAsync(
-                _both, source, await SourceAccount.ReadAllAsync(_both.Source), before.ToImmutableSortedDictionary(a => a.Key, _ => ""));
+    private async Task<ImmutableSortedDictionary<string, string>> CopyAccountsAsync(
+        ServerProfile source, ImmutableSortedDictionary<string, string> before)
+    {
+        var accounts = await SourceAccount.ReadAllAsync(_both.Source);
+        var allOutdated = before.ToImmutableSortedDictionary(account => account.Key, _ => "");
+        return await AccountCopy.RunAsync(_both, source, accounts, allOutdated);
     }
 }

@@ -12,10 +12,13 @@ internal sealed class RowCount(long estimate, long before = 0)
     private long _done;
 
     /// <summary>Never 1, because the estimate may be too low.</summary>
-    public double Share => Math.Min(0.99, Math.Round((double)(before + _done) / Math.Max(1, estimate), 3));
+    public double Share =>
+        Math.Min(0.99, Math.Round((double)(before + _done) / Math.Max(1, estimate), 3));
 
     public double? SecondsLeft =>
-        _done > estimate / 100 && Share < 0.99 ? Math.Ceiling(_time.Elapsed.TotalSeconds * (estimate - before - _done) / _done) : null;
+        _done > estimate / 100 && Share < 0.99
+            ? Math.Ceiling(_time.Elapsed.TotalSeconds * (estimate - before - _done) / _done)
+            : null;
 
     /// <summary>The time counts from the first rows, because a comparison first waits until the other side has caught up.</summary>
     public void Add(long rows)
@@ -27,8 +30,12 @@ internal sealed class RowCount(long estimate, long before = 0)
         }
     }
 
-    public static async Task<long> EstimateAsync(TableReader server) => (await server.RunAsync(
-        "SET SESSION information_schema_stats_expiry = 0;"
-        + " SELECT TABLE_SCHEMA, SUM(TABLE_ROWS) AS n FROM information_schema.TABLES WHERE ENGINE = 'InnoDB' GROUP BY 1 HAVING n > 0"))
-        .Where(r => UserSchemas.Include(r.First)).Sum(r => r.Number("n"));
+    public static async Task<long> EstimateAsync(TableReader server)
+    {
+        var schemas = await server.RunAsync(
+            "SET SESSION information_schema_stats_expiry = 0;"
+            + " SELECT TABLE_SCHEMA, SUM(TABLE_ROWS) AS n FROM information_schema.TABLES"
+            + " WHERE ENGINE = 'InnoDB' GROUP BY 1 HAVING n > 0");
+        return schemas.Where(row => UserSchemas.Include(row.First)).Sum(row => row.Number("n"));
+    }
 }

@@ -29,18 +29,23 @@ internal sealed class SourceChanges(TableReader source, LinkPosition position)
     public bool HasNewDefinitions => HasNewCode || Redefined.Count > 0;
 
     /// <param name="end">Null: the present end of the log.</param>
-    public async Task AdvanceAsync(LinkPosition? end = null) =>
-        _position = await SourceLog.VisitAsync(source, _position, end ?? await SourceLog.EndAsync(source), See);
+    public async Task AdvanceAsync(LinkPosition? end = null)
+    {
+        end ??= await SourceLog.EndAsync(source);
+        _position = await SourceLog.VisitAsync(source, _position, end, See);
+    }
 
     /// <summary>Whether rows may have been written since <see cref="Restart"/>, other than by a cascade.</summary>
-    public bool WasWritten(TableName table) => _wroteAny || EndedEarlierXa || _written.Contains($"({table.Schema}.{table.Name})");
+    public bool WasWritten(TableName table) =>
+        _wroteAny || EndedEarlierXa || _written.Contains($"({table.Schema}.{table.Name})");
 
     public void Restart()
     {
         _written.Clear();
         _prepared.Clear();
         Altered.Clear();
-        (_wroteAny, EndedEarlierXa) = (false, false);
+        _wroteAny = false;
+        EndedEarlierXa = false;
     }
 
     private void See(Row found)
@@ -70,7 +75,10 @@ internal sealed class SourceChanges(TableReader source, LinkPosition position)
         if (statement?.Ddl is { } ddl)
         {
             Altered.UnionWith(ddl.Tables);
-            Redefined.UnionWith(ddl.Verb == "TRUNCATE TABLE" ? [] : ddl.Tables);
+            if (ddl.Verb != "TRUNCATE TABLE")
+            {
+                Redefined.UnionWith(ddl.Tables);
+            }
         }
     }
 }

@@ -17,40 +17,43 @@ internal static class Enrolment
     ];
 
     /// <summary>The record is null unless the request starts a link, and nothing is in its way.</summary>
-    public static async Task<LinkResult> RunAsync(ILinkNode node, LinkRequest request, CancellationToken cancellation)
+    public static async Task<LinkResult> RunAsync(
+        ILinkNode node, LinkRequest request, CancellationToken cancellation)
     {
-        var login = LinkLogin.Read(request.From) ?? throw LinkSessions.Refused($"the source is not named; use {LinkLogin.Allowed}");
+        var login = LinkLogin.Read(request.From)
+            ?? throw LinkSessions.Refused($"the source is not named; use {LinkLogin.Allowed}");
         await using var cluster = new TableReader(node.Agent, cancellation);
 
         // Before the source is asked: after a move it is locked or gone, and the stack repeats this request.
-        if (request.Action != LinkAction.Check && await SourceCheck.ContentAsync(cluster) is { Count: > 0 } content)
+        var isCheck = request.Action == LinkAction.Check;
+        var content = isCheck ? [] : await SourceCheck.ContentAsync(cluster);
+        if (content.Count > 0)
         {
-            return new() { Answer = new OperatorAnswer(OperatorOutcome.Refused, new Reason("not-empty", SourceCheck.NotEmpty(content))) };
+            var notEmpty = new Reason("not-empty", SourceCheck.NotEmpty(content));
+            return new() { Answer = new OperatorAnswer(OperatorOutcome.Refused, notEmpty) };
         }
 
-        var source = new LinkSource(login.Host, login.Port, await ResolveAsync(login.Host, null, cancellation), "", request.Ca);
-        await using var both = new LinkSessions(node, source, new MysqlAccount(login.User, request.Password ?? ""), cancellation);
+        var address = await ResolveAsync(login.Host, null, cancellation);
+        var source = new LinkSource(login.Host, login.Port, address, "", request.Ca);
+        var administrator = new MysqlAccount(login.User, request.Password ?? "");
+        await using var both = new LinkSessions(node, source, administrator, cancellation);
         var facts = await LoginAsync(both, source);
-        var findings = await new SourceCheck(both, facts, await ServerProfile.ReadAsync(both.Cluster)).RunAsync(request.Ca is not null);
+        var check = new SourceCheck(both, facts, await ServerProfile.ReadAsync(both.Cluster));
+        var findings = await check.RunAsync(isVerified: request.Ca is not null);
         if (!findings.Obstacles.IsEmpty)
         {
-            return Answer(OperatorOutcome.Refused, new Reason("link", $"{source} cannot be linked; remove the obstacles"));
-        }
-
-        if (request.Action == LinkAction.Check)
-        {
             return Answer(
-                OperatorOutcome.Done, new Reason("link", $"The check found no obstacle to copying {source}. Nothing was changed"));
+                OperatorOutcome.Refused,
+                new Reason("link", $"{source} cannot be linked; remove the obstacles"));
         }
 
-        // The administrator's password stays valid for it, so that a person can unlock the source without the cluster.
-        var (user, own) = (AccountStatements.Account(node.OnSource.User, "%"), Sql.Quoted(node.OnSource.Password));
-        var first =
-            $"{user} IDENTIFIED WITH caching_sha2_password BY {(request.Password is { Length: > 0 } given ? Sql.Quoted(given) : own)}"
-            + " REQUIRE SSL PASSWORD EXPIRE NEVER PASSWORD HISTORY 0 PASSWORD REUSE INTERVAL 0 DAY ACCOUNT UNLOCK";
-        _ = await both.Source.RunAsync(
-            $"CREATE USER IF NOT EXISTS {first}; ALTER USER {first}; ALTER USER {user} IDENTIFIED BY {own} RETAIN CURRENT PASSWORD;"
-            + $" GRANT {string.Join(", ", SourceCheck.Needed.Concat(Useful.Where(facts.MayGrant)))} ON *.* TO {user}");
+        if (isCheck)
+        {
+            var result = $"The check found no obstacle to copying {source}. Nothing was changed";
+            return Answer(OperatorOutcome.Done, new Reason("link", result));
+        }
+
+        await CreateAccountAsync(both, facts, request.Password);
         return Answer(OperatorOutcome.Done, new Reason("link", "")) with
         {
             Link = new LinkRecord(source with { ServerUuid = facts["server_uuid"] }),
@@ -61,17 +64,39 @@ internal static class Enrolment
     }
 
     /// <param name="known">It is returned as long as the name has it.</param>
-    public static async Task<string> ResolveAsync(string host, string? known, CancellationToken cancellation)
+    public static async Task<string> ResolveAsync(
+        string host, string? known, CancellationToken cancellation)
     {
         try
         {
             var all = await Dns.GetHostAddressesAsync(host, cancellation);
-            return all.OrderBy(a => a.ToString() != known).ThenBy(a => a.AddressFamily).First().ToString();
+            return all.OrderBy(a => a.ToString() != known)
+                .ThenBy(a => a.AddressFamily)
+                .First()
+                .ToString();
         }
-        catch (Exception e) when (e is SocketException or ArgumentException or InvalidOperationException)
+        catch (Exception e)
+            when (e is SocketException or ArgumentException or InvalidOperationException)
         {
             throw LinkSessions.Refused($"the leader cannot resolve '{host}'; check the name");
         }
+    }
+
+    /// <summary>The administrator's password stays valid for it, so that a person can unlock the source without the cluster.</summary>
+    private static async Task CreateAccountAsync(
+        LinkSessions both, ServerProfile source, string? adminPassword)
+    {
+        var user = AccountStatements.Account(both.Node.OnSource.User, "%");
+        var own = Sql.Quoted(both.Node.OnSource.Password);
+        var retained = string.IsNullOrEmpty(adminPassword) ? own : Sql.Quoted(adminPassword);
+        var account = $"{user} IDENTIFIED WITH caching_sha2_password BY {retained}"
+            + " REQUIRE SSL PASSWORD EXPIRE NEVER PASSWORD HISTORY 0"
+            + " PASSWORD REUSE INTERVAL 0 DAY ACCOUNT UNLOCK";
+        var privileges = SourceCheck.Needed.Concat(Useful.Where(source.MayGrant));
+        _ = await both.Source.RunAsync(
+            $"CREATE USER IF NOT EXISTS {account}; ALTER USER {account};"
+            + $" ALTER USER {user} IDENTIFIED BY {own} RETAIN CURRENT PASSWORD;"
+            + $" GRANT {string.Join(", ", privileges)} ON *.* TO {user}");
     }
 
     private static async Task<ServerProfile> LoginAsync(LinkSessions both, LinkSource source)
@@ -82,8 +107,10 @@ internal static class Enrolment
         }
         catch (DbException e)
         {
-            throw LinkSessions.Refused($"the leader cannot use {source} ({Quoted.Of(e.GetBaseException().Message)}); check that it is MySQL"
-                + " 8.0 or newer with TLS, that the nodes can reach it, the password, and --source-ca");
+            var cause = Quoted.Of(e.GetBaseException().Message);
+            throw LinkSessions.Refused(
+                $"the leader cannot use {source} ({cause}); check that it is MySQL 8.0 or newer"
+                + " with TLS, that the nodes can reach it, the password, and --source-ca");
         }
     }
 }

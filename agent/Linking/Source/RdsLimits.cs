@@ -6,7 +6,8 @@ namespace MySqlHa.Linking;
 internal static class RdsLimits
 {
     private const int EnoughHours = 24;
-    private const string KeepLogs = "run CALL mysql.rds_set_configuration('binlog retention hours', 72)";
+    private const string KeepLogs =
+        "run CALL mysql.rds_set_configuration('binlog retention hours', 72)";
 
     public const string NoRetention = $"RDS deletes binary logs within minutes; {KeepLogs}";
 
@@ -19,7 +20,8 @@ internal static class RdsLimits
         }
 
         // Of the servers of RDS, only the writer of a Multi-AZ DB cluster waits for replicas.
-        var waitsForReplicas = source["rpl_semi_sync_source_enabled"] == "ON" || source["rpl_semi_sync_master_enabled"] == "ON";
+        var waitsForReplicas = source["rpl_semi_sync_source_enabled"] == "ON"
+            || source["rpl_semi_sync_master_enabled"] == "ON";
         return waitsForReplicas && source.Procedure("rds_kill") is not null
             ? "the source is a Multi-AZ DB cluster, on which RDS refuses to add to gtid_purged; switch with --no-way-back"
             : null;

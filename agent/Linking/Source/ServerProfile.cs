@@ -3,7 +3,8 @@ using MySqlHa.Tables;
 namespace MySqlHa.Linking;
 
 /// <summary>A server's global variables, the session's global privileges, and the procedures that RDS offers in place of others.</summary>
-internal sealed class ServerProfile(Dictionary<string, string> variables, List<Grant> grants, List<string> procedures)
+internal sealed class ServerProfile(
+    Dictionary<string, string> variables, List<Grant> grants, List<string> procedures)
 {
     public SystemZone Zone { get; private init; } = new("0");
 
@@ -19,25 +20,36 @@ internal sealed class ServerProfile(Dictionary<string, string> variables, List<G
 
     public bool CanNameDefiners => May("SET_USER_ID") || May("SET_ANY_DEFINER");
 
-    public bool CanReplicate => May("REPLICATION_SLAVE_ADMIN") && May("SYSTEM_VARIABLES_ADMIN") && May("RELOAD")
+    public bool CanReplicate =>
+        May("REPLICATION_SLAVE_ADMIN")
+        && May("SYSTEM_VARIABLES_ADMIN")
+        && May("RELOAD")
         && Version >= new Version(8, 0, 23);
 
     /// <summary>Empty: there is no such variable.</summary>
     public string this[string variable] => variables.GetValueOrDefault(variable, "");
 
-    public static async Task<ServerProfile> ReadAsync(TableReader server) => new(
-        (await server.RunAsync("SHOW GLOBAL VARIABLES")).ToDictionary(r => r.First, r => r.Text("Value")),
-        [.. (await server.ColumnAsync("SHOW GRANTS")).Select(Grant.Read).OfType<Grant>().Where(g => g.Schema is null)],
-        await server.ColumnAsync("SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'mysql'"))
+    public static async Task<ServerProfile> ReadAsync(TableReader server)
     {
-        Zone = await SystemZone.OfAsync(server),
-    };
+        var rows = await server.RunAsync("SHOW GLOBAL VARIABLES");
+        var values = rows.ToDictionary(row => row.First, row => row.Text("Value"));
+        var lines = await server.ColumnAsync("SHOW GRANTS");
+        var global = lines.Select(Grant.Read).OfType<Grant>().Where(g => g.Schema is null).ToList();
+        var routines = await server.ColumnAsync(
+            "SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'mysql'");
+        return new ServerProfile(values, global, routines)
+        {
+            Zone = await SystemZone.OfAsync(server),
+        };
+    }
 
     public bool May(string privilege) => grants.Exists(g => g.Privileges.Contains(privilege));
 
-    public bool MayGrant(string privilege) => grants.Exists(g => g.IsGrantable && g.Privileges.Contains(privilege));
+    public bool MayGrant(string privilege) =>
+        grants.Exists(g => g.IsGrantable && g.Privileges.Contains(privilege));
 
     /// <summary>The name of a procedure, which has 'master' in place of 'source' before RDS 8.4; null: there is none.</summary>
     public string? Procedure(string name) =>
-        procedures.Find(p => p == name) ?? procedures.Find(p => p == name.Replace("source", "master", StringComparison.Ordinal));
+        procedures.Find(p => p == name)
+        ?? procedures.Find(p => p == name.Replace("source", "master", StringComparison.Ordinal));
 }

@@ -43,10 +43,13 @@ internal static class SettingDifferences
 
     /// <summary>Whether both sides compute the same rows from a statement, unless its session had settings of its own.</summary>
     public static bool ReplayAlike(ServerProfile source, ServerProfile cluster) =>
-        source.Zone == cluster.Zone && Array.TrueForAll(Unlogged, name => source[name] == cluster[name]);
+        source.Zone == cluster.Zone
+        && Array.TrueForAll(Unlogged, name => source[name] == cluster[name]);
 
-    private static bool IsLowerLimit(string name, string value, string other) => name is "max_connections" or "max_allowed_packet"
-        && long.Parse(value, CultureInfo.InvariantCulture) < long.Parse(other, CultureInfo.InvariantCulture);
+    private static bool IsLowerLimit(string name, string value, string other) =>
+        name is "max_connections" or "max_allowed_packet"
+        && long.Parse(value, CultureInfo.InvariantCulture)
+            < long.Parse(other, CultureInfo.InvariantCulture);
 
     private static string Effective(ServerProfile server, string name) => (name, server[name]) switch
     {
@@ -54,7 +57,8 @@ internal static class SettingDifferences
         ("time_zone", "UTC") => "+00:00",
 
         // The cluster lacks this part of MySQL's default on purpose, because it has only InnoDB.
-        ("sql_mode", var mode) => string.Join(',', mode.Split(',').Except(["NO_ENGINE_SUBSTITUTION"])),
+        ("sql_mode", var mode) =>
+            string.Join(',', mode.Split(',').Except(["NO_ENGINE_SUBSTITUTION"])),
         (_, var value) => value,
     };
 }

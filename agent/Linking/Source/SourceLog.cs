@@ -13,39 +13,62 @@ internal static partial class SourceLog
 {
     private const int FirstEvent = 4;
 
-    public static Task<string> EndStatementAsync(TableReader source) => source.UseAsync(connection => Task.FromResult(
-        Version.Parse(connection.ServerVersion.Split('-')[0]) >= new Version(8, 2) ? "SHOW BINARY LOG STATUS" : "SHOW MASTER STATUS"));
+    public static Task<string> EndStatementAsync(TableReader source) => source.UseAsync(connection =>
+    {
+        var version = Version.Parse(connection.ServerVersion.Split('-')[0]);
+        var hasNewName = version >= new Version(8, 2);
+        return Task.FromResult(hasNewName ? "SHOW BINARY LOG STATUS" : "SHOW MASTER STATUS");
+    });
 
-    public static LinkPosition PositionIn(Row status) => new(status.Text("File"), status.Number("Position"), NewUuid(), 0);
+    public static LinkPosition PositionIn(Row status) =>
+        new(status.Text("File"), status.Number("Position"), NewUuid(), 0);
 
     public static async Task<LinkPosition> EndAsync(TableReader source) =>
         PositionIn(await source.RowAsync(await EndStatementAsync(source)));
 
     public static string NewUuid() => Guid.NewGuid().ToString();
 
-    public static string Events(string file, long offset) => Invariant($"SHOW BINLOG EVENTS IN {Sql.Quoted(file)} FROM {offset}");
+    public static string Events(string file, long offset) =>
+        Invariant($"SHOW BINLOG EVENTS IN {Sql.Quoted(file)} FROM {offset}");
 
     /// <summary>
     /// The place of the first transaction that the cluster lacks. The cluster commits in the source's order, so for transactions without
     /// a GTID their number is enough.
     /// </summary>
-    public static async Task<LinkPosition> AdvanceAsync(TableReader source, LinkPosition known, GtidSet executed)
+    public static async Task<LinkPosition> AdvanceAsync(
+        TableReader source, LinkPosition known, GtidSet executed)
     {
-        var (applied, counted) = (executed.OnlyServer(known.Uuid).Count, known.Counted);
+        var applied = executed.OnlyServer(known.Uuid).Count;
+        var counted = known.Counted;
         if (applied < counted)
         {
             throw LinkSessions.Refused("the cluster has lost transactions of the source; run 'mysqlha link start --again'");
         }
 
-        var found = await FindAsync(source, known, gtid => gtid is null ? ++counted > applied : !executed.Contains(gtid));
+        var found = await FindAsync(source, known, CountUntilMissing);
         return found with { Counted = Math.Min(counted, applied) };
+
+        bool CountUntilMissing(GtidSet? gtid)
+        {
+            if (gtid is not null)
+            {
+                return !executed.Contains(gtid);
+            }
+
+            counted++;
+            return counted > applied;
+        }
     }
 
     /// <summary>The place after the transaction that begins here.</summary>
     public static Task<LinkPosition> AfterAsync(TableReader source, LinkPosition start)
     {
-        var seen = 0;
-        return FindAsync(source, start, _ => ++seen > 1);
+        var transactions = 0;
+        return FindAsync(source, start, _ =>
+        {
+            transactions++;
+            return transactions > 1;
+        });
     }
 
     /// <summary>Passes on each event between two places.</summary>
@@ -66,16 +89,21 @@ internal static partial class SourceLog
         }
 
         var use = Use().Match(info);
-        var statement = new LoggedStatement(use.Groups[1].Value.Replace("``", "`", StringComparison.Ordinal), info[use.Length..]);
+        var schema = use.Groups[1].Value.Replace("``", "`", StringComparison.Ordinal);
+        var statement = new LoggedStatement(schema, info[use.Length..]);
         var named = statement.Ddl?.Tables ?? [statement.Target];
-        return named.All(table => table.Name.Length > 0 && !UserSchemas.Include(table.Schema)) ? null : statement;
+        var isAboutSystem = named.All(
+            table => table.Name.Length > 0 && !UserSchemas.Include(table.Schema));
+        return isAboutSystem ? null : statement;
     }
 
     /// <summary>The tables that a name may mean. The list of events does not tell its character set.</summary>
     public static IEnumerable<TableName> Meanings(TableName written, IEnumerable<TableName> known)
     {
         var text = written.ToString();
-        var equal = known.Where(table => text.Equals(table.ToString(), StringComparison.OrdinalIgnoreCase)).ToList();
+        var equal = known
+            .Where(table => text.Equals(table.ToString(), StringComparison.OrdinalIgnoreCase))
+            .ToList();
         var isCertain = equal.Count > 0 || (Ascii.IsValid(text) && !text.Contains('?'));
         return isCertain ? equal : known.Where(table => !Ascii.IsValid(table.ToString()));
     }
@@ -86,18 +114,23 @@ internal static partial class SourceLog
         await ScanAsync(source, known, await EndAsync(source), e => e.Text("Event_type") switch
         {
             "Anonymous_Gtid" => isWanted(null),
-            "Gtid" or "Gtid_tagged_log_event" or "Gtid_tagged" => isWanted(GtidSet.Parse(e.Text("Info").Split('\'')[1])),
+            "Gtid" or "Gtid_tagged_log_event" or "Gtid_tagged" =>
+                isWanted(GtidSet.Parse(e.Text("Info").Split('\'')[1])),
             _ => false,
         });
 
     /// <summary>The place of the first event that is wanted, or else the end.</summary>
-    private static async Task<LinkPosition> ScanAsync(TableReader source, LinkPosition known, LinkPosition end, Func<Row, bool> isWanted)
+    private static async Task<LinkPosition> ScanAsync(
+        TableReader source, LinkPosition known, LinkPosition end, Func<Row, bool> isWanted)
     {
-        var files = known.File == end.File ? [end.File] : await source.ColumnAsync("SHOW BINARY LOGS");
+        var files = known.File == end.File
+            ? [end.File]
+            : await source.ColumnAsync("SHOW BINARY LOGS");
         if (!files.Contains(known.File))
         {
-            throw LinkSessions.Refused($"the source has purged {known.File}, which the cluster needs; let it keep its binary logs longer,"
-                + " and run 'mysqlha link start --again'");
+            throw LinkSessions.Refused(
+                $"the source has purged {known.File}, which the cluster needs;"
+                + " let it keep its binary logs longer, and run 'mysqlha link start --again'");
         }
 
         foreach (var file in files[files.IndexOf(known.File)..(files.IndexOf(end.File) + 1)])

@@ -33,7 +33,8 @@ internal sealed class ReplayedStatements(LinkPosition start)
         var end = await SourceLog.EndAsync(writable);
         try
         {
-            _ = await SourceLog.VisitAsync(writable, _position, end, found => See(SourceLog.StatementIn(found), replayAlike));
+            _ = await SourceLog.VisitAsync(
+                writable, _position, end, found => See(SourceLog.StatementIn(found), replayAlike));
         }
         catch (RefusedException)
         {
@@ -72,7 +73,8 @@ internal sealed class ReplayedStatements(LinkPosition start)
         {
             Add(doubts => doubts.Code = true);
         }
-        else if (statement.Kind == StatementKind.Rows && (!replayAlike || Array.Exists(Unlogged, t.Has)))
+        else if (statement.Kind == StatementKind.Rows
+            && (!replayAlike || Array.Exists(Unlogged, t.Has)))
         {
             Add(doubts => doubts.All = true);
             LastWrite = Count;
@@ -100,8 +102,10 @@ internal sealed class ReplayedStatements(LinkPosition start)
 
         public IEnumerable<SchemaObject> Among(ImmutableArray<SchemaObject> objects)
         {
-            var named = Names.SelectMany(name => SourceLog.Meanings(name, objects.Select(what => what.FullName()))).ToHashSet();
-            return objects.Where(what => All || named.Contains(what.FullName()) || (Code && what.Kind != "table"));
+            var known = objects.Select(what => what.FullName());
+            var named = Names.SelectMany(name => SourceLog.Meanings(name, known)).ToHashSet();
+            return objects.Where(
+                what => All || named.Contains(what.FullName()) || (Code && what.Kind != "table"));
         }
     }
 }

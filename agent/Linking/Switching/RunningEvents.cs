@@ -14,24 +14,36 @@ internal static class RunningEvents
     private const string Create =
         $"CREATE TABLE IF NOT EXISTS {Table} (name VARCHAR(300) COLLATE utf8mb4_bin NOT NULL PRIMARY KEY) ENGINE = InnoDB";
 
-    public static async Task<HashSet<string>> ReadAsync(TableReader cluster) =>
-        (await cluster.RunAsync(Exists)).Length == 0 ? [] : [.. await cluster.ColumnAsync($"SELECT name FROM {Table}")];
+    public static async Task<HashSet<string>> ReadAsync(TableReader cluster)
+    {
+        var tables = await cluster.RunAsync(Exists);
+        if (tables.Length == 0)
+        {
+            return [];
+        }
+
+        return [.. await cluster.ColumnAsync($"SELECT name FROM {Table}")];
+    }
 
     /// <summary>Commits nothing if the two sets are equal.</summary>
-    public static async Task WriteAsync(TableReader cluster, HashSet<string> known, HashSet<string> running)
+    public static async Task WriteAsync(
+        TableReader cluster, HashSet<string> known, HashSet<string> running)
     {
         var stopped = known.Except(running).Select(Sql.Quoted).ToList();
         if (stopped.Count > 0)
         {
-            _ = await cluster.RunAsync($"DELETE FROM {Table} WHERE name IN ({string.Join(", ", stopped)})");
+            _ = await cluster.RunAsync(
+                $"DELETE FROM {Table} WHERE name IN ({string.Join(", ", stopped)})");
         }
 
         var started = running.Except(known).Select(name => $"({Sql.Quoted(name)})").ToList();
         if (started.Count > 0)
         {
-            _ = await cluster.RunAsync($"{Create}; INSERT IGNORE INTO {Table} VALUES {string.Join(", ", started)}");
+            _ = await cluster.RunAsync(
+                $"{Create}; INSERT IGNORE INTO {Table} VALUES {string.Join(", ", started)}");
         }
     }
 
-    public static async Task ClearAsync(TableReader cluster) => await WriteAsync(cluster, await ReadAsync(cluster), []);
+    public static async Task ClearAsync(TableReader cluster) =>
+        await WriteAsync(cluster, await ReadAsync(cluster), []);
 }

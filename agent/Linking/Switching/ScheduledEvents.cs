@@ -14,19 +14,22 @@ internal static class ScheduledEvents
     public static async Task<List<string>> EnabledAsync(TableReader server) =>
         [.. (await AllAsync(server)).Where(e => e.Flag("enabled")).Select(NameOf)];
 
-    public static async Task<HashSet<string>> NamesAsync(TableReader server) => [.. (await AllAsync(server)).Select(NameOf)];
+    public static async Task<HashSet<string>> NamesAsync(TableReader server) =>
+        [.. (await AllAsync(server)).Select(NameOf)];
 
     /// <summary>Records which events the source runs.</summary>
     public static async Task ObserveAsync(LinkSessions both, ServerProfile source)
     {
         var known = await RunningEvents.ReadAsync(both.Cluster);
         var all = await AllAsync(both.Source);
-        await RunningEvents.WriteAsync(both.Cluster, known, [.. all.Where(e => Runs(e) || WaitsForSwitch(e)).Select(NameOf)]);
+        var running = all.Where(e => Runs(e) || WaitsForSwitch(e)).Select(NameOf);
+        await RunningEvents.WriteAsync(both.Cluster, known, [.. running]);
 
         bool Runs(Row found) => source.RunsEvents && found.Flag("enabled");
 
         // A link that cannot alter events asks for the scheduler to be stopped, and cannot enable them again after the way back.
-        bool WaitsForSwitch(Row found) => !source.CanNameDefiners && !found.Flag("disabled") && known.Contains(NameOf(found));
+        bool WaitsForSwitch(Row found) =>
+            !source.CanNameDefiners && !found.Flag("disabled") && known.Contains(NameOf(found));
     }
 
     /// <summary>Records and returns the events that the cluster runs.</summary>
@@ -34,7 +37,8 @@ internal static class ScheduledEvents
     {
         _ = await cluster.UseAsync(Events.SettleAsync);
         var enabled = await EnabledAsync(cluster);
-        await RunningEvents.WriteAsync(cluster, await RunningEvents.ReadAsync(cluster), [.. enabled]);
+        var known = await RunningEvents.ReadAsync(cluster);
+        await RunningEvents.WriteAsync(cluster, known, [.. enabled]);
         return enabled;
     }
 
@@ -49,24 +53,37 @@ internal static class ScheduledEvents
 
         var running = await RunningEvents.ReadAsync(cluster);
         var held = all.FindAll(e => !running.Contains(NameOf(e)));
-        _ = await cluster.UseAsync(c => Events.KeepDisabledAsync(c, held, all.Where(e => running.Contains(NameOf(e)))));
+        var released = all.Where(e => running.Contains(NameOf(e)));
+        _ = await cluster.UseAsync(c => Events.KeepDisabledAsync(c, held, released));
         foreach (var found in held.Where(e => e.Flag("enabled")))
         {
             // The leader that made the copy has them enabled. In the state that they have on followers, the list decides.
-            _ = await cluster.RunAsync($"{Events.Switch(found, on: false)} ON REPLICA; {Events.UseDriversCharacterSet}");
+            _ = await cluster.RunAsync(
+                $"{Events.Switch(found, on: false)} ON REPLICA; {Events.UseDriversCharacterSet}");
         }
 
-        return held.Count == 0 ? null
-            : $"these events were not seen running on the source, and stay disabled: {NewNames.List(held.ConvertAll(NameOf))};"
-                + " run ALTER EVENT … ENABLE in the cluster for those that you need";
+        if (held.Count == 0)
+        {
+            return null;
+        }
+
+        var names = NewNames.List(held.ConvertAll(NameOf));
+        return $"these events were not seen running on the source, and stay disabled: {names};"
+            + " run ALTER EVENT … ENABLE in the cluster for those that you need";
     }
 
     /// <summary>Returns the events that could not be switched.</summary>
-    public static async Task<List<string>> SwitchAsync(TableReader server, IReadOnlyCollection<string> names, bool on)
+    public static async Task<List<string>> SwitchAsync(
+        TableReader server, IReadOnlyCollection<string> names, bool on)
     {
+        if (names.Count == 0)
+        {
+            return [];
+        }
+
         var failed = new List<string>();
-        foreach (var found in names.Count == 0 ? []
-            : (await AllAsync(server)).Where(e => e.Flag("enabled") != on && names.Contains(NameOf(e))))
+        var all = await AllAsync(server);
+        foreach (var found in all.Where(e => e.Flag("enabled") != on && names.Contains(NameOf(e))))
         {
             try
             {
@@ -83,8 +100,12 @@ internal static class ScheduledEvents
         return failed;
     }
 
-    private static async Task<List<Row>> AllAsync(TableReader server) =>
-        [.. (await server.RunAsync(Events.All)).Where(e => UserSchemas.Include(e.Text("event_schema")))];
+    private static async Task<List<Row>> AllAsync(TableReader server)
+    {
+        var events = await server.RunAsync(Events.All);
+        return [.. events.Where(e => UserSchemas.Include(e.Text("event_schema")))];
+    }
 
-    private static string NameOf(Row row) => Sql.Name(new TableName(row.Text("event_schema"), row.Text("event_name")));
+    private static string NameOf(Row row) =>
+        Sql.Name(new TableName(row.Text("event_schema"), row.Text("event_name")));
 }

@@ -12,48 +12,47 @@ internal static class Writers
         + $" WHERE USER NOT REGEXP '{SourceAccount.Internal}' AND COMMAND NOT LIKE 'Binlog Dump%'";
 
     /// <summary>Work that a change of direction would end, or that would make it too slow.</summary>
-    public static async Task<IEnumerable<string>> LongWorkAsync(TableReader writable, TableReader cluster)
+    public static async Task<IEnumerable<string>> LongWorkAsync(
+        TableReader writable, TableReader cluster)
     {
         var sessions = await writable.ColumnAsync(
             "SELECT DISTINCT trx_mysql_thread_id FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id > 0"
             + " AND trx_started < CONVERT_TZ(NOW(), '+00:00', 'SYSTEM') - INTERVAL 2 SECOND"
             + " AND (trx_rows_modified > 0 OR trx_query REGEXP '^ *(ALTER|CREATE|OPTIMIZE) ')");
-        return
-        [
-            .. sessions.Count == 0 ? []
-                : (string[])[$"these sessions have long transactions: {NewNames.List(sessions)}; wait, or end them"],
-            .. (await cluster.RunAsync("XA RECOVER")).Take(1).Select(_ => "an XA transaction is prepared; commit it or roll it back"),
-        ];
+        var found = new List<string>();
+        if (sessions.Count > 0)
+        {
+            var ids = NewNames.List(sessions);
+            found.Add($"these sessions have long transactions: {ids}; wait, or end them");
+        }
+
+        var prepared = await cluster.RunAsync("XA RECOVER");
+        if (prepared.Length > 0)
+        {
+            found.Add("an XA transaction is prepared; commit it or roll it back");
+        }
+
+        return found;
     }
 
     /// <summary>When it returns, no client of the source can commit any more.</summary>
-    public static async Task LockSourceAsync(LinkSessions both, LinkRecord link, ServerProfile source)
+    public static async Task LockSourceAsync(
+        LinkSessions both, LinkRecord link, ServerProfile source)
     {
         await both.FenceAsync();
-        if (await ScheduledEvents.SwitchAsync(both.Source, link.Locks!.Events, on: false) is { Count: > 0 } failed)
+        var failed = await ScheduledEvents.SwitchAsync(both.Source, link.Locks!.Events, on: false);
+        if (failed.Count > 0)
         {
             throw LinkSessions.Refused(
                 $"the link cannot disable the events {NewNames.List(failed)}; do that on the source, and enable them after the switch");
         }
 
         await AlterAsync(both, link.Locks, "LOCK");
-        var left = (await both.Source.ColumnAsync(Sessions)).ToHashSet();
-        while (left.Count > 0)
+        await EndSessionsAsync(both, source);
+        if (await HasOpenAccountAsync(both, link) || await RunsEventsAsync(both, source))
         {
-            foreach (var id in left)
-            {
-                _ = await both.Source.TryAsync(source.CanKill ? $"KILL {id}" : $"CALL mysql.rds_kill({id})", Leading.UnknownThread);
-            }
-
-            await Task.Delay(2, both.Cancellation);
-            left.IntersectWith(await both.Source.ColumnAsync(Sessions));
-        }
-
-        if ((await SourceAccount.NamesAsync(both.Source, "account_locked = 'N'"))
-                .Any(a => !link.Accounts.ContainsKey(a) || link.Locks.Accounts.Contains(a))
-            || (source.RunsEvents && (await ScheduledEvents.EnabledAsync(both.Source)).Count > 0))
-        {
-            throw LinkSessions.Refused("an account or an event of the source has just changed; try again");
+            throw LinkSessions.Refused(
+                "an account or an event of the source has just changed; try again");
         }
     }
 
@@ -61,15 +60,23 @@ internal static class Writers
     {
         await both.FenceAsync();
         await AlterAsync(both, locks, "UNLOCK");
-        if (await ScheduledEvents.SwitchAsync(both.Source, locks.Events, on: true) is { Count: > 0 } failed)
+        var failed = await ScheduledEvents.SwitchAsync(both.Source, locks.Events, on: true);
+        if (failed.Count > 0)
         {
             both.Node.ReportEvent(new Reason(
                 "link", $"these events are not enabled on the source: {NewNames.List(failed)}; enable them there as their definer"));
         }
 
-        if (!locks.Events.IsEmpty && (await both.Source.RowAsync("SELECT @@global.event_scheduler")).First != "ON")
+        if (locks.Events.IsEmpty)
         {
-            both.Node.ReportEvent(new Reason("link", "no events run on the source; if you need them, set event_scheduler=ON there"));
+            return;
+        }
+
+        var scheduler = await both.Source.RowAsync("SELECT @@global.event_scheduler");
+        if (scheduler.First != "ON")
+        {
+            both.Node.ReportEvent(new Reason(
+                "link", "no events run on the source; if you need them, set event_scheduler=ON there"));
         }
     }
 
@@ -78,11 +85,45 @@ internal static class Writers
     {
         _ = await both.Cluster.RunAsync(
             $"SET SESSION lock_wait_timeout = 1; SET GLOBAL read_only = ON; {Statements.EventScheduler(on: false)}");
-        var suspects = (await both.Cluster.RowAsync(Statements.SeesXa)).Flag("sees") ? Statements.WithinXa : Statements.Clients;
+        var xa = await both.Cluster.RowAsync(Statements.SeesXa);
+        var suspects = xa.Flag("sees") ? Statements.WithinXa : Statements.Clients;
         var found = await both.Cluster.RunAsync(suspects);
-        _ = await both.Cluster.UseAsync(c => Leading.KillAllAsync(c, suspects, [.. found.Select(r => r.Number("id"))]));
+        _ = await both.Cluster.UseAsync(
+            c => Leading.KillAllAsync(c, suspects, [.. found.Select(r => r.Number("id"))]));
     }
 
-    private static Task AlterAsync(LinkSessions both, SourceLocks locks, string how) => locks.Accounts.IsEmpty ? Task.CompletedTask
-        : both.Source.RunAsync($"ALTER USER IF EXISTS {string.Join(", ", locks.Accounts)} ACCOUNT {how}");
+    private static async Task EndSessionsAsync(LinkSessions both, ServerProfile source)
+    {
+        var left = (await both.Source.ColumnAsync(Sessions)).ToHashSet();
+        while (left.Count > 0)
+        {
+            foreach (var id in left)
+            {
+                var kill = source.CanKill ? $"KILL {id}" : $"CALL mysql.rds_kill({id})";
+                _ = await both.Source.TryAsync(kill, Leading.UnknownThread);
+            }
+
+            await Task.Delay(2, both.Cancellation);
+            left.IntersectWith(await both.Source.ColumnAsync(Sessions));
+        }
+    }
+
+    /// <summary>Whether an account can log in that is new, or that has to be locked.</summary>
+    private static async Task<bool> HasOpenAccountAsync(LinkSessions both, LinkRecord link)
+    {
+        var open = await SourceAccount.NamesAsync(both.Source, "account_locked = 'N'");
+        return open.Any(a => !link.Accounts.ContainsKey(a) || link.Locks!.Accounts.Contains(a));
+    }
+
+    private static async Task<bool> RunsEventsAsync(LinkSessions both, ServerProfile source) =>
+        source.RunsEvents && await ScheduledEvents.EnabledAsync(both.Source) is { Count: > 0 };
+
+    private static async Task AlterAsync(LinkSessions both, SourceLocks locks, string how)
+    {
+        if (!locks.Accounts.IsEmpty)
+        {
+            var accounts = string.Join(", ", locks.Accounts);
+            _ = await both.Source.RunAsync($"ALTER USER IF EXISTS {accounts} ACCOUNT {how}");
+        }
+    }
 }

@@ -16,15 +16,23 @@ internal static class LeaderLock
     public const string Rows = "START TRANSACTION";
 
     /// <param name="urgent">A READ lock delays nobody while it waits, but never gets a table that is written without a gap.</param>
-    public static string Tables(IEnumerable<TableName> tables, bool urgent) =>
-        $"LOCK TABLES {string.Join(", ", tables.Select(t => $"{Sql.Name(t)} {(urgent ? "WRITE" : "READ")}"))}";
+    public static string Tables(IEnumerable<TableName> tables, bool urgent)
+    {
+        var mode = urgent ? "WRITE" : "READ";
+        var locks = tables.Select(table => $"{Sql.Name(table)} {mode}");
+        return $"LOCK TABLES {string.Join(", ", locks)}";
+    }
 
     /// <summary>Returns only if the server led, and the lock was held, until the work was done.</summary>
-    public static async Task<T> HoldAsync<T>(ServerAccess leader, string take, Func<TableReader, Task<T>> work,
+    public static async Task<T> HoldAsync<T>(
+        ServerAccess leader,
+        string take,
+        Func<TableReader, Task<T>> work,
         CancellationToken cancellation)
     {
         await using var holder = new TableReader(leader, cancellation);
-        _ = await holder.RunAsync($"SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1, wait_timeout = 3; {take}");
+        _ = await holder.RunAsync(
+            $"SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1, wait_timeout = 3; {take}");
         var result = await work(holder);
         _ = await holder.WrittenAsync();
         return result;

@@ -17,15 +17,28 @@ internal sealed record Verdict(SchemaObject Object)
 
     public bool HasNoKey { get; init; }
 
-    public string? WhyNotCompared => Skipped is null ? null : PlainText.OneLine($"{Object} was not compared: {Skipped}");
+    public string? WhyNotCompared =>
+        Skipped is null ? null : PlainText.OneLine($"{Object} was not compared: {Skipped}");
 
     /// <summary>Only one of the servers has the object.</summary>
     public bool IsUnpaired { get; init; }
 
     /// <summary>Null: no difference was found. Only a whole schema that one server lacks needs a clone.</summary>
-    public DataDefect? Defect => Difference is not { What: var what } ? null
-        : Object.Kind != "schema" || !IsUnpaired ? DataDefect.OfTable(Object.FullName(), PlainText.OneLine($"{Object} {what}"))
-        : new DataDefect(PlainText.OneLine($"{Object} {what}")) { Differs = true, NeedsClone = true };
+    public DataDefect? Defect
+    {
+        get
+        {
+            if (Difference is null)
+            {
+                return null;
+            }
+
+            var sentence = PlainText.OneLine($"{Object} {Difference.What}");
+            return Object.Kind == "schema" && IsUnpaired
+                ? new DataDefect(sentence) { Differs = true, NeedsClone = true }
+                : DataDefect.OfTable(Object.FullName(), sentence);
+        }
+    }
 }
 
 /// <summary>How far a table is compared.</summary>
@@ -38,7 +51,11 @@ public sealed record TablePosition(string Definition, string After);
 /// leader. Only that reading can show a difference.
 /// </summary>
 /// <param name="acrossLink">One server is outside of the cluster: definitions cannot be locked, and no table is too large.</param>
-internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, CancellationToken cancellation, bool acrossLink = false)
+internal sealed class LiveComparer(
+    ServerAccess leader,
+    ServerAccess follower,
+    CancellationToken cancellation,
+    bool acrossLink = false)
     : IAsyncDisposable
 {
     private const int Attempts = 3;
@@ -46,10 +63,14 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     private const int Discarded = 1814;
 
     /// <summary>In seconds. Clients wait for the follower while a lock is held.</summary>
-    private const int WaitWithLock = 1, WaitWithoutLock = 60;
+    private const int WaitWithLock = 1;
+    private const int WaitWithoutLock = 60;
 
     private readonly TableReader _leader = new(leader, cancellation) { LimitsScans = !acrossLink };
-    private readonly TableReader _follower = new(follower, cancellation) { LimitsScans = !acrossLink };
+    private readonly TableReader _follower = new(follower, cancellation)
+    {
+        LimitsScans = !acrossLink,
+    };
     private readonly Stopwatch _work = Stopwatch.StartNew();
     private bool _hasRights;
 
@@ -60,7 +81,8 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     public Func<TimeSpan, Task> Pause { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>Asks the leader for the statement with which the follower waits, for these seconds, until it has caught up.</summary>
-    public Func<TableReader, int, Task<string>> WaitStatement { get; set; } = (server, seconds) => server.WaitStatementAsync(seconds);
+    public Func<TableReader, int, Task<string>> WaitStatement { get; set; } =
+        (server, seconds) => server.WaitStatementAsync(seconds);
 
     /// <summary>How many rows of the leader were compared.</summary>
     public long Rows { get; private set; }
@@ -73,7 +95,8 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     {
         await RequireRightsAsync();
         var theirs = await _leader.UseAsync(c => Catalog.ObjectsAsync(c, schema, name));
-        return [.. theirs.Union(await _follower.UseAsync(c => Catalog.ObjectsAsync(c, schema, name))).Order(SchemaObject.Order)];
+        var ours = await _follower.UseAsync(c => Catalog.ObjectsAsync(c, schema, name));
+        return [.. theirs.Union(ours).Order(SchemaObject.Order)];
     }
 
     /// <summary>Throws if nothing can be compared now, for example because the follower lags.</summary>
@@ -89,14 +112,18 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
             }
             catch (DbException e) when (MysqlSession.IsServersAnswer(e))
             {
-                verdict = TableReader.IsAltered(e) && attempt < Attempts ? null : new Verdict(what) { Skipped = WhySkipped(e) };
+                var triesAgain = TableReader.IsAltered(e) && attempt < Attempts;
+                verdict = triesAgain ? null : new Verdict(what) { Skipped = WhySkipped(e) };
             }
             catch (RefusedException e) when (e.Refusal.Reason == RefusalReason.Unfit)
             {
                 verdict = new Verdict(what) { Skipped = e.Message };
             }
 
-            await (verdict?.Difference is null ? PauseAsync() : Task.CompletedTask);
+            if (verdict?.Difference is null)
+            {
+                await PauseAsync();
+            }
         }
 
         Position = null;
@@ -115,7 +142,8 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
 
     private static string WhySkipped(DbException e) => MysqlDriver.ErrorNumber(e) switch
     {
-        TableReader.TookTooLong => "it has no key for reading in ranges, and is too large to be read at once",
+        TableReader.TookTooLong =>
+            "it has no key for reading in ranges, and is too large to be read at once",
         Discarded => "its tablespace is discarded",
         _ when TableReader.IsAltered(e) => "it was locked or altered at each attempt",
         var number => $"reading it ends with MySQL's error {number}",
@@ -124,10 +152,18 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
     /// <summary>An object that a session may not see would count as missing.</summary>
     private async Task RequireRightsAsync()
     {
-        _hasRights = _hasRights || (await _leader.UseAsync(UserSchemas.SeesAllAsync) && await _follower.UseAsync(UserSchemas.SeesAllAsync));
+        if (_hasRights)
+        {
+            return;
+        }
+
+        _hasRights = await _leader.UseAsync(UserSchemas.SeesAllAsync)
+            && await _follower.UseAsync(UserSchemas.SeesAllAsync);
         if (!_hasRights)
         {
-            throw new RefusedException(RefusalReason.NotInForce, "The leader's agent has not allowed comparisons yet; upgrade it.");
+            throw new RefusedException(
+                RefusalReason.NotInForce,
+                "The leader's agent has not allowed comparisons yet; upgrade it.");
         }
     }
 
@@ -136,49 +172,76 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
         var (theirs, ours) = await BothAsync(s => s.WithTriggersAsync(what), WaitWithoutLock);
         if (!Definition.AllMatch(theirs, ours) && !acrossLink)
         {
-            (theirs, ours) = await LockedAsync(LeaderLock.Definitions, _ => BothAsync(s => s.WithTriggersAsync(what), WaitWithLock));
+            (theirs, ours) = await LockedAsync(
+                LeaderLock.Definitions,
+                _ => BothAsync(s => s.WithTriggersAsync(what), WaitWithLock));
         }
 
         if (!Definition.AllMatch(theirs, ours))
         {
-            var how = ours is [] ? "is missing" : theirs is [] ? "does not exist on the leader"
-                : "has another definition than on the leader";
-            return new Verdict(what) { Difference = new DifferenceView(what.ToString(), how), IsUnpaired = ours is [] || theirs is [] };
+            var how = (theirs, ours) switch
+            {
+                (_, []) => "is missing",
+                ([], _) => "does not exist on the leader",
+                _ => "has another definition than on the leader",
+            };
+            return new Verdict(what)
+            {
+                Difference = new DifferenceView(what.ToString(), how),
+                IsUnpaired = ours is [] || theirs is [],
+            };
         }
 
-        if (theirs is [] || what.AsTable() is not { } name || await _leader.ShapeAsync(name) is not { } table)
+        var name = theirs is [] ? null : what.AsTable();
+        var table = name is null ? null : await _leader.ShapeAsync(name);
+        if (table is null)
         {
             return new Verdict(what);
         }
 
-        var keys = table.Key.IsEmpty ? [] : await DifferingKeysAsync(table, $"{theirs[0].Sums.Facts}");
+        var keys = table.Key.IsEmpty
+            ? []
+            : await DifferingKeysAsync(table, $"{theirs[0].Sums.Facts}");
         var differs = table.Key.IsEmpty ? await DiffersAsAWholeAsync(table) : keys.Count > 0;
+        var difference = new DifferenceView(what.ToString(), "has other rows than on the leader")
+        {
+            Keys = [.. keys],
+        };
         return new Verdict(what)
         {
             HasNoKey = table.Index.Length == 0,
-            Difference = differs ? new DifferenceView(what.ToString(), "has other rows than on the leader") { Keys = [.. keys] } : null,
+            Difference = differs ? difference : null,
         };
     }
 
     private async Task<List<string>> DifferingKeysAsync(TableShape table, string definition)
     {
-        var (sql, found, rows) = (new TableSumStatements(table), new List<string>(), 1000L);
-        await foreach (var range in _leader.RangesAsync(
-            table, _follower, Position?.Definition == definition ? Position.After : null, () => rows))
+        var sql = new TableSumStatements(table);
+        var found = new List<string>();
+        var rows = 1000L;
+        var resumeAfter = Position?.Definition == definition ? Position.After : null;
+        await foreach (var range in _leader.RangesAsync(table, _follower, resumeAfter, () => rows))
         {
             var before = _work.Elapsed;
             var (theirs, ours) = await BothAsync(s => s.SumAsync(table, range), WaitWithoutLock);
-            (Rows, rows) = (Rows + theirs.Rows, TableReader.NextRows(rows, (_work.Elapsed - before) / 2));
-            await foreach (var key in ConfirmedAsync(table, theirs == ours ? [] : await SuspectsAsync(table, sql.In(range))))
+            Rows += theirs.Rows;
+            rows = TableReader.NextRows(rows, (_work.Elapsed - before) / 2);
+            var suspects = theirs == ours ? [] : await SuspectsAsync(table, sql.In(range));
+            await foreach (var key in ConfirmedAsync(table, suspects))
             {
-                found.Add((await _follower.RunAsync(sql.Describe(key)))[0].Text("k"));
+                var described = await _follower.RowAsync(sql.Describe(key));
+                found.Add(described.Text("k"));
                 if (found.Count >= MaxKeys)
                 {
                     return found;
                 }
             }
 
-            Position = found.Count == 0 && range.Last is { } last ? new TablePosition(definition, last) : Position;
+            if (found.Count == 0 && range.Last is { } last)
+            {
+                Position = new TablePosition(definition, last);
+            }
+
             await PauseAsync();
         }
 
@@ -199,7 +262,9 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
             // One row at a time, so that this session never waits while it holds a lock.
             foreach (var key in left)
             {
-                if (await LockedAsync(LeaderLock.Rows, holder => RowDiffersAsync(holder, table, sql.Among([key]))))
+                var differs = await LockedAsync(
+                    LeaderLock.Rows, holder => RowDiffersAsync(holder, table, sql.Among([key])));
+                if (differs)
                 {
                     yield return key;
                 }
@@ -218,41 +283,56 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
 
     private async Task<List<string>> SuspectsAsync(TableShape table, string condition)
     {
-        var (theirs, ours) = await BothAsync(s => s.DigestsAsync(table, condition), WaitWithoutLock);
+        var (theirs, ours) = await BothAsync(
+            s => s.DigestsAsync(table, condition), WaitWithoutLock);
         return Unequal(theirs, ours);
     }
 
-    /// <summary>Without a key, the table is locked while both servers begin a snapshot.</summary>
     private async Task<bool> DiffersAsAWholeAsync(TableShape table)
     {
         var (theirs, ours) = await BothAsync(s => s.SumAsync(table, KeyRange.All), WaitWithoutLock);
         if (theirs != ours)
         {
-            await using var source = new TableReader(leader, cancellation) { LimitsScans = !acrossLink };
-            await using var copy = new TableReader(follower, cancellation) { LimitsScans = !acrossLink };
-            _ = await Task.WhenAll(source.RunAsync("DO 0"), copy.RunAsync("DO 0")); // both log in before clients have to wait
-            _ = await LockedAsync(LeaderLock.Tables([table.Name], urgent: false), async _ =>
-            {
-                await source.BeginSnapshotAsync();
-                await CatchUpAsync(WaitWithLock);
-                await copy.BeginSnapshotAsync();
-                return default(Nothing);
-            });
-            (theirs, ours) = (await source.SumAsync(table, KeyRange.All), await copy.SumAsync(table, KeyRange.All));
-
-            // A later DROP or TRUNCATE of a partition shows in a snapshot without an error, on one server before the other.
-            await CatchUpAsync(WaitWithoutLock);
-            if (theirs != ours && (theirs, ours) != (await source.SumAsync(table, KeyRange.All), await copy.SumAsync(table, KeyRange.All)))
-            {
-                throw new RefusedException(RefusalReason.Busy, $"The table {table.Name} was altered during the comparison.");
-            }
+            (theirs, ours) = await SumsInSnapshotsAsync(table);
         }
 
         Rows += theirs.Rows;
         return theirs != ours;
     }
 
-    private async Task<(T Theirs, T Ours)> BothAsync<T>(Func<TableReader, Task<T>> read, int seconds)
+    /// <summary>Without a key, the table is locked while both servers begin a snapshot.</summary>
+    private async Task<(RowsSum Theirs, RowsSum Ours)> SumsInSnapshotsAsync(TableShape table)
+    {
+        await using var source = _leader.Twin();
+        await using var copy = _follower.Twin();
+
+        // Both log in before clients have to wait.
+        _ = await Task.WhenAll(source.RunAsync("DO 0"), copy.RunAsync("DO 0"));
+        _ = await LockedAsync(LeaderLock.Tables([table.Name], urgent: false), async _ =>
+        {
+            await source.BeginSnapshotAsync();
+            await CatchUpAsync(WaitWithLock);
+            await copy.BeginSnapshotAsync();
+            return default(Nothing);
+        });
+        var sums = await SumsAsync();
+
+        // A later DROP or TRUNCATE of a partition shows in a snapshot without an error, on one server before the other.
+        await CatchUpAsync(WaitWithoutLock);
+        if (sums.Theirs != sums.Ours && sums != await SumsAsync())
+        {
+            throw new RefusedException(
+                RefusalReason.Busy, $"The table {table.Name} was altered during the comparison.");
+        }
+
+        return sums;
+
+        async Task<(RowsSum Theirs, RowsSum Ours)> SumsAsync() =>
+            (await source.SumAsync(table, KeyRange.All), await copy.SumAsync(table, KeyRange.All));
+    }
+
+    private async Task<(T Theirs, T Ours)> BothAsync<T>(
+        Func<TableReader, Task<T>> read, int seconds)
     {
         var theirs = await read(_leader);
         await CatchUpAsync(seconds);
@@ -273,7 +353,8 @@ internal sealed class LiveComparer(ServerAccess leader, ServerAccess follower, C
         _work.Start();
         if (waited[0].Flag("late"))
         {
-            throw new RefusedException(RefusalReason.NotApplied, $"The follower lags by more than {seconds} s.");
+            throw new RefusedException(
+                RefusalReason.NotApplied, $"The follower lags by more than {seconds} s.");
         }
     }
 

@@ -9,12 +9,16 @@ internal static class CopySessions
 
     /// <param name="work">Gets an item, and sessions of its own on the source and the target.</param>
     public static async Task EachAsync<T>(
-        TableReader source, TableReader target, IAsyncEnumerable<T> items, Func<T, TableReader, TableReader, Task> work)
+        TableReader source,
+        TableReader target,
+        IAsyncEnumerable<T> items,
+        Func<T, TableReader, TableReader, Task> work)
     {
         var idle = new ConcurrentStack<(TableReader From, TableReader To)>();
         try
         {
-            await Parallel.ForEachAsync(items, new ParallelOptions { MaxDegreeOfParallelism = Pairs }, (item, _) => new(RunAsync(item)));
+            var options = new ParallelOptions { MaxDegreeOfParallelism = Pairs };
+            await Parallel.ForEachAsync(items, options, (item, _) => new(RunAsync(item)));
         }
         finally
         {
@@ -33,7 +37,8 @@ internal static class CopySessions
             {
                 if (!isOpen)
                 {
-                    _ = await pair.To.RunAsync($"{DefinitionWriter.Session}, transaction_isolation = 'READ-COMMITTED'");
+                    _ = await pair.To.RunAsync(
+                        $"{DefinitionWriter.Session}, transaction_isolation = 'READ-COMMITTED'");
                 }
 
                 await work(item, pair.From, pair.To);

@@ -9,8 +9,12 @@ namespace MySqlHa.Tables;
 /// <param name="save">Keeps a statement that restores replaced rows.</param>
 internal sealed class ObjectRepair(TableReader source, TableReader local, Func<string, Task> save)
 {
+    /// <summary>The schema, the table or its tablespace is missing, or the tablespace is discarded.</summary>
+    private static readonly int[] Unreadable = [1049, 1146, 1812, 1814];
+
     /// <summary>The views, routines, events and schemas that have these names.</summary>
-    public static async Task<List<SchemaObject>> OthersAsync(TableReader server, IReadOnlySet<TableName> names)
+    public static async Task<List<SchemaObject>> OthersAsync(
+        TableReader server, IReadOnlySet<TableName> names)
     {
         var all = await server.UseAsync(c => Catalog.ObjectsAsync(c, null, null));
         return [.. all.Where(what => what.Kind != "table" && names.Contains(what.FullName()))];
@@ -19,7 +23,8 @@ internal sealed class ObjectRepair(TableReader source, TableReader local, Func<s
     /// <param name="others">The leader's definitions of <see cref="OthersAsync"/> at the snapshot's moment.</param>
     public async Task RunAsync(IReadOnlySet<TableName> names, List<Definition> others)
     {
-        foreach (var old in (await OthersAsync(local, names)).Where(o => o.Kind != "schema"))
+        var existing = await OthersAsync(local, names);
+        foreach (var old in existing.Where(what => what.Kind != "schema"))
         {
             await local.DropAsync(old);
         }
@@ -30,14 +35,17 @@ internal sealed class ObjectRepair(TableReader source, TableReader local, Func<s
         }
 
         await local.CreateAllAsync(others.Select(definition => definition.ForFollower()));
-        RequireEqual(others, await local.DefinitionsAsync(others.Select(definition => definition.What)));
+        var created = await local.DefinitionsAsync(others.Select(definition => definition.What));
+        RequireEqual(others, created);
     }
 
     private static void RequireEqual(List<Definition> wanted, List<Definition> found)
     {
         if (!Definition.AllMatch(wanted, found))
         {
-            throw new RefusedException(RefusalReason.NotInForce, $"After the copy, {wanted[0].What} still differs from the leader's.");
+            throw new RefusedException(
+                RefusalReason.NotInForce,
+                $"After the copy, {wanted[0].What} still differs from the leader's.");
         }
     }
 
@@ -48,13 +56,22 @@ internal sealed class ObjectRepair(TableReader source, TableReader local, Func<s
         var definition = wanted.FirstOrDefault();
         if (definition is not null && new ShownTable(definition.Create).IndexesByZone)
         {
-            throw new RefusedException(RefusalReason.Unfit, $"An index of {name} depends on the time zone, so only a clone is exact.");
+            throw new RefusedException(
+                RefusalReason.Unfit,
+                $"An index of {name} depends on the time zone, so only a clone is exact.");
         }
 
         var old = await ReadableAsync(name);
-        if (old is null || definition?.Matches(await local.DefinitionAsync(what)) != true)
+        var keepsTable = old is not null
+            && definition is not null
+            && definition.Matches(await local.DefinitionAsync(what));
+        if (!keepsTable)
         {
-            await (old is null ? Task.CompletedTask : TableCopier.ExportAsync(local, old, "TRUE", name, save));
+            if (old is not null)
+            {
+                _ = await TableCopier.ExportAsync(local, old, "TRUE", name, save);
+            }
+
             await local.DropAsync(what);
             await local.CreateAllAsync(wanted.Take(1));
         }
@@ -65,17 +82,24 @@ internal sealed class ObjectRepair(TableReader source, TableReader local, Func<s
         }
 
         // The leader's rows already show what its triggers did.
-        foreach (var (trigger, _) in await local.UseAsync(c => Catalog.TriggersAsync(c, name.Schema, name.Name)))
+        var triggers = await local.UseAsync(c => Catalog.TriggersAsync(c, name.Schema, name.Name));
+        foreach (var (trigger, _) in triggers)
         {
             await local.DropAsync(trigger);
         }
 
-        await new TableCopier(source, local, (await local.ShapeAsync(name))!) { Save = save }.EqualiseAsync(definition);
+        var table = await local.ShapeAsync(name);
+        var copier = new TableCopier(source, local, table!) { Save = save };
+        await copier.EqualiseAsync(definition);
         await local.CreateAllAsync(wanted.Skip(1));
         RequireEqual(wanted, await local.WithTriggersAsync(what));
     }
 
     /// <summary>Null: the follower's table is missing, or has no tablespace.</summary>
-    private async Task<TableShape?> ReadableAsync(TableName name) =>
-        await local.TryAsync($"SELECT 1 FROM {Sql.Name(name)} LIMIT 1", 1049, 1146, 1812, 1814) ? await local.ShapeAsync(name) : null;
+    private async Task<TableShape?> ReadableAsync(TableName name)
+    {
+        var isReadable = await local.TryAsync(
+            $"SELECT 1 FROM {Sql.Name(name)} LIMIT 1", Unreadable);
+        return isReadable ? await local.ShapeAsync(name) : null;
+    }
 }

@@ -33,11 +33,15 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
         TableReader server, TableShape from, string condition, TableName to, Func<string, Task> take, bool namesZone = false) =>
         server.UseAsync(async connection =>
         {
-            var (sql, writer, rows) = (new TableSumStatements(from), new RowWriter(namesZone), 0L);
-            var head = $"REPLACE INTO {Sql.Name(to)} ({string.Join(", ", sql.Written.Select(c => c.Quoted))}) VALUES";
+            var sql = new TableSumStatements(from);
+            var writer = new RowWriter(namesZone);
+            var rows = 0L;
+            var columns = string.Join(", ", sql.Written.Select(column => column.Quoted));
+            var head = $"REPLACE INTO {Sql.Name(to)} ({columns}) VALUES";
             await foreach (var row in connection.StreamBytesAsync(sql.Rows(condition)))
             {
-                writer.Insert(head, sql.Written.Zip(row, (column, selected) => column.CellOf(selected)));
+                writer.Insert(
+                    head, sql.Written.Zip(row, (column, selected) => column.CellOf(selected)));
                 rows++;
                 await PassOnAsync();
             }
@@ -56,7 +60,8 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
         });
 
     /// <summary>Writes the rows of a range without reading them back, and returns their number.</summary>
-    public Task<long> WriteAsync(KeyRange range) => ExportAsync(source, table, _sql.In(range), To, SendAsync);
+    public Task<long> WriteAsync(KeyRange range) =>
+        ExportAsync(source, table, _sql.In(range), To, SendAsync);
 
     /// <summary>
     /// Writes the rows that differ, and reads them back. The source must not change meanwhile. A generated column may hold what a session
@@ -79,40 +84,30 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
     /// <summary>All offsets from -12:00 to +14:00. Whole hours come first, then half hours, then quarters.</summary>
     private static List<string> AllZones()
     {
-        var offsets = Enumerable.Range(-12 * 4, (26 * 4) + 1).Select(quarters => TimeSpan.FromMinutes(15 * quarters));
-        var likelyFirst = offsets.OrderBy(offset => (offset.Minutes != 0, offset.Minutes % 30 != 0, offset.Duration()));
+        var offsets = Enumerable.Range(-12 * 4, (26 * 4) + 1)
+            .Select(quarters => TimeSpan.FromMinutes(15 * quarters));
+        var likelyFirst = offsets.OrderBy(
+            offset => (offset.Minutes != 0, offset.Minutes % 30 != 0, offset.Duration()));
         return [.. likelyFirst.Select(offset => $@"{(offset < TimeSpan.Zero ? '-' : '+')}{offset:hh\:mm}")];
     }
 
-    /// <param name="zones">A zone that made rows equal moves to the front.</param>
     private async Task PassAsync(List<string> zones)
     {
-        var (rows, isExact) = (1000L, true);
-        await foreach (var range in source.RangesAsync(table, To == table.Name ? target : null, null, () => rows))
+        var rows = 1000L;
+        var isExact = true;
+        var copy = To == table.Name ? target : null;
+        await foreach (var range in source.RangesAsync(table, copy, null, () => rows))
         {
             var begun = Stopwatch.GetTimestamp();
-            var sums = await Task.WhenAll(source.SumAsync(table, range), target.SumAsync(Copy, range));
+            var sums = await Task.WhenAll(
+                source.SumAsync(table, range), target.SumAsync(Copy, range));
             rows = TableReader.NextRows(rows, Stopwatch.GetElapsedTime(begun));
-            var differing = await DifferingAsync(range, sums[0], sums[1]);
-            foreach (var condition in Save is null ? [] : differing.Conditions)
+            isExact &= await EqualiseRangeAsync(range, sums[0], sums[1], zones);
+            if (!isExact)
             {
-                _ = await ExportAsync(target, Copy, condition, To, Save!);
+                zones = [.. zones.Take(1)];
             }
 
-            foreach (var zone in zones.ToList().TakeWhile(_ => differing.Conditions.Count > 0))
-            {
-                var before = differing.Rows;
-                await ReplaceAsync(differing.Conditions, zone);
-                differing = await DifferingAsync(range, sums[0], await target.SumAsync(Copy, range));
-                if (differing.Rows < before)
-                {
-                    _ = zones.Remove(zone);
-                    zones.Insert(0, zone);
-                }
-            }
-
-            isExact &= differing.Conditions.Count == 0;
-            zones = isExact ? zones : [.. zones.Take(1)];
             Report(sums[0].Rows);
         }
 
@@ -122,7 +117,42 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
         }
     }
 
-    private async Task<(List<string> Conditions, long Rows)> DifferingAsync(KeyRange range, RowsSum wanted, RowsSum found)
+    /// <summary>False: rows still differ after they were written in each zone.</summary>
+    /// <param name="zones">A zone that made rows equal moves to the front.</param>
+    private async Task<bool> EqualiseRangeAsync(
+        KeyRange range, RowsSum wanted, RowsSum found, List<string> zones)
+    {
+        var differing = await DifferingAsync(range, wanted, found);
+        if (Save is not null)
+        {
+            foreach (var condition in differing.Conditions)
+            {
+                _ = await ExportAsync(target, Copy, condition, To, Save);
+            }
+        }
+
+        foreach (var zone in zones.ToList())
+        {
+            if (differing.Conditions.Count == 0)
+            {
+                break;
+            }
+
+            var before = differing.Rows;
+            await ReplaceAsync(differing.Conditions, zone);
+            differing = await DifferingAsync(range, wanted, await target.SumAsync(Copy, range));
+            if (differing.Rows < before)
+            {
+                _ = zones.Remove(zone);
+                zones.Insert(0, zone);
+            }
+        }
+
+        return differing.Conditions.Count == 0;
+    }
+
+    private async Task<(List<string> Conditions, long Rows)> DifferingAsync(
+        KeyRange range, RowsSum wanted, RowsSum found)
     {
         var all = _sql.In(range);
         if (wanted == found)
@@ -130,13 +160,16 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
             return ([], 0);
         }
 
-        var hasTooManyHashes = table.Key.IsEmpty && Math.Max(wanted.Rows, found.Rows) > TableReader.MaxRows;
+        var hasTooManyHashes = table.Key.IsEmpty
+            && Math.Max(wanted.Rows, found.Rows) > TableReader.MaxRows;
         if (hasTooManyHashes || found.Rows == 0 || wanted.Rows == 0)
         {
             return ([all], wanted.Rows);
         }
 
-        var keys = LiveComparer.Unequal(await source.DigestsAsync(table, all), await target.DigestsAsync(Copy, all));
+        var original = await source.DigestsAsync(table, all);
+        var copied = await target.DigestsAsync(Copy, all);
+        var keys = LiveComparer.Unequal(original, copied);
         return ([.. keys.Chunk(KeysAtOnce).Select(_sql.Among).DefaultIfEmpty(all)], keys.Count);
     }
 
@@ -145,7 +178,8 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
         // All old rows go first, because a new one may have the unique values of another.
         foreach (var condition in conditions)
         {
-            var delete = $"DELETE FROM {Sql.Name(To)} WHERE {condition} LIMIT {TableReader.MaxRows}";
+            var delete =
+                $"DELETE FROM {Sql.Name(To)} WHERE {condition} LIMIT {TableReader.MaxRows}";
             int deleted;
             do
             {
@@ -157,7 +191,13 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
         var isLocal = zone != Utc;
         foreach (var condition in conditions)
         {
-            _ = await ExportAsync(source, table, condition, To, isLocal ? SendInZoneAsync : SendAsync, namesZone: isLocal);
+            _ = await ExportAsync(
+                source,
+                table,
+                condition,
+                To,
+                isLocal ? SendInZoneAsync : SendAsync,
+                namesZone: isLocal);
         }
 
         async Task SendInZoneAsync(string statement)
@@ -175,10 +215,17 @@ internal sealed class TableCopier(TableReader source, TableReader target, TableS
 
     private async Task SendAsync(string statement)
     {
-        _longestStatement ??= (await target.RowAsync("SELECT @@max_allowed_packet - 16 AS n")).Number("n");
+        if (_longestStatement is null)
+        {
+            var limit = await target.RowAsync("SELECT @@max_allowed_packet - 16 AS n");
+            _longestStatement = limit.Number("n");
+        }
+
         if (Encoding.UTF8.GetByteCount(statement) > _longestStatement)
         {
-            throw new RefusedException(RefusalReason.Unfit, $"a row of {table.Name} is too long for a statement; raise max_allowed_packet");
+            throw new RefusedException(
+                RefusalReason.Unfit,
+                $"a row of {table.Name} is too long for a statement; raise max_allowed_packet");
         }
 
         for (var attempt = 1; attempt < MostAttempts; attempt++)

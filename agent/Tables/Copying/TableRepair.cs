@@ -10,7 +10,11 @@ namespace MySqlHa.Tables;
 /// to that set, and the rows that differ are copied. Tables at which the applier stops are left out of replication until then.
 /// </summary>
 /// <param name="save">Keeps a statement that restores replaced rows.</param>
-internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Func<string, Task> save, CancellationToken cancellation)
+internal sealed class TableRepair(
+    ServerAccess leader,
+    ServerAccess follower,
+    Func<string, Task> save,
+    CancellationToken cancellation)
 {
     private const int Attempts = 20;
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(10);
@@ -25,18 +29,32 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
     {
         _tables.UnionWith(tables);
         var repaired = await Outcomes.OfAsync(RepairAsync, () => "a repair");
-        repaired = repaired is Outcome<Nothing>.Failed failed ? failed with { Sentence = "a statement of the repair failed" }
-            : repaired; // no rows
-
-        await using var local = new TableReader(follower, ServerCalls.Within(CleanUpTimeout, CancellationToken.None));
-        var closed = await Outcomes.OfAsync(async () =>
+        if (repaired is Outcome<Nothing>.Failed failed)
         {
-            _ = await local.UseAsync(ApplierPause.StopAsync);
-            _ = await local.RunAsync($"{Filter([])}; {Statements.CloseToWrites}; {Statements.StartApplier}");
-            _ = repaired is Outcome<Nothing>.Done || !HasChanged ? await local.RunAsync("SET GLOBAL offline_mode = OFF") : [];
-            return default(Nothing);
-        }, () => "the end of a repair");
-        return repaired is Outcome<Nothing>.Done ? closed : repaired;
+            // The server's message may contain rows.
+            repaired = failed with { Sentence = "a statement of the repair failed" };
+        }
+
+        var isRepaired = repaired is Outcome<Nothing>.Done;
+        var limit = ServerCalls.Within(CleanUpTimeout, CancellationToken.None);
+        await using var local = new TableReader(follower, limit);
+        var resumed = await Outcomes.OfAsync(
+            () => ResumeAsync(local, admitsClients: isRepaired || !HasChanged),
+            () => "the end of a repair");
+        return isRepaired ? resumed : repaired;
+    }
+
+    private static async Task<Nothing> ResumeAsync(TableReader local, bool admitsClients)
+    {
+        _ = await local.UseAsync(ApplierPause.StopAsync);
+        _ = await local.RunAsync(
+            $"{Filter([])}; {Statements.CloseToWrites}; {Statements.StartApplier}");
+        if (admitsClients)
+        {
+            _ = await local.RunAsync("SET GLOBAL offline_mode = OFF");
+        }
+
+        return default;
     }
 
     private static string Filter(IEnumerable<TableName> tables) =>
@@ -48,21 +66,36 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
         await using var probe = new Probe(follower);
 
         // If this agent ends, the next one finds super_read_only off and kills mysqld, which removes the filter too.
-        _ = await local.RunAsync($"{Statements.CloseToClients}; SET GLOBAL super_read_only = OFF; {DefinitionWriter.AgentSession},"
-            + " sql_log_bin = 0, sql_require_primary_key = 0");
-        for (var attempt = 1; _tables.Count > 0 && !await TryAsync(local, probe); attempt++)
+        _ = await local.RunAsync(
+            $"{Statements.CloseToClients}; SET GLOBAL super_read_only = OFF;"
+            + $" {DefinitionWriter.AgentSession}, sql_log_bin = 0, sql_require_primary_key = 0");
+        for (var attempt = 1; _tables.Count > 0; attempt++)
         {
+            var isRepaired = await TryAsync(local, probe);
+            if (isRepaired)
+            {
+                break;
+            }
+
             if (attempt == Attempts)
             {
-                throw new RefusedException(RefusalReason.Busy, "The tables were locked or altered at each attempt.");
+                throw new RefusedException(
+                    RefusalReason.Busy, "The tables were locked or altered at each attempt.");
             }
         }
 
         // The logs lack what was skipped and have the rows that were wrong. Like a clone, this server serves only what follows.
-        var newest = (await local.RunAsync($"{Statements.RotateLogs}; SHOW BINARY LOG STATUS"))[0].Text("File");
-        return await local.RunAsync($"{Statements.PurgeLogs(newest)}; SHOW BINARY LOGS") is [var oldest, ..] && oldest["Log_name"] == newest
-            ? default
-            : throw new RefusedException(RefusalReason.Busy, "The old binary logs are still being read.");
+        var status = await local.RowAsync($"{Statements.RotateLogs}; SHOW BINARY LOG STATUS");
+        var newest = status.Text("File");
+        var logs = await local.RunAsync($"{Statements.PurgeLogs(newest)}; SHOW BINARY LOGS");
+        var isPurged = logs is [var oldest, ..] && oldest["Log_name"] == newest;
+        if (!isPurged)
+        {
+            throw new RefusedException(
+                RefusalReason.Busy, "The old binary logs are still being read.");
+        }
+
+        return default;
     }
 
     /// <summary>False: it has to begin again, with more tables or a new snapshot.</summary>
@@ -72,23 +105,35 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
         var before = await StatusAsync(probe);
         if (before.Applier is { ErrorNumber: > 0 } failed)
         {
-            await IgnoreAsync(local, failed.Table is { } table && !_ignored.Contains(table) ? [table]
-                : throw new RefusedException(RefusalReason.NotApplied, $"The applier stops at {failed.ErrorText}."));
+            if (failed.Table is not { } table || _ignored.Contains(table))
+            {
+                throw new RefusedException(
+                    RefusalReason.NotApplied, $"The applier stops at {failed.ErrorText}.");
+            }
+
+            await IgnoreAsync(local, [table]);
         }
 
         await using var source = new TableReader(leader, cancellation) { LimitsScans = false };
-        var (written, others) = await SnapshotAsync(source, locksDefinitions: (await ObjectRepair.OthersAsync(local, _tables)).Count > 0);
+        var localOthers = await ObjectRepair.OthersAsync(local, _tables);
+        var (written, others) = await SnapshotAsync(
+            source, locksDefinitions: localOthers.Count > 0);
         var moment = before.Executed.Union(written);
-        if (!before.Executed.Equals(moment) && !await ApplyAsync(local, probe, moment))
+        if (!before.Executed.Equals(moment))
         {
-            return false;
+            var hasReachedMoment = await ApplyAsync(local, probe, moment);
+            if (!hasReachedMoment)
+            {
+                return false;
+            }
         }
 
         HasChanged = true;
         try
         {
             await new ObjectRepair(source, local, save).RunAsync(_tables, others);
-            if ((await StatusAsync(probe)).Executed.Equals(moment))
+            var after = await StatusAsync(probe);
+            if (after.Executed.Equals(moment))
             {
                 return true;
             }
@@ -103,35 +148,47 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
     }
 
     /// <summary>Returns a GTID set at which the tables are as in the snapshot, and the other objects at that moment.</summary>
-    private async Task<(GtidSet, List<Definition>)> SnapshotAsync(TableReader source, bool locksDefinitions)
+    private async Task<(GtidSet, List<Definition>)> SnapshotAsync(
+        TableReader source, bool locksDefinitions)
     {
         if (!await source.UseAsync(UserSchemas.SeesAllAsync))
         {
-            throw new RefusedException(RefusalReason.NotInForce, "The leader's agent has not allowed repairs yet.");
+            throw new RefusedException(
+                RefusalReason.NotInForce, "The leader's agent has not allowed repairs yet.");
         }
 
-        var existing = (await source.UseAsync(c => Catalog.ObjectsAsync(c, null, null))).Select(o => o.AsTable()).ToHashSet();
+        var objects = await source.UseAsync(c => Catalog.ObjectsAsync(c, null, null));
+        var existing = objects.Select(what => what.AsTable()).ToHashSet();
         var tables = _tables.Where(existing.Contains).ToList();
-        locksDefinitions |= tables.Count == 0 || (await ObjectRepair.OthersAsync(source, _tables)).Count > 0;
+        locksDefinitions |= tables.Count == 0
+            || (await ObjectRepair.OthersAsync(source, _tables)).Count > 0;
         for (var attempt = 0; ; attempt++)
         {
             try
             {
                 List<string> locks = locksDefinitions ? [LeaderLock.Definitions] : [];
-                locks.AddRange(tables.Count > 0 ? [LeaderLock.Tables(tables, urgent: attempt > 0)] : []);
-                return await LeaderLock.HoldAsync(leader, string.Join("; ", locks), async holder =>
+                if (tables.Count > 0)
                 {
-                    await source.BeginSnapshotAsync();
-                    var written = await holder.WrittenAsync();
-                    _ = await holder.RunAsync("UNLOCK TABLES");
-                    var others = locksDefinitions ? await ObjectRepair.OthersAsync(holder, _tables) : [];
-                    return (written, await holder.DefinitionsAsync(others));
-                }, cancellation);
+                    locks.Add(LeaderLock.Tables(tables, urgent: attempt > 0));
+                }
+
+                var take = string.Join("; ", locks);
+                return await LeaderLock.HoldAsync(leader, take, BeginAsync, cancellation);
             }
             catch (DbException e) when (TableReader.IsAltered(e) && attempt < 3)
             {
-                await Task.Delay(TimeSpan.FromSeconds(attempt), cancellation); // clients have waited behind the lock
+                // Clients have waited behind the lock.
+                await Task.Delay(TimeSpan.FromSeconds(attempt), cancellation);
             }
+        }
+
+        async Task<(GtidSet, List<Definition>)> BeginAsync(TableReader holder)
+        {
+            await source.BeginSnapshotAsync();
+            var written = await holder.WrittenAsync();
+            _ = await holder.RunAsync("UNLOCK TABLES");
+            var others = locksDefinitions ? await ObjectRepair.OthersAsync(holder, _tables) : [];
+            return (written, await holder.DefinitionsAsync(others));
         }
     }
 
@@ -139,7 +196,9 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
     {
         HasChanged |= _ignored.Count > 0;
         _ = await local.RunAsync($"{Filter(_ignored)}; {Statements.ApplyUntil(moment)}");
-        while (await StatusAsync(probe) is { Applier.State: ReplicationState.On } status && !status.Executed.Contains(moment))
+        var status = await StatusAsync(probe);
+        while (status is { Applier.State: ReplicationState.On }
+            && !status.Executed.Contains(moment))
         {
             if (status.Receiver.State == ReplicationState.Off)
             {
@@ -147,6 +206,7 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
             }
 
             await Task.Delay(50, cancellation);
+            status = await StatusAsync(probe);
         }
 
         _ = await local.UseAsync(ApplierPause.StopAsync);
@@ -157,10 +217,18 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
     private async Task IgnoreAsync(TableReader local, ImmutableArray<TableName> tables)
     {
         var keys = (await local.UseAsync(Catalog.ForeignKeysAsync)).ToList();
-        var neighbours = keys.Concat(keys.Select(k => (Child: k.Parent, Parent: k.Child))).ToLookup(k => k.Child, k => k.Parent);
-        for (var open = new Stack<TableName>(tables); open.TryPop(out var table);)
+        var reversed = keys.Select(key => (Child: key.Parent, Parent: key.Child));
+        var neighbours = keys.Concat(reversed).ToLookup(key => key.Child, key => key.Parent);
+        var open = new Stack<TableName>(tables);
+        while (open.TryPop(out var table))
         {
-            foreach (var next in _ignored.Add(table) ? neighbours[table] : [])
+            var isNew = _ignored.Add(table);
+            if (!isNew)
+            {
+                continue;
+            }
+
+            foreach (var next in neighbours[table])
             {
                 open.Push(next);
             }
@@ -171,6 +239,7 @@ internal sealed class TableRepair(ServerAccess leader, ServerAccess follower, Fu
 
     private async Task<ServerStatus> StatusAsync(Probe probe) =>
         await probe.RunAsync(cancellation) is ProbeOutcome.Answered { Status: var status }
-        ? status
-        : throw new RefusedException(RefusalReason.Busy, "The follower's status could not be read.");
+            ? status
+            : throw new RefusedException(
+                RefusalReason.Busy, "The follower's status could not be read.");
 }

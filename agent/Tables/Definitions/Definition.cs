@@ -8,7 +8,8 @@ namespace MySqlHa.Tables;
 /// <summary>The statement that creates an object exactly, and the session in which it has that meaning.</summary>
 /// <param name="Create">Empty for a schema.</param>
 /// <param name="Version">That of the server.</param>
-internal sealed record Definition(SchemaObject What, string Create, DefinitionSums Sums, string Version)
+internal sealed record Definition(
+    SchemaObject What, string Create, DefinitionSums Sums, string Version)
 {
     public string SqlMode { get; init; } = TableReader.SqlMode;
 
@@ -21,13 +22,18 @@ internal sealed record Definition(SchemaObject What, string Create, DefinitionSu
     /// <summary>The schema's collation when the object was created; null: it does not matter.</summary>
     public string? SchemaCollation { get; init; }
 
-    public string Session => $"SET SESSION sql_mode = {Sql.Quoted(SqlMode)}, time_zone = {Sql.Quoted(TimeZone)},"
-        + $" collation_connection = {Sql.Quoted(ConnectionCollation)}, character_set_client = {Sql.Quoted(ClientCharacterSet)}";
+    public string Session =>
+        $"SET SESSION sql_mode = {Sql.Quoted(SqlMode)}, time_zone = {Sql.Quoted(TimeZone)},"
+        + $" collation_connection = {Sql.Quoted(ConnectionCollation)},"
+        + $" character_set_client = {Sql.Quoted(ClientCharacterSet)}";
 
     public static bool AllMatch(IReadOnlyList<Definition> some, IReadOnlyList<Definition> others) =>
-        some.Count == others.Count && some.Zip(others).All(pair => pair.First.What == pair.Second.What && pair.First.Matches(pair.Second));
+        some.Count == others.Count
+        && some.Zip(others)
+            .All(pair => pair.First.What == pair.Second.What && pair.First.Matches(pair.Second));
 
-    public SqlTokens ToTokens() => new(Create, new SqlDialect(CharacterSet: ClientCharacterSet).WithMode(SqlMode));
+    public SqlTokens ToTokens() =>
+        new(Create, new SqlDialect(CharacterSet: ClientCharacterSet).WithMode(SqlMode));
 
     public bool Matches(Definition? other) => Sums.Facts == other?.Sums.Facts && HasTextOf(other);
 
@@ -36,13 +42,16 @@ internal sealed record Definition(SchemaObject What, string Create, DefinitionSu
     /// </summary>
     public bool HasTextOf(Definition other)
     {
-        if (What.Kind == "table" && new ShownTable(Create).Columns() != new ShownTable(other.Create).Columns())
+        if (What.Kind == "table"
+            && new ShownTable(Create).Columns() != new ShownTable(other.Create).Columns())
         {
             return false;
         }
 
         var isPrintedByOtherVersion = What.Kind is "table" or "view" && Version != other.Version;
-        return isPrintedByOtherVersion || Sums.Texts == other.Sums.Texts || Fingerprint() == other.Fingerprint();
+        return isPrintedByOtherVersion
+            || Sums.Texts == other.Sums.Texts
+            || Fingerprint() == other.Fingerprint();
     }
 
     /// <summary>A hash of the statement, without what differs between an object and its exact copy.</summary>
@@ -52,7 +61,8 @@ internal sealed record Definition(SchemaObject What, string Create, DefinitionSu
         var start = What.Kind == "event" ? t.Find("DO") : 0;
         var words = What.Kind == "table" ? new ShownTable(Create).Words()
             : Enumerable.Range(start, t.Count - start).Select(t.Raw).Where(word => word != ";");
-        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', words))));
+        return Convert.ToHexString(
+            SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', words))));
     }
 
     /// <summary>The account that creates the object becomes its definer.</summary>

@@ -23,16 +23,19 @@ internal static class DefinitionReader
     };
 
     /// <summary>Null: there is no such object.</summary>
-    public static async Task<Definition?> DefinitionAsync(this TableReader server, SchemaObject what)
+    public static async Task<Definition?> DefinitionAsync(
+        this TableReader server, SchemaObject what)
     {
-        var sums = (await server.UseAsync(c => Catalog.DefinitionsAsync(c, what))).Values.FirstOrDefault();
+        var found = await server.UseAsync(c => Catalog.DefinitionsAsync(c, what));
+        var sums = found.Values.FirstOrDefault();
         if (sums is null)
         {
             return null;
         }
 
         // A view is printed without the name of the current schema.
-        var current = await server.RowAsync($"USE {Sql.Name(what.Schema)}; SELECT @@version, @@collation_database AS collation");
+        var current = await server.RowAsync(
+            $"USE {Sql.Name(what.Schema)}; SELECT @@version, @@collation_database AS collation");
         var empty = new Definition(what, "", sums, current.First);
         if (what.Kind == "schema")
         {
@@ -44,7 +47,8 @@ internal static class DefinitionReader
     }
 
     /// <summary>The definitions of those objects that exist.</summary>
-    public static async Task<List<Definition>> DefinitionsAsync(this TableReader server, IEnumerable<SchemaObject> objects)
+    public static async Task<List<Definition>> DefinitionsAsync(
+        this TableReader server, IEnumerable<SchemaObject> objects)
     {
         var all = new List<Definition?>();
         foreach (var what in objects)
@@ -56,9 +60,12 @@ internal static class DefinitionReader
     }
 
     /// <summary>The definition of an object, followed by those of its triggers; empty: there is no such object.</summary>
-    public static async Task<List<Definition>> WithTriggersAsync(this TableReader server, SchemaObject what)
+    public static async Task<List<Definition>> WithTriggersAsync(
+        this TableReader server, SchemaObject what)
     {
-        var triggers = what.Kind == "table" ? await server.UseAsync(c => Catalog.TriggersAsync(c, what.Schema, what.Name)) : [];
+        var triggers = what.Kind == "table"
+            ? await server.UseAsync(c => Catalog.TriggersAsync(c, what.Schema, what.Name))
+            : [];
         return await server.DefinitionsAsync([what, .. triggers.Select(found => found.Trigger)]);
     }
 
@@ -70,7 +77,8 @@ internal static class DefinitionReader
             await connection.ExecuteAsync("SET SESSION character_set_results = binary");
             try
             {
-                return await connection.StreamBytesAsync($"SHOW CREATE {what.Kind} {Sql.Name(what.FullName())}").FirstAsync();
+                var show = $"SHOW CREATE {what.Kind} {Sql.Name(what.FullName())}";
+                return await connection.StreamBytesAsync(show).FirstAsync();
             }
             finally
             {
@@ -89,10 +97,13 @@ internal static class DefinitionReader
             ConnectionCollation = Text("connection") ?? empty.ConnectionCollation,
             SchemaCollation = Text("schema"),
         };
-        var create = shown["create"] ?? throw new RefusedException(RefusalReason.Unfit, $"{what} cannot be read; grant SHOW_ROUTINE");
+        var create = shown["create"]
+            ?? throw new RefusedException(
+                RefusalReason.Unfit, $"{what} cannot be read; grant SHOW_ROUTINE");
         return await new ShownText(context, create).InUtf8Async(server);
 
-        string? Text(string column) => shown.GetValueOrDefault(column) is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
+        string? Text(string column) =>
+            shown.GetValueOrDefault(column) is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
     }
 
     private static async Task<Definition> ProbeAsync(TableReader server, Definition shown)
@@ -101,18 +112,25 @@ internal static class DefinitionReader
         var t = table.Tokens;
         foreach (var (name, value) in table.ColumnPlaces)
         {
+            var column = Sql.Name(t.Name(name));
             if (t[name + 1] == "FLOAT" && value > 0)
             {
-                var digits = await DefaultAsync(server, shown.What.FullName(), Sql.Name(t.Name(name))) ?? t.Name(value);
+                var digits = await DefaultAsync(server, shown.What.FullName(), column)
+                    ?? t.Name(value);
                 double exact = float.Parse(digits, CultureInfo.InvariantCulture);
                 t.Replace(value, FormattableString.Invariant($"'{exact:R}'"));
             }
 
-            var doubtful = table.Labels(name).Index().Where(label => t.Raw(label.Item.From).Contains('?')).ToList();
+            var doubtful = table.Labels(name)
+                .Index()
+                .Where(label => t.Raw(label.Item.From).Contains('?'))
+                .ToList();
             if (doubtful.Count > 0)
             {
-                var numbers = doubtful.Select(label => t[name + 1] == "SET" ? 1UL << label.Index : (ulong)label.Index + 1);
-                foreach (var (label, hex) in doubtful.Zip(await LabelsAsync(server, shown.What, Sql.Name(t.Name(name)), numbers)))
+                var numbers = doubtful.Select(
+                    label => t[name + 1] == "SET" ? 1UL << label.Index : (ulong)label.Index + 1);
+                var labels = await LabelsAsync(server, shown.What, column, numbers);
+                foreach (var (label, hex) in doubtful.Zip(labels))
                 {
                     t.Replace(label.Item.From, $"X'{hex}'");
                 }
@@ -123,16 +141,20 @@ internal static class DefinitionReader
     }
 
     /// <summary>Of a column that is NOT NULL, DEFAULT() needs a row, or else a subquery beside an aggregate.</summary>
-    private static async Task<string?> DefaultAsync(TableReader server, TableName table, string column)
+    private static async Task<string?> DefaultAsync(
+        TableReader server, TableName table, string column)
     {
         var value = $"CONCAT(CAST(DEFAULT(t.{column}) AS DOUBLE))";
         var rows = await server.RunAsync($"SELECT {value} AS v FROM {Sql.Name(table)} t LIMIT 1");
-        var row = rows.FirstOrDefault() ?? await server.RowAsync($"SELECT COUNT(*), (SELECT {value}) AS v FROM {Sql.Name(table)} t");
+        var row = rows.FirstOrDefault()
+            ?? await server.RowAsync(
+                $"SELECT COUNT(*), (SELECT {value}) AS v FROM {Sql.Name(table)} t");
         return row["v"];
     }
 
     /// <summary>Stores the labels with these numbers in a temporary table. A session in a snapshot could not create one.</summary>
-    private static async Task<List<string>> LabelsAsync(TableReader server, SchemaObject table, string column, IEnumerable<ulong> numbers)
+    private static async Task<List<string>> LabelsAsync(
+        TableReader server, SchemaObject table, string column, IEnumerable<ulong> numbers)
     {
         await using var aside = server.Twin();
         var probe = $"{Sql.Name(table.Schema)}.mysqlha_labels";
@@ -149,7 +171,8 @@ internal static class DefinitionReader
         {
             var account = (await server.RowAsync("SELECT CURRENT_USER()")).First;
             throw new RefusedException(
-                RefusalReason.Unfit, $"the labels of {column} in {table} cannot be read; grant CREATE TEMPORARY TABLES to {account}");
+                RefusalReason.Unfit,
+                $"the labels of {column} in {table} cannot be read; grant CREATE TEMPORARY TABLES to {account}");
         }
     }
 }

@@ -12,13 +12,19 @@ internal static class DefinitionWriter
         "SET SESSION foreign_key_checks = OFF, restrict_fk_on_non_standard_key = OFF, explicit_defaults_for_timestamp = ON";
 
     /// <summary>The agent's account can also create tables that the server's settings would change or refuse.</summary>
-    public const string AgentSession = $"{Session}, sql_generate_invisible_primary_key = OFF, innodb_strict_mode = OFF";
+    public const string AgentSession =
+        $"{Session}, sql_generate_invisible_primary_key = OFF, innodb_strict_mode = OFF";
 
-    private const string Reset = $"SET NAMES utf8mb4, SESSION sql_mode = '{TableReader.SqlMode}', time_zone = '+00:00'";
-    private static readonly string[] Order = ["schema", "table", "function", "procedure", "view", "trigger", "event"];
+    private const string Reset =
+        $"SET NAMES utf8mb4, SESSION sql_mode = '{TableReader.SqlMode}', time_zone = '+00:00'";
+    private static readonly string[] Order =
+        ["schema", "table", "function", "procedure", "view", "trigger", "event"];
 
-    public static Task DropAsync(this TableReader server, SchemaObject what) =>
-        server.RunAsync($"DROP {what.Kind} IF EXISTS {(what.Kind == "schema" ? Sql.Name(what.Schema) : Sql.Name(what.FullName()))}");
+    public static Task DropAsync(this TableReader server, SchemaObject what)
+    {
+        var name = what.Kind == "schema" ? Sql.Name(what.Schema) : Sql.Name(what.FullName());
+        return server.RunAsync($"DROP {what.Kind} IF EXISTS {name}");
+    }
 
     /// <summary>A view may use others, so what fails is tried again as long as something succeeds.</summary>
     public static async Task CreateAllAsync(this TableReader server, IEnumerable<Definition> all)
@@ -41,8 +47,10 @@ internal static class DefinitionWriter
 
             if (failed.Count == left.Count)
             {
+                var errors = NewNames.List(failed.ConvertAll(f => f.Why));
                 throw new RefusedException(
-                    RefusalReason.Unfit, $"the cluster cannot create {NewNames.List(failed.ConvertAll(f => f.Why))}; correct the original");
+                    RefusalReason.Unfit,
+                    $"the cluster cannot create {errors}; correct the original");
             }
 
             left = failed.ConvertAll(f => f.Definition);
@@ -51,10 +59,12 @@ internal static class DefinitionWriter
 
     private static async Task CreateAsync(TableReader server, Definition definition)
     {
-        var (what, schema) = (definition.What, Sql.Name(definition.What.Schema));
+        var what = definition.What;
+        var schema = Sql.Name(definition.What.Schema);
         if (what.Kind == "schema")
         {
-            _ = await server.RunAsync($"CREATE SCHEMA IF NOT EXISTS {schema} COLLATE {Sql.Quoted(definition.SchemaCollation!)}");
+            var collation = Sql.Quoted(definition.SchemaCollation!);
+            _ = await server.RunAsync($"CREATE SCHEMA IF NOT EXISTS {schema} COLLATE {collation}");
             _ = await EnterAsync(server, schema, definition.SchemaCollation);
             return;
         }
@@ -72,16 +82,20 @@ internal static class DefinitionWriter
         }
 
         // An event may expire at once, and MySQL rewrites a view's text. Comparisons of both servers cover them.
-        var created = what.Kind is "event" or "view" ? definition : await server.DefinitionAsync(what);
+        var created = what.Kind is "event" or "view"
+            ? definition
+            : await server.DefinitionAsync(what);
         if (created is null || !definition.HasTextOf(created))
         {
             throw new RefusedException(
-                RefusalReason.Unfit, $"MySQL does not create {what} as it prints it; create the original again from SHOW CREATE");
+                RefusalReason.Unfit,
+                $"MySQL does not create {what} as it prints it; create the original again from SHOW CREATE");
         }
     }
 
     /// <summary>Makes a schema the current one, gives it a collation, and returns the one that it had.</summary>
-    private static async Task<string> EnterAsync(TableReader server, string schema, string? collation)
+    private static async Task<string> EnterAsync(
+        TableReader server, string schema, string? collation)
     {
         var before = (await server.RowAsync($"USE {schema}; SELECT @@collation_database")).First;
         if (collation is not null && collation != before)

@@ -33,7 +33,9 @@ internal sealed class ShownTable
         get
         {
             var computed = ByZone();
-            var unstored = computed.Where(item => Has(item, "VIRTUAL")).Select(item => _t.Lower(item.From)).ToHashSet();
+            var unstored = computed.Where(item => Has(item, "VIRTUAL"))
+                .Select(item => _t.Lower(item.From))
+                .ToHashSet();
             var indexes = _items.Where(item => _t[item.From] is "KEY" or "UNIQUE");
             return indexes.Any(index => computed.Contains(index) || Operands(index).Any(at => IsOneOf(at, unstored)));
         }
@@ -48,8 +50,10 @@ internal sealed class ShownTable
     {
         var hasDisplayWidth = _t[column.Name + 1] is [.., 'I', 'N', 'T'] or "YEAR";
         var end = _t[column.Name + 2] == "(" ? _t.Closing(column.Name + 2) + 1 : column.Name + 2;
-        var type = Within((column.Name, hasDisplayWidth ? column.Name + 2 : end)).Concat(Within((end, _t.Skip(end, "UNSIGNED"))));
-        return type.Concat(Within((column.Default, _t.Skip(column.Default + 1, "'")))).Select(_t.Raw);
+        var nameAndType = Within((column.Name, hasDisplayWidth ? column.Name + 2 : end));
+        var unsigned = Within((end, _t.Skip(end, "UNSIGNED")));
+        var value = Within((column.Default, _t.Skip(column.Default + 1, "'")));
+        return nameAndType.Concat(unsigned).Concat(value).Select(_t.Raw);
     }));
 
     /// <summary>The words without the counter, and without what a server may print for only one of two equal tables.</summary>
@@ -62,7 +66,8 @@ internal sealed class ShownTable
                 ("AUTO_INCREMENT", "=") or ("CHARACTER", "SET") => 3,
                 ("DEFAULT", "NULL") => 2,
                 ("COLLATE", _) when _t.Depth(at) == 1 => 2,
-                _ when _t.IsIntroduced(at + 1) && (_t[at] is "_UTF8MB3" or "_UTF8MB4" || Ascii.IsValid(_t.Bytes(at + 1))) => 1,
+                _ when _t.IsIntroduced(at + 1)
+                    && (_t[at] is "_UTF8MB3" or "_UTF8MB4" || Ascii.IsValid(_t.Bytes(at + 1))) => 1,
                 _ => 0,
             };
             if (skipped == 0)
@@ -78,41 +83,56 @@ internal sealed class ShownTable
     public List<string> RemoveOutsideKeys()
     {
         var text = _t.ToBytes();
-        var outside = _items.FindAll(item => _t[item.From + 2] == "FOREIGN" && _t[_t.Find("REFERENCES", item.From) + 2] == ".");
+        var outside = _items.FindAll(
+            item => _t[item.From + 2] == "FOREIGN" && _t[_t.Find("REFERENCES", item.From) + 2] == ".");
         outside.ForEach(item => _t.Remove(item.From - 1, item.To));
-        return outside.ConvertAll(item => Encoding.UTF8.GetString(text[_t.StartOf(item.From).._t.StartOf(item.To)]).TrimEnd());
+        return outside.ConvertAll(
+            item => Encoding.UTF8.GetString(text[_t.StartOf(item.From).._t.StartOf(item.To)]).TrimEnd());
     }
 
     /// <summary>Removes tablespaces and folders from <see cref="Tokens"/>, so that the table gets a file of its own.</summary>
     public void RemoveStorage()
     {
-        foreach (var at in Within((_items[^1].To, _t.Count)).Where(at => _t[at] == "TABLESPACE" || _t[at + 1] == "DIRECTORY"))
+        var options = Within((_items[^1].To, _t.Count));
+        foreach (var at in options.Where(at => _t[at] == "TABLESPACE" || _t[at + 1] == "DIRECTORY"))
         {
             _t.Remove(at, _t.Skip(at + 1, "DIRECTORY", "=") + 1);
         }
     }
 
-    private static IEnumerable<int> Within((int From, int To) item) => Enumerable.Range(item.From, Math.Max(0, item.To - item.From));
+    private static IEnumerable<int> Within((int From, int To) item) =>
+        Enumerable.Range(item.From, Math.Max(0, item.To - item.From));
 
     private bool IsColumn((int From, int To) item) => _t[item.From] == "`";
 
-    private bool Has((int From, int To) item, string word) => Within(item).Any(at => _t[at] == word);
+    private bool Has((int From, int To) item, string word) =>
+        Within(item).Any(at => _t[at] == word);
 
-    private bool IsOneOf(int at, HashSet<string> columns) => _t[at] == "`" && columns.Contains(_t.Lower(at));
+    private bool IsOneOf(int at, HashSet<string> columns) =>
+        _t[at] == "`" && columns.Contains(_t.Lower(at));
 
-    private IEnumerable<int> Operands((int From, int To) item, int depth = 2) => Within(item).Where(at => _t.Depth(at) >= depth);
+    private IEnumerable<int> Operands((int From, int To) item, int depth = 2) =>
+        Within(item).Where(at => _t.Depth(at) >= depth);
 
     /// <summary>The generated columns and functional indexes that convert between a moment and a local time.</summary>
     private List<(int From, int To)> ByZone()
     {
-        var moments = _items.Where(item => IsColumn(item) && _t[item.From + 1] == "TIMESTAMP").Select(i => _t.Lower(i.From)).ToHashSet();
-        var (found, derived) = (new List<(int From, int To)>(), new HashSet<string>());
-        foreach (var item in _items.Where(item => Has(item, "GENERATED") || _t[item.From] is "KEY" or "UNIQUE"))
+        var moments = _items.Where(item => IsColumn(item) && _t[item.From + 1] == "TIMESTAMP")
+            .Select(i => _t.Lower(i.From))
+            .ToHashSet();
+        var found = new List<(int From, int To)>();
+        var derived = new HashSet<string>();
+        var candidates = _items.Where(
+            item => Has(item, "GENERATED") || _t[item.From] is "KEY" or "UNIQUE");
+        foreach (var item in candidates)
         {
             if (IsOneOf(item.From, moments) || Operands(item, IsColumn(item) ? 2 : 3).Any(Converts))
             {
                 found.Add(item);
-                derived.UnionWith(IsColumn(item) ? [_t.Lower(item.From)] : []);
+                if (IsColumn(item))
+                {
+                    _ = derived.Add(_t.Lower(item.From));
+                }
             }
         }
 
@@ -122,7 +142,8 @@ internal sealed class ShownTable
         {
             "FROM_UNIXTIME" => true,
             "UNIX_TIMESTAMP" => !IsOneOf(at + 2, moments),
-            _ => IsOneOf(at, derived) || (IsOneOf(at, moments) && _t[at - 2] != "UNIX_TIMESTAMP" && _t[at + 1] != "IS"),
+            _ when IsOneOf(at, derived) => true,
+            _ => IsOneOf(at, moments) && _t[at - 2] != "UNIX_TIMESTAMP" && _t[at + 1] != "IS",
         };
     }
 }

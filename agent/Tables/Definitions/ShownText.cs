@@ -18,22 +18,28 @@ internal sealed class ShownText
 
     public ShownText(Definition context, byte[] text)
     {
-        (_context, _text) = (context, text);
-        _dialect = new SqlDialect(CharacterSet: context.ClientCharacterSet).WithMode(context.SqlMode);
+        _context = context;
+        _text = text;
+        _dialect = new SqlDialect(CharacterSet: context.ClientCharacterSet)
+            .WithMode(context.SqlMode);
         _t = new SqlTokens(text, _dialect);
     }
 
     public async Task<Definition> InUtf8Async(TableReader server)
     {
         var own = ServersParts();
-        if (Utf8.IsValid(_text) && (_dialect.IsUtf8 || own.TrueForAll(part => Ascii.IsValid(part.Text))))
+        var hasOneCharacterSet = _dialect.IsUtf8
+            || own.TrueForAll(part => Ascii.IsValid(part.Text));
+        if (Utf8.IsValid(_text) && hasOneCharacterSet)
         {
             return _context with { Create = Encoding.UTF8.GetString(_text) };
         }
 
-        var (result, done) = (new List<byte>(), 0);
+        var result = new List<byte>();
+        var done = 0;
         var introduced = Enumerable.Range(0, _t.Count).Where(_t.IsIntroduced).Select(Introduced);
-        foreach (var part in own.Concat(introduced).Append(Kept(_text.Length, _text.Length)).OrderBy(part => part.From))
+        var end = Kept(_text.Length, _text.Length);
+        foreach (var part in own.Concat(introduced).Append(end).OrderBy(part => part.From))
         {
             result.AddRange(await ConvertAsync(server, _text[done..part.From]));
             result.AddRange(part.Text);
@@ -41,9 +47,18 @@ internal sealed class ShownText
         }
 
         var bytes = result.ToArray();
-        return Utf8.IsValid(bytes)
-            ? _context with { Create = Encoding.UTF8.GetString(bytes), ClientCharacterSet = "utf8mb4" }
-            : throw new RefusedException(RefusalReason.Unfit, $"{_context.What} has bytes that are no text; write them as X'…' in it");
+        if (!Utf8.IsValid(bytes))
+        {
+            throw new RefusedException(
+                RefusalReason.Unfit,
+                $"{_context.What} has bytes that are no text; write them as X'…' in it");
+        }
+
+        return _context with
+        {
+            Create = Encoding.UTF8.GetString(bytes),
+            ClientCharacterSet = "utf8mb4",
+        };
     }
 
     private List<Part> ServersParts()
@@ -58,8 +73,10 @@ internal sealed class ShownText
                 // The lines between the parameters and the body are indented.
                 var open = _t.Find("(");
                 var close = _t.StartOf(_t.Closing(open));
-                var lineEnds = Enumerable.Range(close, _text.Length - close - 1).Where(at => _text[at] == '\n');
-                return [Kept(0, _t.StartOf(open)), Kept(close, lineEnds.FirstOrDefault(at => _text[at + 1] != ' ', close))];
+                var lineEnds = Enumerable.Range(close, _text.Length - close - 1)
+                    .Where(at => _text[at] == '\n');
+                var body = lineEnds.FirstOrDefault(at => _text[at + 1] != ' ', close);
+                return [Kept(0, _t.StartOf(open)), Kept(close, body)];
             default:
                 return [];
         }
@@ -70,7 +87,13 @@ internal sealed class ShownText
     private Part Introduced(int at)
     {
         var part = Kept(_t.StartOf(at), _t.StartOf(at) + _t.Bytes(at).Length);
-        return Utf8.IsValid(part.Text) ? part : part with { Text = Encoding.ASCII.GetBytes($" {CellWriter.Hex(_t.Value(at, _dialect))}") };
+        if (Utf8.IsValid(part.Text))
+        {
+            return part;
+        }
+
+        var hex = CellWriter.Hex(_t.Value(at, _dialect));
+        return part with { Text = Encoding.ASCII.GetBytes($" {hex}") };
     }
 
     private async Task<byte[]> ConvertAsync(TableReader server, byte[] text)
@@ -81,7 +104,8 @@ internal sealed class ShownText
         }
 
         var literal = CellWriter.Compact(new Cell.Bytes(text, _dialect.CharacterSet));
-        return Convert.FromHexString((await server.RowAsync($"SELECT HEX(CONVERT({literal} USING utf8mb4)) AS text")).First);
+        var row = await server.RowAsync($"SELECT HEX(CONVERT({literal} USING utf8mb4)) AS text");
+        return Convert.FromHexString(row.First);
     }
 
     private sealed record Part(int From, int To, byte[] Text);

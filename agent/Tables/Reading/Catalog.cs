@@ -18,18 +18,38 @@ internal static class Catalog
     [
         new("schema", "SCHEMATA", "DEFAULT_COLLATION_NAME") { Schema = "SCHEMA_NAME", Name = "''" },
         new("table", "TABLES", "ENGINE TABLE_COLLATION") { Where = BaseTables },
-        new("table", "COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)",
-            "ORDINAL_POSITION COLUMN_NAME DATA_TYPE IS_NULLABLE COLLATION_NAME", "COLUMN_TYPE COLUMN_DEFAULT EXTRA GENERATION_EXPRESSION")
+        new(
+            "table",
+            "COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)",
+            "ORDINAL_POSITION COLUMN_NAME DATA_TYPE IS_NULLABLE COLLATION_NAME",
+            "COLUMN_TYPE COLUMN_DEFAULT EXTRA GENERATION_EXPRESSION")
         { Where = BaseTables },
-        new("table", "STATISTICS", "INDEX_NAME SEQ_IN_INDEX COLUMN_NAME NON_UNIQUE COLLATION SUB_PART INDEX_TYPE IS_VISIBLE", "EXPRESSION"),
+        new(
+            "table",
+            "STATISTICS",
+            "INDEX_NAME SEQ_IN_INDEX COLUMN_NAME NON_UNIQUE COLLATION SUB_PART INDEX_TYPE IS_VISIBLE",
+            "EXPRESSION"),
         new("table", "KEY_COLUMN_USAGE",
             "CONSTRAINT_NAME COLUMN_NAME REFERENCED_TABLE_SCHEMA REFERENCED_TABLE_NAME REFERENCED_COLUMN_NAME"),
-        new("table", "REFERENTIAL_CONSTRAINTS", "CONSTRAINT_NAME UPDATE_RULE DELETE_RULE") { Schema = "CONSTRAINT_SCHEMA" },
-        new("table", "TABLE_CONSTRAINTS JOIN information_schema.CHECK_CONSTRAINTS USING (CONSTRAINT_SCHEMA, CONSTRAINT_NAME)",
-            "CONSTRAINT_NAME ENFORCED", "CHECK_CLAUSE"),
-        new("table", "PARTITIONS", "PARTITION_NAME SUBPARTITION_NAME PARTITION_METHOD", "PARTITION_EXPRESSION PARTITION_DESCRIPTION")
+        new("table", "REFERENTIAL_CONSTRAINTS", "CONSTRAINT_NAME UPDATE_RULE DELETE_RULE")
+        {
+            Schema = "CONSTRAINT_SCHEMA",
+        },
+        new(
+            "table",
+            "TABLE_CONSTRAINTS JOIN information_schema.CHECK_CONSTRAINTS USING (CONSTRAINT_SCHEMA, CONSTRAINT_NAME)",
+            "CONSTRAINT_NAME ENFORCED",
+            "CHECK_CLAUSE"),
+        new(
+            "table",
+            "PARTITIONS",
+            "PARTITION_NAME SUBPARTITION_NAME PARTITION_METHOD",
+            "PARTITION_EXPRESSION PARTITION_DESCRIPTION")
         { Where = "PARTITION_NAME IS NOT NULL" },
-        new("trigger", "TRIGGERS", $"EVENT_OBJECT_TABLE EVENT_MANIPULATION ACTION_TIMING ACTION_ORDER DEFINER {Context}",
+        new(
+            "trigger",
+            "TRIGGERS",
+            $"EVENT_OBJECT_TABLE EVENT_MANIPULATION ACTION_TIMING ACTION_ORDER DEFINER {Context}",
             Body("ACTION_STATEMENT"))
         { Schema = "TRIGGER_SCHEMA", Name = "TRIGGER_NAME" },
         new("view", "VIEWS", "CHECK_OPTION SECURITY_TYPE DEFINER", "VIEW_DEFINITION"),
@@ -42,18 +62,27 @@ internal static class Catalog
     /// <summary>All objects but triggers, which are compared with their tables.</summary>
     /// <param name="schema">Null: all schemas.</param>
     /// <param name="name">Null: all objects.</param>
-    public static async Task<ImmutableArray<SchemaObject>> ObjectsAsync(DbConnection connection, string? schema, string? name)
+    public static async Task<ImmutableArray<SchemaObject>> ObjectsAsync(
+        DbConnection connection, string? schema, string? name)
     {
-        var lists = Parts.DistinctBy(p => p.Kind).Where(p => p.Kind != "trigger").Select(p => p.Select("0", schema, name));
-        return [.. (await connection.QueryAllAsync(string.Join("; ", lists))).SelectMany(rows => rows).Select(ObjectOf)];
+        var lists = Parts.DistinctBy(p => p.Kind)
+            .Where(p => p.Kind != "trigger")
+            .Select(p => p.Select("0", schema, name));
+        var answers = await connection.QueryAllAsync(string.Join("; ", lists));
+        return [.. answers.SelectMany(rows => rows).Select(ObjectOf)];
     }
 
     /// <summary>The triggers in the order in which they have to be created.</summary>
     public static async Task<List<(SchemaObject Trigger, TableName Table)>> TriggersAsync(
         DbConnection connection, string? schema, string? table)
     {
-        var part = Array.Find(Parts, p => p.Kind == "trigger")! with { Schema = "EVENT_OBJECT_SCHEMA", Name = "EVENT_OBJECT_TABLE" };
-        var rows = await connection.QueryAsync($"{part.Select("TRIGGER_NAME", schema, table)} ORDER BY ACTION_ORDER, TRIGGER_NAME");
+        var part = Array.Find(Parts, p => p.Kind == "trigger")! with
+        {
+            Schema = "EVENT_OBJECT_SCHEMA",
+            Name = "EVENT_OBJECT_TABLE",
+        };
+        var rows = await connection.QueryAsync(
+            $"{part.Select("TRIGGER_NAME", schema, table)} ORDER BY ACTION_ORDER, TRIGGER_NAME");
         return
         [
             .. from row in rows
@@ -69,10 +98,14 @@ internal static class Catalog
         var queries =
             from part in Parts
             where only is null || only.Kind == part.Kind
-            select part.Select($"{Hash(part.Facts, Modern)} AS facts, {Hash(part.Texts, Unadorned)} AS texts", only?.Schema, only?.Name);
+            let sums = $"{Hash(part.Facts, Modern)} AS facts, {Hash(part.Texts, Unadorned)} AS texts"
+            select part.Select(sums, only?.Schema, only?.Name);
         var answers = await connection.QueryAllAsync(string.Join("; ", queries));
-        return answers.SelectMany(rows => rows).GroupBy(ObjectOf)
-            .ToImmutableDictionary(rows => rows.Key, rows => new DefinitionSums(Sum(rows, "facts"), Sum(rows, "texts")));
+        return answers.SelectMany(rows => rows)
+            .GroupBy(ObjectOf)
+            .ToImmutableDictionary(
+                rows => rows.Key,
+                rows => new DefinitionSums(Sum(rows, "facts"), Sum(rows, "texts")));
 
         static decimal Sum(IEnumerable<Row> rows, string column) =>
             rows.Sum(row => decimal.Parse(row.Text(column), CultureInfo.InvariantCulture));
@@ -82,7 +115,8 @@ internal static class Catalog
     }
 
     /// <param name="only">Null: all tables.</param>
-    public static async Task<ImmutableArray<TableShape>> ShapesAsync(DbConnection connection, TableName? only)
+    public static async Task<ImmutableArray<TableShape>> ShapesAsync(
+        DbConnection connection, TableName? only)
     {
         var filter = Parts[1].Filter(only?.Schema, only?.Name);
         var answers = await connection.QueryAllAsync(
@@ -95,34 +129,60 @@ internal static class Catalog
             WHERE NON_UNIQUE = 0 AND IS_VISIBLE = 'YES' AND {filter} ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX
             """);
         var indexes = answers[1].ToLookup(TableOf);
-        return [.. answers[0].GroupBy(TableOf).Select(table => ShapeOf(table.Key, table, indexes[table.Key]))];
+        var tables = answers[0].GroupBy(TableOf);
+        return [.. tables.Select(table => ShapeOf(table.Key, table, indexes[table.Key]))];
     }
 
     /// <summary>Approximate sizes in bytes.</summary>
-    public static async Task<ImmutableDictionary<TableName, long>> SizesAsync(DbConnection connection) => (await connection.QueryAsync(
-        "SELECT TABLE_SCHEMA, TABLE_NAME, COALESCE(DATA_LENGTH, 0) AS bytes FROM information_schema.TABLES"
-        + $" WHERE {BaseTables} AND {Parts[1].Filter(null, null)}")).ToImmutableDictionary(TableOf, r => r.Number("bytes"));
+    public static async Task<ImmutableDictionary<TableName, long>> SizesAsync(
+        DbConnection connection)
+    {
+        var rows = await connection.QueryAsync(
+            "SELECT TABLE_SCHEMA, TABLE_NAME, COALESCE(DATA_LENGTH, 0) AS bytes"
+            + " FROM information_schema.TABLES"
+            + $" WHERE {BaseTables} AND {Parts[1].Filter(null, null)}");
+        return rows.ToImmutableDictionary(TableOf, row => row.Number("bytes"));
+    }
 
-    public static async Task<IEnumerable<(TableName Child, TableName Parent)>> ForeignKeysAsync(DbConnection connection) =>
-        (await connection.QueryAsync("SELECT CONSTRAINT_SCHEMA AS TABLE_SCHEMA, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME"
-            + " FROM information_schema.REFERENTIAL_CONSTRAINTS"))
-        .Select(r => (TableOf(r), new TableName(r.Text("UNIQUE_CONSTRAINT_SCHEMA"), r.Text("REFERENCED_TABLE_NAME"))));
+    public static async Task<IEnumerable<(TableName Child, TableName Parent)>> ForeignKeysAsync(
+        DbConnection connection)
+    {
+        var rows = await connection.QueryAsync(
+            "SELECT CONSTRAINT_SCHEMA AS TABLE_SCHEMA, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA,"
+            + " REFERENCED_TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS");
+        return rows.Select(row => (TableOf(row), ParentOf(row)));
+
+        static TableName ParentOf(Row row) =>
+            new(row.Text("UNIQUE_CONSTRAINT_SCHEMA"), row.Text("REFERENCED_TABLE_NAME"));
+    }
 
     /// <param name="row">A row of information_schema.COLUMNS.</param>
     public static TableColumn ColumnOf(Row row) => new(
-        row.Text("COLUMN_NAME"), row.Text("DATA_TYPE"), row.Text("COLUMN_TYPE"), row["CHARACTER_SET_NAME"],
+        row.Text("COLUMN_NAME"),
+        row.Text("DATA_TYPE"),
+        row.Text("COLUMN_TYPE"),
+        row["CHARACTER_SET_NAME"],
         row.Text("GENERATION_EXPRESSION").Length > 0);
 
-    private static TableShape ShapeOf(TableName name, IEnumerable<Row> stored, IEnumerable<Row> indexed)
+    private static TableShape ShapeOf(
+        TableName name, IEnumerable<Row> stored, IEnumerable<Row> indexed)
     {
         var columns = stored.Select(ColumnOf).ToImmutableArray();
         TableColumn? Of(Row part) => columns.FirstOrDefault(c => c.Name == part["COLUMN_NAME"]);
 
         // MySQL cannot read a SET, or the prefix of a column, in ranges that follow each other.
-        var unique = indexed.GroupBy(r => r.Text("INDEX_NAME")).Where(parts => parts.All(p => p.Text("NULLABLE").Length == 0)).ToList();
-        return unique.Find(parts => parts.All(p => p["SUB_PART"] is null && Of(p) is { Kind: not "set" })) is { } key
-            ? new TableShape(name, columns, key.Key, [.. key.Select(p => new KeyPart(Of(p)!, p["COLLATION"] == "D"))])
-            : new TableShape(name, columns, unique.FirstOrDefault()?.Key ?? "", []);
+        bool HasRanges(Row part) => part["SUB_PART"] is null && Of(part) is { Kind: not "set" };
+
+        var unique = indexed.GroupBy(r => r.Text("INDEX_NAME"))
+            .Where(parts => parts.All(p => p.Text("NULLABLE").Length == 0))
+            .ToList();
+        if (unique.Find(parts => parts.All(HasRanges)) is not { } index)
+        {
+            return new TableShape(name, columns, unique.FirstOrDefault()?.Key ?? "", []);
+        }
+
+        var key = index.Select(part => new KeyPart(Of(part)!, Descends: part["COLLATION"] == "D"));
+        return new TableShape(name, columns, index.Key, [.. key]);
     }
 
     private static Part[] Routine(string kind) =>
@@ -135,15 +195,19 @@ internal static class Catalog
 
     /// <summary>Before MySQL 8.0.30, the collations of utf8mb3 have other names.</summary>
     private static string Modern(string column) =>
-        column.Contains("COLLATION", StringComparison.Ordinal) ? $"REPLACE({column}, 'utf8_', 'utf8mb3_')" : column;
+        column.Contains("COLLATION", StringComparison.Ordinal)
+            ? $"REPLACE({column}, 'utf8_', 'utf8mb3_')"
+            : column;
 
     /// <summary>Backticks and the name of UTF-8 depend on the session that created an object.</summary>
-    private static string Unadorned(string column) => $"REPLACE(REPLACE(CAST({column} AS BINARY), '`', ''), '_utf8mb3', '_utf8mb4')";
+    private static string Unadorned(string column) =>
+        $"REPLACE(REPLACE(CAST({column} AS BINARY), '`', ''), '_utf8mb3', '_utf8mb4')";
 
     /// <summary>MySQL may keep the semicolon after a body that was one of several statements in a query.</summary>
     private static string Body(string column) => $"TRIM(TRAILING(';')FROM({column}))";
 
-    private static SchemaObject ObjectOf(Row row) => new(row.Text("kind"), row.Text("in_schema"), row.Text("name"));
+    private static SchemaObject ObjectOf(Row row) =>
+        new(row.Text("kind"), row.Text("in_schema"), row.Text("name"));
 
     /// <summary>The rows of one view of information_schema that belong to a definition.</summary>
     private sealed record Part(string Kind, string View, string Facts, string Texts = "")
@@ -155,7 +219,8 @@ internal static class Catalog
         public string Where { get; init; } = "TRUE";
 
         public string Filter(string? schema, string? name) => UserSchemas.Condition(Schema)
-            + (schema is null ? "" : $" AND {Schema} = {Sql.Quoted(schema)}") + (name is null ? "" : $" AND {Name} = {Sql.Quoted(name)}");
+            + (schema is null ? "" : $" AND {Schema} = {Sql.Quoted(schema)}")
+            + (name is null ? "" : $" AND {Name} = {Sql.Quoted(name)}");
 
         public string Select(string columns, string? schema, string? name) =>
             $"SELECT '{Kind}' AS kind, {Schema} AS in_schema, {Name} AS name, {columns} FROM information_schema.{View}"

@@ -18,7 +18,11 @@ internal sealed class JsonColumn
     private int _elements;
     private int _typed;
 
-    private JsonColumn(Dictionary<string, string> types, int members) => (_types, _elements) = (types, members);
+    private JsonColumn(Dictionary<string, string> types, int members)
+    {
+        _types = types;
+        _elements = members;
+    }
 
     /// <summary>Selects the types, a line break and the text. MySQL parses an integer from 2^32 on as an unsigned one.</summary>
     public static string Select(string column) =>
@@ -42,18 +46,22 @@ internal sealed class JsonColumn
         using var types = JsonDocument.Parse(selected.AsMemory(0, end));
         using var value = JsonDocument.Parse(text, Deep);
         var root = CountMembers(value.RootElement) + 1;
-        var reader = new JsonColumn(types.RootElement.EnumerateObject().ToDictionary(p => p.Name, p => p.Value.GetString()!), root);
+        var byNumber = types.RootElement.EnumerateObject()
+            .ToDictionary(p => p.Name, p => p.Value.GetString()!);
+        var reader = new JsonColumn(byNumber, root);
         return JsonParts.Document(reader.Read(value.RootElement, root));
     }
 
     private static int CountMembers(JsonElement part) => part.ValueKind switch
     {
-        JsonValueKind.Object => part.EnumerateObject().Sum(member => 1 + CountMembers(member.Value)),
+        JsonValueKind.Object =>
+            part.EnumerateObject().Sum(member => 1 + CountMembers(member.Value)),
         JsonValueKind.Array => part.EnumerateArray().Sum(CountMembers),
         _ => 0,
     };
 
-    private static Cell AsText(JsonElement part) => JsonParts.Text(JsonMarshal.GetRawUtf8Value(part).ToArray());
+    private static Cell AsText(JsonElement part) =>
+        JsonParts.Text(JsonMarshal.GetRawUtf8Value(part).ToArray());
 
     private Cell Read(JsonElement part, int number)
     {
@@ -75,16 +83,26 @@ internal sealed class JsonColumn
         if (type == "BLOB")
         {
             var hasLiteral = text.StartsWith(BinaryPrefix, StringComparison.Ordinal);
-            return hasLiteral ? new Cell.Bytes(Convert.FromBase64String(text[BinaryPrefix.Length..]), null) : AsText(part);
+            return hasLiteral
+                ? new Cell.Bytes(Convert.FromBase64String(text[BinaryPrefix.Length..]), null)
+                : AsText(part);
         }
 
-        return text.All(c => char.IsAsciiDigit(c) || ".:+- e".Contains(c)) ? JsonParts.Scalar(type, text)
-            : throw new RefusedException(RefusalReason.Unfit, "this version of MySQL lists the parts of JSON values in an unknown order");
+        var isNumberOrTime = text.All(c => char.IsAsciiDigit(c) || ".:+- e".Contains(c));
+        if (!isNumberOrTime)
+        {
+            throw new RefusedException(
+                RefusalReason.Unfit,
+                "this version of MySQL lists the parts of JSON values in an unknown order");
+        }
+
+        return JsonParts.Scalar(type, text);
     }
 
     private List<Cell> ReadMembers(JsonElement part)
     {
-        var (children, first) = (new List<Cell>(), _members + 1);
+        var children = new List<Cell>();
+        var first = _members + 1;
         _members += part.GetPropertyCount();
         foreach (var (index, member) in part.EnumerateObject().Index())
         {
@@ -97,7 +115,8 @@ internal sealed class JsonColumn
 
     private List<Cell> ReadElements(JsonElement part)
     {
-        var (children, first) = (new List<Cell>(), _elements + 1);
+        var children = new List<Cell>();
+        var first = _elements + 1;
         _elements += part.GetArrayLength();
         foreach (var (index, element) in part.EnumerateArray().Index())
         {

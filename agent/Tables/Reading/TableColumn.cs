@@ -10,18 +10,21 @@ namespace MySqlHa.Tables;
 /// <param name="Kind">Like 'varchar'.</param>
 /// <param name="Type">Like 'varchar(20)'.</param>
 /// <param name="CharacterSet">Null: it holds no text.</param>
-internal sealed record TableColumn(string Name, string Kind, string Type, string? CharacterSet, bool IsGenerated)
+internal sealed record TableColumn(
+    string Name, string Kind, string Type, string? CharacterSet, bool IsGenerated)
 {
     public string Quoted => Sql.Name(Name);
 
-    public bool IsNumber => Kind is "tinyint" or "smallint" or "mediumint" or "int" or "bigint" or "decimal";
+    public bool IsNumber =>
+        Kind is "tinyint" or "smallint" or "mediumint" or "int" or "bigint" or "decimal";
 
     /// <summary>A text that no two values have in common, and that is short whatever the value's size.</summary>
     public string Digest => $"IFNULL({Kind switch
     {
         "float" or "double" => AllDigits,
         "bit" or "year" => $"{Quoted} + 0",
-        "char" or "varchar" or "binary" or "varbinary" or "enum" or "set" => $"CONCAT(LENGTH({Quoted}), ':', CAST({Quoted} AS BINARY))",
+        "char" or "varchar" or "binary" or "varbinary" or "enum" or "set" =>
+            $"CONCAT(LENGTH({Quoted}), ':', CAST({Quoted} AS BINARY))",
         _ when IsNumber || IsTime => Quoted,
         _ => $"SHA2({Quoted}, 256)",
     }}, 'N')";
@@ -48,7 +51,8 @@ internal sealed record TableColumn(string Name, string Kind, string Type, string
         "float" or "double" => Cell.Double(Encoding.ASCII.GetString(selected)),
         "json" => JsonColumn.CellOf(selected),
         _ when IsNumber || IsOrdinal => new Cell.Bare(Encoding.ASCII.GetString(selected)),
-        _ when IsTime => new Cell.Time(Encoding.ASCII.GetString(selected), IsUtc: Kind == "timestamp"),
+        _ when IsTime =>
+            new Cell.Time(Encoding.ASCII.GetString(selected), IsUtc: Kind == "timestamp"),
         _ => new Cell.Bytes(selected, CharacterSet),
     };
 
@@ -61,7 +65,9 @@ internal sealed record TableColumn(string Name, string Kind, string Type, string
         }
 
         var value = int.Parse(literal, CultureInfo.InvariantCulture);
-        var others = Enumerable.Range(0, Type.Split("','").Length + 1).Where(n => greater ? n > value : n < value).ToList();
+        var others = Enumerable.Range(0, Type.Split("','").Length + 1)
+            .Where(n => greater ? n > value : n < value)
+            .ToList();
         return others.Count == 0 ? "FALSE" : $"{Quoted} IN ({string.Join(", ", others)})";
     }
 

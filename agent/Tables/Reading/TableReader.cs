@@ -36,8 +36,12 @@ internal sealed class TableReader : IAsyncDisposable
     private long _id;
     private bool _inSnapshot;
 
-    public TableReader(ServerAccess access, CancellationToken cancellation) =>
-        (_access, _cancellation, _session) = (access, cancellation, new MysqlSession(access) { OnOpen = OpenAsync });
+    public TableReader(ServerAccess access, CancellationToken cancellation)
+    {
+        _access = access;
+        _cancellation = cancellation;
+        _session = new MysqlSession(access) { OnOpen = OpenAsync };
+    }
 
     /// <summary>A table without a key is read for a minute at most.</summary>
     public bool LimitsScans { get; init; } = true;
@@ -48,8 +52,13 @@ internal sealed class TableReader : IAsyncDisposable
             is 1412 or 1146 or 1205 or 1213 or 1054 or 1049 or 1176 or 1305 or 1347 or 1360 or 1539;
 
     /// <summary>The size of the next range, after one of this size took this long.</summary>
-    public static long NextRows(long rows, TimeSpan took) =>
-        Math.Clamp((long)(rows * (RangeTime / took)), Math.Max(16, rows / 4), Math.Clamp(rows * 4, 16, MaxRows));
+    public static long NextRows(long rows, TimeSpan took)
+    {
+        var ideal = (long)(rows * (RangeTime / took));
+        var least = Math.Max(16, rows / 4);
+        var most = Math.Clamp(rows * 4, 16, MaxRows);
+        return Math.Clamp(ideal, least, most);
+    }
 
     /// <summary>
     /// In a snapshot, a table would stay locked against ALTER TABLE until the end; a rollback to a savepoint releases it.
@@ -70,7 +79,8 @@ internal sealed class TableReader : IAsyncDisposable
     }, _cancellation);
 
     /// <summary>Returns the rows of the last statement that has any.</summary>
-    public Task<ImmutableArray<Row>> RunAsync(string sql) => UseAsync(async connection => (await connection.QueryAllAsync(sql))[^1]);
+    public Task<ImmutableArray<Row>> RunAsync(string sql) =>
+        UseAsync(async connection => (await connection.QueryAllAsync(sql))[^1]);
 
     /// <summary>From now on, tables are read as they are at this moment.</summary>
     /// <param name="before">Statements for the same round trip, with their semicolons, like <paramref name="after"/>.</param>
@@ -78,13 +88,15 @@ internal sealed class TableReader : IAsyncDisposable
     {
         var end = _inSnapshot ? "COMMIT;" : "";
         _inSnapshot = false;
-        var rows = await RunAsync($"{end}{before}START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT mysqlha{after}");
+        var rows = await RunAsync(
+            $"{end}{before}START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY; SAVEPOINT mysqlha{after}");
         _inSnapshot = true;
         return rows;
     }
 
     /// <summary>Null: there is no such table.</summary>
-    public async Task<TableShape?> ShapeAsync(TableName table) => (await UseAsync(c => Catalog.ShapesAsync(c, table))).FirstOrDefault();
+    public async Task<TableShape?> ShapeAsync(TableName table) =>
+        (await UseAsync(c => Catalog.ShapesAsync(c, table))).FirstOrDefault();
 
     /// <summary>Another session on this server.</summary>
     public TableReader Twin() => new(_access, _cancellation) { LimitsScans = LimitsScans };
@@ -99,17 +111,22 @@ internal sealed class TableReader : IAsyncDisposable
     /// Problems that MySQL finds in a table and its indexes; null: none. Never use this on a server with clients, because a damaged table
     /// may stop it.
     /// </summary>
-    public async Task<string?> CheckAsync(TableName table) => await RunAsync($"CHECK TABLE {Sql.Name(table)}") is var said
-        && said is [.., var last] && last["Msg_type"] == "status" && last["Msg_text"] == "OK"
-            ? null
-            : string.Join("; ", said.Select(r => r.Text("Msg_text")));
+    public async Task<string?> CheckAsync(TableName table)
+    {
+        var rows = await RunAsync($"CHECK TABLE {Sql.Name(table)}");
+        var isIntact = rows is [.., var last]
+            && last["Msg_type"] == "status"
+            && last["Msg_text"] == "OK";
+        return isIntact ? null : string.Join("; ", rows.Select(row => row.Text("Msg_text")));
+    }
 
     /// <summary>The key and a hash of each row.</summary>
     public Task<List<(string Key, string Digest)>> DigestsAsync(TableShape table, string condition) => UseAsync(async connection =>
     {
         var sql = new TableSumStatements(table);
         var rows = connection.StreamBytesAsync(sql.Digests(condition));
-        return await rows.Select(row => (sql.KeyIn(row), Encoding.ASCII.GetString(row[^1]!))).ToListAsync();
+        return await rows.Select(row => (sql.KeyIn(row), Encoding.ASCII.GetString(row[^1]!)))
+            .ToListAsync();
     });
 
     /// <summary>Null: the table is empty.</summary>
@@ -124,7 +141,8 @@ internal sealed class TableReader : IAsyncDisposable
     /// arrive faster than they are read. The last range has no end.
     /// </summary>
     /// <param name="rows">Returns the size of the next range.</param>
-    public async IAsyncEnumerable<KeyRange> RangesAsync(TableShape table, TableReader? copy, string? after, Func<long> rows)
+    public async IAsyncEnumerable<KeyRange> RangesAsync(
+        TableShape table, TableReader? copy, string? after, Func<long> rows)
     {
         if (table.Key.IsEmpty)
         {
@@ -133,10 +151,13 @@ internal sealed class TableReader : IAsyncDisposable
         }
 
         var sql = new TableSumStatements(table);
-        for (var last = await LastKeyAsync(table); last is not null && after != last;)
+        var last = await LastKeyAsync(table);
+        while (last is not null && after != last)
         {
-            var end = await KeyAsync(this, sql, sql.KeyAt(new KeyRange(after, last), rows())) ?? last;
-            end = await KeyAsync(copy, sql, sql.KeyAt(new KeyRange(after, end), MaxRows * 2)) ?? end;
+            var end = await KeyAsync(this, sql, sql.KeyAt(new KeyRange(after, last), rows()))
+                ?? last;
+            end = await KeyAsync(copy, sql, sql.KeyAt(new KeyRange(after, end), MaxRows * 2))
+                ?? end;
             yield return new KeyRange(after, end);
             after = end;
         }
@@ -159,14 +180,24 @@ internal sealed class TableReader : IAsyncDisposable
     {
         var answers = await connection.QueryAllAsync(
             "SELECT @@global.gtid_owned AS owned; SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS closed");
-        return answers[1][0].Flag("closed")
-            ? throw new RefusedException(RefusalReason.ReadOnly, "The leader is changing.")
-            : Probe.Owned(answers[0][0].Text("owned")).Union(answers[1][0].Gtids("executed"));
+        var state = answers[1][0];
+        if (state.Flag("closed"))
+        {
+            throw new RefusedException(RefusalReason.ReadOnly, "The leader is changing.");
+        }
+
+        var underWay = Probe.Owned(answers[0][0].Text("owned"));
+        return underWay.Union(state.Gtids("executed"));
     });
 
     /// <summary>A statement with which a follower waits for <see cref="WrittenAsync"/>.</summary>
-    public async Task<string> WaitStatementAsync(int seconds) => FormattableString.Invariant(
-        $"SELECT WAIT_FOR_EXECUTED_GTID_SET({Sql.Quoted((await WrittenAsync()).ToString())}, {seconds}) AS late");
+    public async Task<string> WaitStatementAsync(int seconds)
+    {
+        var written = await WrittenAsync();
+        var gtids = Sql.Quoted(written.ToString());
+        return FormattableString.Invariant(
+            $"SELECT WAIT_FOR_EXECUTED_GTID_SET({gtids}, {seconds}) AS late");
+    }
 
     /// <summary>A statement that was cancelled would keep its table locked, so its session is killed.</summary>
     public async ValueTask DisposeAsync()
@@ -178,8 +209,17 @@ internal sealed class TableReader : IAsyncDisposable
         }
     }
 
-    private static async Task<string?> KeyAsync(TableReader? server, TableSumStatements sql, string query) =>
-        server is null ? null : await server.UseAsync(async c => await c.StreamBytesAsync(query).Select(sql.KeyIn).FirstOrDefaultAsync());
+    private static async Task<string?> KeyAsync(
+        TableReader? server, TableSumStatements sql, string query)
+    {
+        if (server is null)
+        {
+            return null;
+        }
+
+        return await server.UseAsync(
+            async c => await c.StreamBytesAsync(query).Select(sql.KeyIn).FirstOrDefaultAsync());
+    }
 
     private async Task KillAsync()
     {
@@ -187,7 +227,11 @@ internal sealed class TableReader : IAsyncDisposable
         _ = await LocalServer.RunAsync(aside, async connection =>
         {
             // After a restart of the server the id would be another session's, but this one has then ended.
-            await (_session.Abandoned > 0 ? Leading.KillAsync(connection, _id) : Task.CompletedTask);
+            if (_session.Abandoned > 0)
+            {
+                await Leading.KillAsync(connection, _id);
+            }
+
             return default(Nothing);
         }, ServerCalls.Within(TimeSpan.FromSeconds(2), CancellationToken.None));
     }
@@ -196,7 +240,8 @@ internal sealed class TableReader : IAsyncDisposable
     {
         if (_id != 0)
         {
-            throw new RefusedException(RefusalReason.NotInForce, "The session that read the tables has ended.");
+            throw new RefusedException(
+                RefusalReason.NotInForce, "The session that read the tables has ended.");
         }
 
         _id = (await connection.RowAsync("SELECT CONNECTION_ID() AS id")).Number("id");

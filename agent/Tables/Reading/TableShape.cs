@@ -7,7 +7,8 @@ namespace MySqlHa.Tables;
 /// <param name="Columns">The stored columns, in their order.</param>
 /// <param name="Index">The unique index of <paramref name="Key"/>; empty: no index identifies the rows.</param>
 /// <param name="Key">The columns by which the rows can be read in ranges; empty: all rows have to be read at once.</param>
-internal sealed record TableShape(TableName Name, ImmutableArray<TableColumn> Columns, string Index, ImmutableArray<KeyPart> Key);
+internal sealed record TableShape(
+    TableName Name, ImmutableArray<TableColumn> Columns, string Index, ImmutableArray<KeyPart> Key);
 
 internal sealed record KeyPart(TableColumn Column, bool Descends);
 
@@ -42,5 +43,6 @@ public sealed record SchemaObject(string Kind, string Schema, string Name)
 
     public TableName FullName() => new(Schema, Name);
 
-    public override string ToString() => Name.Length == 0 ? $"{Kind} {Schema}" : $"{Kind} {new TableName(Schema, Name)}";
+    public override string ToString() =>
+        Name.Length == 0 ? $"{Kind} {Schema}" : $"{Kind} {new TableName(Schema, Name)}";
 }

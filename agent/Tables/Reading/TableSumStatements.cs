@@ -15,23 +15,31 @@ internal sealed class TableSumStatements(TableShape table)
 
     public List<TableColumn> Written { get; } = [.. table.Columns.Where(c => !c.IsGenerated)];
 
-    private string From => Sql.Name(table.Name) + (table.Key.IsEmpty ? "" : $" FORCE INDEX ({Sql.Name(table.Index)})");
+    private string From =>
+        Sql.Name(table.Name) + (table.Key.IsEmpty ? "" : $" FORCE INDEX ({Sql.Name(table.Index)})");
 
     private string Key => string.Join(", ", table.Key.Select(k => k.Column.Selected));
 
     private string RowHash => Hash(table.Columns.Select(c => c.Digest));
 
     /// <summary>64 bits of a hash, as a number. Sums of these also count equal rows, which would cancel each other in a BIT_XOR.</summary>
-    public static string Hash(IEnumerable<string> values) =>
-        $"CAST(CONV(LEFT(SHA2(CONCAT_WS(',', '', {string.Join(", ", values.DefaultIfEmpty("''"))}), 256), 16), 16, 10) AS UNSIGNED)";
+    public static string Hash(IEnumerable<string> values)
+    {
+        var list = string.Join(", ", values.DefaultIfEmpty("''"));
+        return $"CAST(CONV(LEFT(SHA2(CONCAT_WS(',', '', {list}), 256), 16), 16, 10) AS UNSIGNED)";
+    }
 
     /// <summary>The key of the row with this number in the range; no row: the range has fewer.</summary>
     public string KeyAt(KeyRange range, long row) => string.Create(
         CultureInfo.InvariantCulture,
-            $"SELECT {Key} FROM {From} WHERE {In(range)} ORDER BY {Order(backwards: false)} LIMIT {row - 1}, 1");
+        $"SELECT {Key} FROM {From} WHERE {In(range)} ORDER BY {Order(backwards: false)} LIMIT {row - 1}, 1");
 
-    public string Sum(KeyRange range, bool limited) => $"SELECT {(limited && table.Key.IsEmpty ? FullScanTimeout : "")}COUNT(*) AS n,"
-        + $" CONCAT(COALESCE(SUM({RowHash}), 0)) AS sum FROM {From} WHERE {In(range)}";
+    public string Sum(KeyRange range, bool limited)
+    {
+        var hint = limited && table.Key.IsEmpty ? FullScanTimeout : "";
+        return $"SELECT {hint}COUNT(*) AS n,"
+            + $" CONCAT(COALESCE(SUM({RowHash}), 0)) AS sum FROM {From} WHERE {In(range)}";
+    }
 
     /// <summary>Without a key, the hash of a row takes its place, and the number of such rows that of the hash.</summary>
     public string Digests(string condition) => table.Key.IsEmpty
@@ -39,28 +47,62 @@ internal sealed class TableSumStatements(TableShape table)
         : $"SELECT {Key}, CAST({RowHash} AS BINARY) FROM {From} WHERE {condition}";
 
     /// <summary>The key at the beginning of a selected row.</summary>
-    public string KeyIn(byte[]?[] row) => table.Key.IsEmpty ? Encoding.ASCII.GetString(row[0]!)
-        : string.Join(',', table.Key.Select((part, at) => CellWriter.Compact(part.Column.CellOf(row[at]))));
+    public string KeyIn(byte[]?[] row)
+    {
+        if (table.Key.IsEmpty)
+        {
+            return Encoding.ASCII.GetString(row[0]!);
+        }
 
-    public string Rows(string condition) =>
-        $"SELECT {string.Join(", ", Written.Select(c => c.Selected).DefaultIfEmpty("NULL"))} FROM {From} WHERE {condition}";
+        var cells = table.Key.Select((part, at) => part.Column.CellOf(row[at]));
+        return string.Join(',', cells.Select(CellWriter.Compact));
+    }
 
-    public string Describe(string key) => "SELECT CONCAT_WS(', ', " + string.Join(", ", table.Key.Zip(
-        key.Split(','), (part, literal) => $"CONCAT({Sql.Quoted($"{part.Column.Name} = ")}, {part.Column.Shown(literal)})")) + ") AS k";
+    public string Rows(string condition)
+    {
+        var columns = Written.Select(column => column.Selected).DefaultIfEmpty("NULL");
+        return $"SELECT {string.Join(", ", columns)} FROM {From} WHERE {condition}";
+    }
 
-    public string In(KeyRange range) => $"({(range.After is { } after ? Beyond(after, later: true) : "TRUE")})"
-        + (range.Last is { } last ? $" AND ({Beyond(last, later: false)} OR {Among([last])})" : "");
+    public string Describe(string key)
+    {
+        var parts = table.Key.Zip(key.Split(','), (part, literal) =>
+            $"CONCAT({Sql.Quoted($"{part.Column.Name} = ")}, {part.Column.Shown(literal)})");
+        return $"SELECT CONCAT_WS(', ', {string.Join(", ", parts)}) AS k";
+    }
 
-    public string Among(IEnumerable<string> keys) => table.Key.IsEmpty ? $"{RowHash} IN ({string.Join(", ", keys)})"
-        : string.Join(" OR ", keys.Select(key => $"({string.Join(" AND ", Equal(key))})"));
+    public string In(KeyRange range)
+    {
+        var start = range.After is { } after ? Beyond(after, later: true) : "TRUE";
+        return range.Last is { } last
+            ? $"({start}) AND ({Beyond(last, later: false)} OR {Among([last])})"
+            : $"({start})";
+    }
 
-    private IEnumerable<string> Equal(string key) => table.Key.Zip(key.Split(','), (part, literal) => $"{part.Column.Quoted} = {literal}");
+    public string Among(IEnumerable<string> keys) =>
+        table.Key.IsEmpty
+            ? $"{RowHash} IN ({string.Join(", ", keys)})"
+            : string.Join(" OR ", keys.Select(key => $"({string.Join(" AND ", Equal(key))})"));
+
+    private IEnumerable<string> Equal(string key) =>
+        table.Key.Zip(key.Split(','), (part, literal) => $"{part.Column.Quoted} = {literal}");
 
     /// <summary>Written out column by column, because MySQL uses no index for a comparison of row constructors.</summary>
-    private string Beyond(string key, bool later) => string.Join(" OR ", key.Split(',').Select((literal, i) =>
-        $"({string.Join(" AND ", Equal(key).Take(i).Append(table.Key[i].Column.Beyond(literal, later != table.Key[i].Descends)))})"));
+    private string Beyond(string key, bool later)
+    {
+        var alternatives = key.Split(',').Select((literal, at) =>
+        {
+            var part = table.Key[at];
+            var beyond = part.Column.Beyond(literal, greater: later != part.Descends);
+            return $"({string.Join(" AND ", Equal(key).Take(at).Append(beyond))})";
+        });
+        return string.Join(" OR ", alternatives);
+    }
 
     /// <summary>The order of the index, so that nothing is sorted. The table's name tells a column from an alias.</summary>
-    private string Order(bool backwards) =>
-        string.Join(", ", table.Key.Select(k => $"{Sql.Name(table.Name)}.{k.Column.Quoted}{(k.Descends != backwards ? " DESC" : "")}"));
+    private string Order(bool backwards) => string.Join(", ", table.Key.Select(part =>
+    {
+        var direction = part.Descends != backwards ? " DESC" : "";
+        return $"{Sql.Name(table.Name)}.{part.Column.Quoted}{direction}";
+    }));
 }

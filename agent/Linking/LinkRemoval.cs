@@ -1,0 +1,53 @@
+using MySqlHa.Model;
+using MySqlHa.Replication;
+
+namespace MySqlHa.Linking;
+
+/// <summary>Removes what a link has left on both sides. It works without the source, which may be gone.</summary>
+internal static class LinkRemoval
+{
+    /// <summary>Call it after the copy, the comparison and the way in have ended.</summary>
+    public static async Task RunAsync(LinkSessions both, LinkRecord link)
+    {
+        var node = both.Node;
+        var limit = ServerCalls.Within(TimeSpan.FromSeconds(10), both.Cancellation);
+        await using var brief = new LinkSessions(node, link.Source, node.OnSource, limit);
+        var isWayBackRemoved = await TryRemoveWayBackAsync(brief);
+        if (!isWayBackRemoved)
+        {
+            node.ReportEvent(new Reason(
+                "link", $"{link.Source} did not answer, and may still follow the cluster; stop its replication"));
+        }
+
+        await CopiedObjects.ForgetAsync(both.Cluster);
+        var account = AccountStatements.Account(node.WayBack.User, "%");
+        _ = await both.Cluster.RunAsync($"DROP USER IF EXISTS {account}");
+
+        // Only an incomplete copy is dropped, and only if the source cannot replicate that.
+        var sourceMayFollow = !isWayBackRemoved && link.Position is not null;
+        if (link.Phase == LinkPhase.Copying && !sourceMayFollow)
+        {
+            await FirstCopy.ClearAsync(both.Cluster);
+        }
+
+        if (link.KeepsClusterReadOnly())
+        {
+            var note = await ScheduledEvents.HoldBackAsync(both.Cluster);
+            if (note is not null)
+            {
+                node.ReportEvent(new Reason("link", note));
+            }
+        }
+    }
+
+    private static async Task<bool> TryRemoveWayBackAsync(LinkSessions both)
+    {
+        var outcome = await LinkRunner.OutcomeAsync(async () =>
+        {
+            await both.FenceAsync();
+            await WayBack.RemoveAsync(both);
+            return default(Nothing);
+        });
+        return outcome is Outcome<Nothing>.Done;
+    }
+}
