@@ -37,29 +37,34 @@ internal sealed class DumpImport(DumpSource source, string? schema, FindLeader f
         var server = await ServerContents.ReadAsync(session);
         var plan = new Plan(server.Inventory, schema);
         session.Patience = Patience;
-        var existing = server.Inventory.Schemas.Keys.OrderBy(name => name != schema)
-            .FirstOrDefault(name => !name.StartsWith(TrialSchema, StringComparison.Ordinal)); // another import may drop that
+
+        // Another import may drop its trial schema at any time.
+        var existing = server.Inventory.Schemas.Keys
+            .OrderBy(name => name != schema)
+            .FirstOrDefault(name => !name.StartsWith(TrialSchema, StringComparison.Ordinal));
         var home = existing ?? $"{TrialSchema}{Guid.NewGuid():N}";
         try
         {
-            await (existing is null ? session.AskAsync($"CREATE SCHEMA IF NOT EXISTS {home}") : Task.CompletedTask);
-            await PassAsync(server, plan, new Trial(session, server.Inventory, home), guard: null, cancellation);
+            if (existing is null)
+            {
+                _ = await session.AskAsync($"CREATE SCHEMA IF NOT EXISTS {home}");
+            }
+
+            var trial = new Trial(session, server.Inventory, home);
+            await new DumpPass(source, server, plan, trial, Progress, cancellation).RunAsync();
         }
         finally
         {
             using var last = new LeaderSession(find, CancellationToken.None);
-            await (existing is null ? last.AskAsync($"DROP SCHEMA IF EXISTS {home}") : Task.CompletedTask);
-        }
-
-        foreach (var (name, stated) in source.StatedRows)
-        {
-            if (plan.Inventory.KnowsRows && plan.Inventory.Find("TABLE", name) is { Kind: "TABLE" } table && table.Rows < stated)
+            if (existing is null)
             {
-                plan.Obstacles.Add(Whole, $"the dump is cut off: {table} has {table.Rows} of {stated} rows; copy or make it again");
+                _ = await last.AskAsync($"DROP SCHEMA IF EXISTS {home}");
             }
         }
 
-        return _checked = plan;
+        CheckStatedRows(plan);
+        _checked = plan;
+        return plan;
     }
 
     /// <summary>Stops at the first obstacle.</summary>
@@ -68,125 +73,97 @@ internal sealed class DumpImport(DumpSource source, string? schema, FindLeader f
         LeaderSession Open() => new(find, cancellation) { Patience = Patience };
         using var main = _checked is null ? new LeaderSession(find, cancellation) : Open();
 
-        // Foreign keys of old tables could refuse the new definitions of their parents.
-        foreach (var table in mayOverwrite ? _checked?.Replaced ?? [] : [])
+        if (mayOverwrite && _checked is not null)
         {
-            HasWritten = true;
-            await new StepRun(ObjectPlanner.Dropping(table, Whole), _checked!).RunAsync(main);
+            // Foreign keys of old tables could refuse the new definitions of their parents.
+            foreach (var table in _checked.Replaced)
+            {
+                HasWritten = true;
+                await new StepRun(ObjectPlanner.Dropping(table, Whole), _checked).RunAsync(main);
+            }
         }
 
         var server = await ServerContents.ReadAsync(main);
-        var plan = Loaded = new Plan(server.Inventory, schema);
-        (main.IsBound, main.Patience) = (_checked is { ReadsResults: true }, Patience);
+        var plan = new Plan(server.Inventory, schema);
+        Loaded = plan;
+        main.IsBound = _checked is { ReadsResults: true };
+        main.Patience = Patience;
         await using var loader = new Loader(main, Open, plan, Jobs, server.Limit);
-        await PassAsync(server, plan, loader, Guard, cancellation);
-        await loader.FinishAsync();
-
-        void Guard(Step step)
+        var pass = new DumpPass(source, server, plan, loader, Progress, cancellation)
         {
-            var refusal = plan.Obstacles.First
-                ?? (!mayOverwrite && plan.Overwrites.First is { } first ? (first.Place, $"{first.Text}; pass --yes to allow that")
-                : plan.ReadsResults && _checked is null ? (step.Place, "LAST_INSERT_ID() does not work from a pipe; pass a file")
-                : default((Place, string)?));
-            HasWritten = refusal is var (place, text) ? throw new ImportException(place, text) : true;
-        }
+            Guard = step => Admit(step, plan, mayOverwrite),
+        };
+        await pass.RunAsync();
+        await loader.FinishAsync();
     }
 
     /// <summary>Counts the rows of the dump's tables on the leader, also after a failure.</summary>
     public async Task<List<TableCount>> CountAsync(CancellationToken cancellation)
     {
         using var session = new LeaderSession(find, cancellation) { Patience = Patience };
-        var (plan, now) = ((_checked ?? Loaded)!, (await ServerContents.ReadAsync(session)).Inventory);
-        var planned = plan.Inventory.KnowsObjects ? plan.Inventory.All : now.All;
+        var plan = (_checked ?? Loaded)!;
+        var server = await ServerContents.ReadAsync(session);
+        var objects = plan.Inventory.KnowsObjects ? plan.Inventory.All : server.Inventory.All;
+        var tables = objects.Where(o => o.Kind == "TABLE" && plan.Schemas.Contains(o.Name.Schema));
         var counts = new List<TableCount>();
-        foreach (var name in planned.Where(o => o.Kind == "TABLE" && plan.Schemas.Contains(o.Name.Schema)).Select(o => o.Name))
+        foreach (var name in tables.Select(table => table.Name))
         {
-            if (plan.Inventory.Find("TABLE", name) is not { IsOld: true, IsChanged: false } and var table)
+            var table = plan.Inventory.Find("TABLE", name);
+            if (table is { IsOld: true, IsChanged: false })
             {
-                long? rows = now.Find("TABLE", name) is null ? null : await session.RetryAsync(Whole, () => session.CountAsync(name));
-                var isExact = plan.Inventory.KnowsRows && table is { IsOld: false, MergesRows: false };
-                counts.Add(new TableCount(name, rows, table?.Rows ?? 0, isExact && rows != table!.Rows));
+                continue;
             }
+
+            var exists = server.Inventory.Find("TABLE", name) is not null;
+            long? rows = exists
+                ? await session.RetryAsync(Whole, () => session.CountAsync(name))
+                : null;
+            var inDump = table?.Rows ?? 0;
+            var isExact = plan.Inventory.KnowsRows && table is { IsOld: false, MergesRows: false };
+            counts.Add(new TableCount(name, rows, inDump, IsWrong: isExact && rows != inDump));
         }
 
         return counts;
     }
 
-    /// <param name="guard">Is called before each step; null: obstacles are collected, and the pass goes on.</param>
-    private async Task PassAsync(ServerContents server, Plan plan, IStepTarget target, Action<Step>? guard, CancellationToken cancellation)
+    private void CheckStatedRows(Plan plan)
     {
-        var read = 0L;
-        source.Ignored.ForEach(name => plan.Warnings.Add(new Place(name), "it is not loaded, because it is no file that ends with .sql"));
-        foreach (var file in source.Files)
+        if (!plan.Inventory.KnowsRows)
         {
-            await CollectAsync(() => FileAsync(file));
+            return;
         }
 
-        if (plan.Schemas.Count == 0 && plan.Obstacles.Count == 0)
+        foreach (var (name, stated) in source.StatedRows)
         {
-            plan.Obstacles.Add(Whole, "it has no table, row or routine; check its name, and the command that wrote it");
-        }
-
-        if (guard is not null && plan.Obstacles.First is var (place, text))
-        {
-            throw new ImportException(place, text);
-        }
-
-        async Task FileAsync(DumpFile file)
-        {
-            var (stream, wasUtf16) = file.Unpack(count => Progress(read += count), cancellation);
-            await using var opened = stream;
-            var planner = new Planner(plan, file, wasUtf16);
-            planner.Finish(await StatementsAsync(planner, file, stream, depth: 0));
-        }
-
-        // Returns the end of the file. One that it includes runs in the same session.
-        async Task<Place> StatementsAsync(Planner planner, DumpFile file, Stream stream, int depth)
-        {
-            var reader = new DumpReader(stream, file, server.Limit, server.Version);
-            while (plan.Obstacles.Count <= Findings.Limit && reader.Next(planner.Settings.Dialect) is { } statement)
+            var table = plan.Inventory.Find("TABLE", name);
+            if (table is { Kind: "TABLE" } && table.Rows < stated)
             {
-                cancellation.ThrowIfCancellationRequested();
-                if (statement.Includes is { } path)
-                {
-                    var included = source.Include(statement.Place, path, depth);
-                    await using var text = included.Unpack(cancellation: cancellation).Text;
-                    _ = await StatementsAsync(planner, included, text, depth + 1);
-                }
-                else
-                {
-                    await CollectAsync(() => StatementAsync(planner, statement));
-                }
-            }
-
-            return reader.Place;
-        }
-
-        async Task StatementAsync(Planner planner, Statement statement)
-        {
-            foreach (var planned in planner.Read(statement))
-            {
-                if (planned.Kind == StepKind.Rows)
-                {
-                    planned.Table!.Columns ??= await target.ColumnsAsync(planned);
-                }
-
-                var step = planned.Kind == StepKind.Rows ? planner.Scan(planned) : planned;
-                guard?.Invoke(step);
-                await target.TakeAsync(step);
+                plan.Obstacles.Add(
+                    Whole,
+                    $"the dump is cut off: {table} has {table.Rows} of {stated} rows; copy or make it again");
             }
         }
+    }
 
-        async Task CollectAsync(Func<Task> work)
+    /// <summary>Throws unless the step may run.</summary>
+    private void Admit(Step step, Plan plan, bool mayOverwrite)
+    {
+        if (plan.Obstacles.First is { } obstacle)
         {
-            try
-            {
-                await work();
-            }
-            catch (ImportException e) when (guard is null && e.Place != LeaderSession.Leader)
-            {
-                plan.Obstacles.Add(e.Place, e.Text);
-            }
+            throw new ImportException(obstacle.Place, obstacle.Text);
         }
+
+        if (!mayOverwrite && plan.Overwrites.First is { } change)
+        {
+            throw new ImportException(change.Place, $"{change.Text}; pass --yes to allow that");
+        }
+
+        if (plan.ReadsResults && _checked is null)
+        {
+            throw new ImportException(
+                step.Place, "LAST_INSERT_ID() does not work from a pipe; pass a file");
+        }
+
+        HasWritten = true;
     }
 }

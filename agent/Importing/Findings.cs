@@ -4,7 +4,15 @@ namespace MySqlHa.Importing;
 /// <param name="LastLine">The line of the last statement, if several were sent as one.</param>
 internal readonly record struct Place(string File, long Line = 0, long LastLine = 0)
 {
-    public override string ToString() => LastLine > Line ? $"{File}:{Line}-{LastLine}" : Line > 0 ? $"{File}:{Line}" : File;
+    public override string ToString()
+    {
+        if (LastLine > Line)
+        {
+            return $"{File}:{Line}-{LastLine}";
+        }
+
+        return Line > 0 ? $"{File}:{Line}" : File;
+    }
 }
 
 /// <summary>The dump cannot be loaded. The message has the place, the cause and the remedy.</summary>
@@ -16,6 +24,21 @@ internal sealed class ImportException(Place place, string text) : Exception($"{p
 
     /// <summary>A statement may or may not have been committed.</summary>
     public bool IsUncertain { get; init; }
+}
+
+/// <param name="Places">The first few.</param>
+/// <param name="Count">The number of all places.</param>
+internal sealed record Finding(string Text, List<Place> Places, long Count)
+{
+    public override string ToString()
+    {
+        var places = Places.Select((place, n) => RepeatsFile(n) ? $"{place.Line}" : $"{place}");
+        var more = Count > Places.Count ? $" and {Count - Places.Count} more" : "";
+        return $"{string.Join(", ", places)}{more}: {Text}";
+    }
+
+    private bool RepeatsFile(int index) =>
+        index > 0 && Places[index].File == Places[index - 1].File;
 }
 
 /// <summary>Sentences about a dump, each once, with its first places. Thread-safe.</summary>
@@ -35,7 +58,11 @@ internal sealed class Findings
         lock (_gate)
         {
             First ??= (place, text);
-            text = _all.Count < Limit || _all.ContainsKey(text) ? text : $"more than {Limit} were found; these are not listed";
+            if (_all.Count >= Limit && !_all.ContainsKey(text))
+            {
+                text = $"more than {Limit} were found; these are not listed";
+            }
+
             var (first, count) = _all.TryGetValue(text, out var known) ? known : ([], 0);
             if (!first.Contains(place))
             {
@@ -44,15 +71,11 @@ internal sealed class Findings
         }
     }
 
-    public List<(string Places, string Text)> Lines()
+    public List<Finding> All()
     {
         lock (_gate)
         {
-            return [.. _all.Select(f => (Places(f.Value.First, f.Value.Count), f.Key))];
+            return [.. _all.Select(one => new Finding(one.Key, one.Value.First, one.Value.Count))];
         }
     }
-
-    private static string Places(List<Place> first, long count) =>
-        string.Join(", ", first.Select((place, n) => n > 0 && place.File == first[n - 1].File ? $"{place.Line}" : $"{place}"))
-        + (count > first.Count ? $" and {count - first.Count} more" : "");
 }

@@ -29,21 +29,11 @@ internal static class ImportCommand
 
     public static Command Build()
     {
-        var command = Bare();
-        command.Options.Add(ElectionAccount.User);
-        command.Options.Add(ElectionAccount.PasswordFile);
-        command.Validators.Add(ElectionAccount.RequireBoth);
-        return command.Client(RunAsync);
-    }
-
-    public static Command BuildForSandbox() => Bare().Client(NodeAddresses.OfSandbox, RunAsync);
-
-    private static Command Bare()
-    {
         var command = new Command(
             "import", "Checks a dump of mysqldump, MariaDB, phpMyAdmin, mydumper or MySQL Shell, and loads it into the cluster")
         {
-            Dump, Schema, DryRun, Jobs, Confirmation.Yes,
+            Dump, Schema, DryRun, Jobs, Confirmation.Yes, ClientOptions.Json,
+            ElectionAccount.User, ElectionAccount.PasswordFile,
         };
         command.Validators.Add(result =>
         {
@@ -52,10 +42,33 @@ internal static class ImportCommand
             BackupSource.Check(result, Schema, name => name is { Length: <= 64 } and [.., not ' '] && UserSchemas.Include(name)
                 ? null : "is not allowed; allowed: a name of 1 to 64 characters that is not a system schema's");
         });
-        return command;
+        command.Validators.Add(ElectionAccount.RequireBoth);
+        return command.Client(RunAsync);
     }
 
     private static async Task<int> RunAsync(ParseResult parse, ClusterClient client, CancellationToken cancellation)
+    {
+        var report = new ImportReport();
+        try
+        {
+            return await ImportAsync(parse, client, report, cancellation);
+        }
+        catch (Exception e)
+        {
+            report.Fail(e);
+            throw;
+        }
+        finally
+        {
+            if (parse.GetValue(ClientOptions.Json))
+            {
+                await parse.InvocationConfiguration.Output.WriteLineAsync(report.ToJson());
+            }
+        }
+    }
+
+    private static async Task<int> ImportAsync(
+        ParseResult parse, ClusterClient client, ImportReport report, CancellationToken cancellation)
     {
         var path = parse.GetRequiredValue(Dump);
         if (path != "-" && !Path.Exists(path))
@@ -74,8 +87,10 @@ internal static class ImportCommand
             {
                 Jobs = int.TryParse(parse.GetValue(Jobs), out var jobs) ? jobs : DumpImport.DefaultJobs,
             };
-            var run = new ImportRun(import, source, parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error)
+            var messages = CommandOutput.Messages(parse);
+            var run = new ImportRun(import, source, messages, parse.InvocationConfiguration.Error)
             {
+                Report = report,
                 IsDry = parse.GetValue(DryRun),
                 MayOverwrite = parse.GetValue(Confirmation.Yes),
                 Confirm = () => Confirmation.IsGiven(parse, "that existing data is changed", [], "this word", "overwrite"),

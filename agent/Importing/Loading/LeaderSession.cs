@@ -37,10 +37,17 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
     /// <summary>How long it waits for a leader. Raise it once one was reached: until then, the address may be wrong.</summary>
     public TimeSpan Patience { get; set; } = ShortPatience;
 
-    public static bool IsLost(Exception e) => e is IOException or SocketException or AuthenticationException
-        or RefusedException { Error.SaysReadOnly: true }
-        or RefusedException { Error.Number: SqlError.Offline or SqlError.Shutdown or SqlError.Interrupted or SqlError.SessionKilled }
-        or RefusedException { Error.Number: SqlError.IdleTooLong };
+    public static bool IsLost(Exception e)
+    {
+        if (e is not RefusedException { Error: var error })
+        {
+            return e is IOException or SocketException or AuthenticationException;
+        }
+
+        var endsSession = error.Number is SqlError.Offline or SqlError.Shutdown
+            or SqlError.Interrupted or SqlError.SessionKilled or SqlError.IdleTooLong;
+        return error.SaysReadOnly || endsSession;
+    }
 
     /// <summary>Runs work, and again after a deadlock or on the next leader. Throws <see cref="ImportException"/>.</summary>
     public async Task<T> RetryAsync<T>(Place place, Func<Task<T>> work)
@@ -49,7 +56,11 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
         {
             try
             {
-                await (_link is null ? ConnectAsync() : Task.CompletedTask);
+                if (_link is null)
+                {
+                    await ConnectAsync();
+                }
+
                 return await work();
             }
             catch (Exception e) when (IsLost(e))
@@ -61,7 +72,8 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
                     throw Remedies.Uncertain(place);
                 }
             }
-            catch (RefusedException e) when (e.Error.Number is Remedies.Deadlock or Remedies.LockTimeout && attempt < MaxAttempts)
+            catch (RefusedException e)
+                when (e.Error.Number is Remedies.Deadlock or Remedies.LockTimeout && attempt < MaxAttempts)
             {
                 await Task.Delay(Random.Shared.Next(100 * attempt), cancellation);
             }
@@ -77,18 +89,29 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
 
     public async Task<Result> OwnAsync(string sql)
     {
-        await (Ascii.IsValid(sql) ? Task.CompletedTask : UseAsync(DumpSettings.Default));
+        if (!Ascii.IsValid(sql))
+        {
+            await UseAsync(DumpSettings.Default);
+        }
+
         return await SendAsync(Encoding.UTF8.GetBytes(sql));
     }
 
-    public async Task<long> CountAsync(TableName table) =>
-        long.Parse((await OwnAsync($"SELECT COUNT(*) FROM {Sql.Name(table)}")).Text(0), provider: null);
+    public async Task<long> CountAsync(TableName table)
+    {
+        var count = await OwnAsync($"SELECT COUNT(*) FROM {Sql.Name(table)}");
+        return long.Parse(count.Text(0), provider: null);
+    }
 
     public Task<KnownColumn[]> ColumnsAsync(Place place, TableName table) => RetryAsync(place, async () =>
     {
         var shown = await OwnAsync($"SHOW COLUMNS FROM {Sql.Name(table)}");
-        return shown.Rows.Select((_, n) => new KnownColumn(shown.Text(0, n), shown.Text(1, n), shown.Text(3, n) == "PRI", shown.Text(5, n)))
-            .ToArray();
+        var columns = shown.Rows.Select((_, row) => new KnownColumn(
+            Name: shown.Text(0, row),
+            Type: shown.Text(1, row),
+            IsKey: shown.Text(3, row) == "PRI",
+            Extra: shown.Text(5, row)));
+        return columns.ToArray();
     });
 
     public async Task UseAsync(DumpSettings settings)
@@ -117,8 +140,10 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
         while (!answer.IsCompleted)
         {
             // A frozen or unreachable leader does not close its connections.
-            await ((Task)answer).WaitAsync(Glance, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!answer.IsCompleted && await find(cancellation) is { } now && now.Remote != (link.Target.Host, link.Target.Port))
+            var glance = ((Task)answer).WaitAsync(Glance, CancellationToken.None);
+            await glance.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var leader = answer.IsCompleted ? null : await find(cancellation);
+            if (leader is not null && leader.Remote != (link.Target.Host, link.Target.Port))
             {
                 link.Wire.Abort();
             }
@@ -130,17 +155,22 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
     public void Dispose()
     {
         _link?.Dispose();
-        (_link, _settings, _schema) = (null, null, null);
+        _link = null;
+        _settings = null;
+        _schema = null;
     }
 
     private async Task ConnectAsync()
     {
-        var (waited, why) = (Stopwatch.StartNew(), "no server accepts writes");
+        var waited = Stopwatch.StartNew();
+        var why = "no server accepts writes";
         while (waited.Elapsed < Patience)
         {
             try
             {
-                if (await find(cancellation) is { } access && await LoginAsync(access))
+                var access = await find(cancellation);
+                var isWritable = access is not null && await LoginAsync(access);
+                if (isWritable)
                 {
                     Connections++;
                     return;
@@ -160,7 +190,9 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
             await Task.Delay(200, cancellation);
         }
 
-        throw new ImportException(Leader, $"it cannot be reached: {why}; see 'mysqlha explain', and check the way to its MySQL port");
+        throw new ImportException(
+            Leader,
+            $"it cannot be reached: {why}; see 'mysqlha explain', and check the way to its MySQL port");
     }
 
     private async Task<bool> LoginAsync(ServerAccess access)
@@ -168,21 +200,31 @@ internal sealed class LeaderSession(FindLeader find, CancellationToken cancellat
         var (host, port) = access.Remote!.Value;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(4 * Glance);
-        _link = await ServerConnection.OpenAsync(new RouteTarget(default, host, host, port), limit.Token);
+        _link = await ServerConnection.OpenAsync(
+            new RouteTarget(default, host, host, port), limit.Token);
         await using var abort = limit.Token.Register(_link.Wire.Abort);
+        var user = Encoding.UTF8.GetBytes(access.User);
         _ = await _link.LoginAsync(
-            new LoginRequest(Capabilities.OfProxy, Utf8mb4, Encoding.UTF8.GetBytes(access.User), [], [], [], []),
+            new LoginRequest(Capabilities.OfProxy, Utf8mb4, user, [], [], [], []),
             new Credential(Encoding.UTF8.GetBytes(access.Password)),
             new SslClientAuthenticationOptions
             {
                 TargetHost = host,
-                CertificateChainPolicy = new() { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true },
+                CertificateChainPolicy = new()
+                {
+                    RevocationMode = X509RevocationMode.NoCheck,
+                    DisableCertificateDownloads = true,
+                },
                 RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null, // as MysqlDriver.Remote
             });
-        _ = await OwnAsync("SET NAMES utf8mb4, autocommit = ON, completion_type = 0, sql_notes = OFF, max_execution_time = 0,"
-            + " wait_timeout = 86400, transaction_isolation = 'READ-COMMITTED', default_tmp_storage_engine = InnoDB");
+        _ = await OwnAsync(
+            "SET NAMES utf8mb4, autocommit = ON, completion_type = 0, sql_notes = OFF,"
+            + " max_execution_time = 0, wait_timeout = 86400,"
+            + " transaction_isolation = 'READ-COMMITTED', default_tmp_storage_engine = InnoDB");
 
         // The lock is free once the previous connection has ended on this server, with its statement.
-        return (await OwnAsync($"SELECT NOT @@read_only AND GET_LOCK('mysqlha-import-{_id:N}', 5)")).Text(0) == "1";
+        var ready = await OwnAsync(
+            $"SELECT NOT @@read_only AND GET_LOCK('mysqlha-import-{_id:N}', 5)");
+        return ready.Text(0) == "1";
     }
 }

@@ -7,7 +7,9 @@ namespace MySqlHa.Importing;
 /// Runs steps in several sessions, with the same result as in one. Definitions run in their order, after the rows of their table. Rows with
 /// primary keys run in any order. Short INSERT statements are joined, because each commit waits for a follower.
 /// </summary>
-internal sealed class Loader(LeaderSession main, Func<LeaderSession> open, Plan plan, int jobs, int limit) : IStepTarget, IAsyncDisposable
+internal sealed class Loader(
+    LeaderSession main, Func<LeaderSession> open, Plan plan, int jobs, int limit)
+    : IStepTarget, IAsyncDisposable
 {
     private const int MaxPendingBytes = 32 << 20;
     private const int MaxPending = 64;
@@ -20,13 +22,18 @@ internal sealed class Loader(LeaderSession main, Func<LeaderSession> open, Plan 
     private volatile bool _hasEnded;
     private Exception? _failure;
 
-    public Task<KnownColumn[]> ColumnsAsync(Step step) => main.ColumnsAsync(step.Place, step.Table!.Name);
+    public Task<KnownColumn[]> ColumnsAsync(Step step) =>
+        main.ColumnsAsync(step.Place, step.Table!.Name);
 
     public async Task TakeAsync(Step step)
     {
         if (step.Rows is { } rows && !main.IsBound)
         {
-            if (!TryJoin(step, rows))
+            if (CanJoin(step, rows))
+            {
+                Join(step, rows);
+            }
+            else
             {
                 await SendBatchAsync();
                 _batch = step;
@@ -56,27 +63,38 @@ internal sealed class Loader(LeaderSession main, Func<LeaderSession> open, Plan 
         _turns.Dispose();
     }
 
-    private bool TryJoin(Step step, RowScanner rows)
+    private bool CanJoin(Step step, RowScanner rows)
     {
-        if (_batch is not { Rows: { } joined } || _text.WrittenCount + step.Sql.Length > _batchBytes || _batch.Settings != step.Settings
-            || _batch.Place.File != step.Place.File || joined.HasKeys != rows.HasKeys
-            || !_text.WrittenSpan[..joined.HeadLength].SequenceEqual(step.Sql.Span[..rows.HeadLength]))
+        var fits = _text.WrittenCount + step.Sql.Length <= _batchBytes;
+        if (!fits || _batch is not { Rows: { } joined })
+        {
+            return false;
+        }
+
+        var hasSameContext = _batch.Settings == step.Settings
+            && _batch.Place.File == step.Place.File;
+        var head = step.Sql.Span[..rows.HeadLength];
+        var hasSameHead = _text.WrittenSpan[..joined.HeadLength].SequenceEqual(head);
+        if (!hasSameContext || !hasSameHead || joined.HasKeys != rows.HasKeys)
         {
             return false;
         }
 
         // InnoDB skips numbers if only some rows of a statement get one.
-        var (count, numbered) = (joined.Count + rows.Count, joined.Numbered + rows.Numbered);
-        if (numbered > 0 && (numbered < count || rows.Merges))
-        {
-            return false;
-        }
+        var numbered = joined.Numbered + rows.Numbered;
+        var numbersAll = numbered >= joined.Count + rows.Count && !rows.Merges;
+        return numbered == 0 || numbersAll;
+    }
 
+    private void Join(Step step, RowScanner rows)
+    {
         _text.Write(","u8);
         _text.Write(step.Sql.Span[rows.HeadLength..]);
-        (joined.Count, joined.Numbered, joined.EmptyEnums) = (count, numbered, joined.EmptyEnums + rows.EmptyEnums);
+        var joined = _batch!.Rows!;
+        joined.Count += rows.Count;
+        joined.Numbered += rows.Numbered;
+        joined.EmptyEnums += rows.EmptyEnums;
         _batch = _batch with { Place = _batch.Place with { LastLine = step.Place.Line } };
-        return true;
     }
 
     private async Task SendBatchAsync()
@@ -86,16 +104,23 @@ internal sealed class Loader(LeaderSession main, Func<LeaderSession> open, Plan 
             return;
         }
 
-        var (bytes, isAlone) = (_text.WrittenCount, table.HasTriggers || table.Kind != "TABLE" || batch.Settings.ChecksForeignKeys);
-        await WhileAsync(() => isAlone || _pending.Count >= MaxPending || _pending.Sum(p => (long)p.Bytes) + bytes > MaxPendingBytes);
+        var bytes = _text.WrittenCount;
+        var isAlone = table.HasTriggers
+            || table.Kind != "TABLE"
+            || batch.Settings.ChecksForeignKeys;
+        await WhileAsync(() => isAlone || !HasRoomFor(bytes));
         var run = new StepRun(batch with { Sql = _text.WrittenSpan.ToArray() }, plan);
         _batch = null;
         _text.ResetWrittenCount();
         var isOrdered = !rows.HasKeys || rows.Merges;
-        var before = Task.WhenAll(_pending.Where(p => p.Table == table && (isOrdered || p.IsOrdered)).Select(p => p.Done));
+        var earlier = _pending.Where(p => p.Table == table && (isOrdered || p.IsOrdered));
+        var before = Task.WhenAll(earlier.Select(p => p.Done));
         _pending.Add((table, bytes, isOrdered, RunAsync(run, before)));
         await WhileAsync(() => isAlone);
     }
+
+    private bool HasRoomFor(int bytes) =>
+        _pending.Count < MaxPending && _pending.Sum(p => (long)p.Bytes) + bytes <= MaxPendingBytes;
 
     private async Task RunAsync(StepRun run, Task before)
     {
@@ -104,7 +129,10 @@ internal sealed class Loader(LeaderSession main, Func<LeaderSession> open, Plan 
         var session = _idle.TryPop(out var idle) ? idle : open();
         try
         {
-            await (_hasEnded ? Task.CompletedTask : run.RunAsync(session));
+            if (!_hasEnded)
+            {
+                await run.RunAsync(session);
+            }
         }
         catch (Exception e)
         {

@@ -22,20 +22,45 @@ internal static partial class Remedies
     public static ImportException For(SqlError error, Place place)
     {
         var message = Encoding.UTF8.GetString(error.WithState().Payload[9..]);
+        var remedy = Remedy(error.Number);
+
+        // MySQL tells the place of a syntax error only in its text.
         if (error.Number == Syntax && Near().Match(message) is { Success: true } near)
         {
-            place = place.LastLine > 0 ? place : place with { Line = place.Line + int.Parse(near.Groups[2].ValueSpan, provider: null) - 1 };
-            message = $"syntax error near '{near.Groups[1].Value}'";
+            if (place.LastLine == 0)
+            {
+                var line = int.Parse(near.Groups[2].ValueSpan, provider: null);
+                place = place with { Line = place.Line + line - 1 };
+            }
+
+            var sql = near.Groups[1].Value;
+            message = $"syntax error near '{sql}'";
+            remedy = RemedyForDialect(sql) ?? remedy;
         }
 
-        return new ImportException(place, $"error {error.Number} {Quoted.Of(message)}; {Remedy(error.Number, message)}");
+        return new ImportException(place, $"error {error.Number} {Quoted.Of(message)}; {remedy}");
     }
 
-    private static string Remedy(int number, string message) => number switch
+    /// <param name="sql">The dump's line, from the syntax error on.</param>
+    private static string? RemedyForDialect(string sql)
     {
-        Syntax when message.Contains("'SEQUENCE", StringComparison.OrdinalIgnoreCase) => "MySQL has no sequences: use AUTO_INCREMENT",
-        Syntax when message.Contains("VERSIONING", StringComparison.OrdinalIgnoreCase) => "MySQL keeps no old rows: remove the clause",
-        Syntax when message.Contains("near '\"", StringComparison.Ordinal) => "put names in backticks, or set the SQL mode ANSI_QUOTES",
+        if (sql.StartsWith("SEQUENCE", StringComparison.OrdinalIgnoreCase))
+        {
+            return "MySQL has no sequences: use AUTO_INCREMENT";
+        }
+
+        if (sql.Contains("VERSIONING", StringComparison.OrdinalIgnoreCase))
+        {
+            return "MySQL keeps no old rows: remove the clause";
+        }
+
+        return sql.StartsWith('"')
+            ? "put names in backticks, or set the SQL mode ANSI_QUOTES"
+            : null;
+    }
+
+    private static string Remedy(int number) => number switch
+    {
         Syntax => "write it as MySQL 8.4 does, and put names that are reserved words in backticks",
         Duplicate => "remove one of the rows, or give the column a collation that tells them apart",
         SqlError.AccessDenied => "check --user and --password-file",
@@ -44,11 +69,13 @@ internal static partial class Remedies
         1046 => "pass --schema NAME",
         1067 or 1101 or 3770 => "change the column's default, or remove it",
         1071 or 1170 or 1709 => "index only a prefix of the column, like name(191)",
-        1075 => "InnoDB numbers rows for the whole table, not for each group: add a key that begins with the AUTO_INCREMENT column",
+        1075 =>
+            "InnoDB numbers rows for the whole table, not for each group: add a key that begins with the AUTO_INCREMENT column",
         1114 => "make room on the leader's disk",
         1115 or 1273 => "replace it by one that SHOW COLLATION lists",
         1118 => "change long VARCHAR columns to TEXT, and use ROW_FORMAT=DYNAMIC",
-        1048 or 1264 or 1265 or 1292 or 1366 or 1406 => "the column cannot hold this value unchanged: correct the value or the column",
+        1048 or 1264 or 1265 or 1292 or 1366 or 1406 =>
+            "the column cannot hold this value unchanged: correct the value or the column",
         1193 or 1231 or 1298 => "correct the setting, or remove it",
         1305 => "replace the function by one of MySQL, or make the dump with --routines",
         _ => "correct the statement in the dump, or the object on the old server",

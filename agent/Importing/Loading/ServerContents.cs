@@ -24,7 +24,9 @@ internal sealed record ServerContents(int Limit, int Version, Inventory Inventor
         {
             DefaultCharacters = $"COLLATE {server.Text(3)}", DefaultMode = server.Text(4),
         };
-        foreach (var row in await UsersAsync(session, "SELECT DEFAULT_COLLATION_NAME, SCHEMA_NAME FROM information_schema.SCHEMATA"))
+        var schemas = await UsersAsync(
+            session, "SELECT DEFAULT_COLLATION_NAME, SCHEMA_NAME FROM information_schema.SCHEMATA");
+        foreach (var row in schemas)
         {
             inventory.Schemas[row[1]] = $"COLLATE {row[0]}";
         }
@@ -34,11 +36,14 @@ internal sealed record ServerContents(int Limit, int Version, Inventory Inventor
             foreach (var row in await UsersAsync(session, query))
             {
                 var owner = inventory.Find("TABLE", new TableName(row[1], row[3]));
-                _ = inventory.Add(new KnownObject(row[0], new TableName(row[1], row[2])) { IsOld = true, Owner = owner });
+                var name = new TableName(row[1], row[2]);
+                _ = inventory.Add(new KnownObject(row[0], name) { IsOld = true, Owner = owner });
             }
         }
 
-        var version = server.Text(1).Split('.', '-').Take(3).Aggregate(0, (sum, part) => (sum * 100) + int.Parse(part, provider: null));
+        var parts = server.Text(1).Split('.', '-').Take(3);
+        var version = parts.Aggregate(
+            0, (sum, part) => (sum * 100) + int.Parse(part, provider: null));
         return new ServerContents(int.Parse(server.Text(0), provider: null), version, inventory);
     }
 
@@ -46,7 +51,8 @@ internal sealed record ServerContents(int Limit, int Version, Inventory Inventor
     private static async Task<IEnumerable<string[]>> UsersAsync(LeaderSession session, string query)
     {
         var result = await session.AskAsync(query);
-        return result.Rows.Select((row, n) => row.Select((_, column) => result.Text(column, n)).ToArray())
+        return result.Rows
+            .Select((row, n) => row.Select((_, column) => result.Text(column, n)).ToArray())
             .Where(r => UserSchemas.Include(r[1]));
     }
 }

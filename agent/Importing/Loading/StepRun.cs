@@ -16,9 +16,11 @@ internal sealed partial class StepRun(Step step, Plan plan)
     private static readonly int[] AlreadyDone = [1007, 1008, 1050, 1304, 1359, 1537];
 
     /// <summary>The warnings with which the server stores another value than it was given.</summary>
-    private static readonly string[] Changes = ["1048", "1263", "1264", Truncated, "1292", "1299", "1366", "1406"];
+    private static readonly string[] Changes =
+        ["1048", "1263", "1264", Truncated, "1292", "1299", "1366", "1406"];
 
-    private readonly bool _canCount = plan.Inventory.KnowsRows && step.Table is { MergesRows: false };
+    private readonly bool _canCount = plan.Inventory.KnowsRows
+        && step.Table is { MergesRows: false };
     private bool _wasSent;
     private bool _mayBeDone;
     private string? _definition;
@@ -27,8 +29,19 @@ internal sealed partial class StepRun(Step step, Plan plan)
     {
         _ = await session.RetryAsync(step.Place, async () =>
         {
-            await (step.Rows is { } rows ? InsertAsync(session, rows, step.Table!)
-                : step.Kind == StepKind.Other ? OtherAsync(session) : DefineAsync(session));
+            if (step.Rows is { } rows)
+            {
+                await InsertAsync(session, rows, step.Table!);
+            }
+            else if (step.Kind == StepKind.Other)
+            {
+                await OtherAsync(session);
+            }
+            else
+            {
+                await DefineAsync(session);
+            }
+
             return true;
         });
         step.Table?.AddLoaded(step.Rows?.Count ?? 0);
@@ -42,15 +55,23 @@ internal sealed partial class StepRun(Step step, Plan plan)
             table.OldRows ??= table.IsOld ? await session.CountAsync(table.Name) - table.Loaded : 0;
         }
 
-        if (_mayBeDone && (!rows.HasKeys || (rows.Merges && table.HasTriggers)))
+        var isHarmfulTwice = !rows.HasKeys || (rows.Merges && table.HasTriggers);
+        if (_mayBeDone && isHarmfulTwice)
         {
-            var added = _canCount ? await session.CountAsync(table.Name) - table.OldRows - table.Loaded : null;
+            var added = _canCount
+                ? await session.CountAsync(table.Name) - table.OldRows - table.Loaded
+                : null;
             if (added == rows.Count)
             {
                 return;
             }
 
-            _mayBeDone = added == 0 ? false : throw Remedies.Uncertain(step.Place);
+            if (added != 0)
+            {
+                throw Remedies.Uncertain(step.Place);
+            }
+
+            _mayBeDone = false;
         }
 
         if (_wasSent && rows.Numbered > 0)
@@ -93,7 +114,8 @@ internal sealed partial class StepRun(Step step, Plan plan)
         await session.UseAsync(step.Settings);
         _ = await session.OwnAsync("BEGIN");
         _wasSent = true;
-        if (OkPacket.Read((await session.SendAsync(step.Sql)).Ok).Warnings > 0)
+        var result = await session.SendAsync(step.Sql);
+        if (OkPacket.Read(result.Ok).Warnings > 0)
         {
             RequireUnchanged(await session.OwnAsync("SHOW WARNINGS"));
         }
@@ -104,15 +126,31 @@ internal sealed partial class StepRun(Step step, Plan plan)
 
     private void RequireUnchanged(Result warnings)
     {
-        var (emptyEnums, columns) = (step.Rows?.EmptyEnums ?? 0, step.Rows?.Columns ?? []);
-        foreach (var (code, text) in warnings.Rows.Select((_, n) => (warnings.Text(1, n), warnings.Text(2, n))))
+        var emptyEnums = step.Rows?.EmptyEnums ?? 0;
+        var columns = step.Rows?.Columns ?? [];
+        foreach (var (row, _) in warnings.Rows.Index())
         {
-            var column = Array.Find(columns, c => text.Contains($"column '{c.Name}'", StringComparison.OrdinalIgnoreCase));
-            if (Changes.Contains(code) && text.Contains("column '", StringComparison.OrdinalIgnoreCase)
-                && column is not { IsGenerated: true } && !(code == Truncated && column is { IsEnum: true } && emptyEnums-- > 0))
+            // MySQL names the column only in the text. Without one, the warning is about an expression.
+            var code = warnings.Text(1, row);
+            var text = warnings.Text(2, row);
+            var namesColumn = text.Contains("column '", StringComparison.OrdinalIgnoreCase);
+            var column = Array.Find(
+                columns,
+                c => text.Contains($"column '{c.Name}'", StringComparison.OrdinalIgnoreCase));
+            if (!Changes.Contains(code) || !namesColumn || column is { IsGenerated: true })
             {
-                throw new ImportException(step.Place, $"the server would change a value: {Quoted.Of(text)}; correct it or its column");
+                continue;
             }
+
+            var isEmptyEnum = code == Truncated && column is { IsEnum: true } && emptyEnums > 0;
+            if (!isEmptyEnum)
+            {
+                throw new ImportException(
+                    step.Place,
+                    $"the server would change a value: {Quoted.Of(text)}; correct it or its column");
+            }
+
+            emptyEnums--;
         }
     }
 
@@ -121,16 +159,18 @@ internal sealed partial class StepRun(Step step, Plan plan)
         if (step.Kind == StepKind.Alteration)
         {
             await session.UseAsync(step.Settings);
-            var shown = (await session.OwnAsync($"SHOW CREATE TABLE {Sql.Name(step.Table!.Name)}")).Text(1);
-            shown = NextNumber().Replace(shown, ""); // it may differ between nodes
-            if (shown != (_definition ??= shown))
+            var result = await session.OwnAsync($"SHOW CREATE TABLE {Sql.Name(step.Table!.Name)}");
+            var shown = NextNumber().Replace(result.Text(1), ""); // it may differ between nodes
+            _definition ??= shown;
+            if (shown != _definition)
             {
-                return;
+                return; // an earlier attempt has altered the table
             }
         }
 
         await session.UseAsync(step.Settings);
-        (var isRepeated, _mayBeDone) = (_mayBeDone, true);
+        var isRepeated = _mayBeDone;
+        _mayBeDone = true;
         try
         {
             _ = await session.SendAsync(step.Sql);
@@ -143,7 +183,9 @@ internal sealed partial class StepRun(Step step, Plan plan)
         {
             _ = await session.OwnAsync("SET restrict_fk_on_non_standard_key = OFF");
             _ = await session.SendAsync(step.Sql);
-            plan.Adapted.Add(step.Place, "allowed a foreign key to a key that is not unique, which MySQL has deprecated");
+            plan.Adapted.Add(
+                step.Place,
+                "allowed a foreign key to a key that is not unique, which MySQL has deprecated");
             _ = await session.OwnAsync("SET restrict_fk_on_non_standard_key = DEFAULT");
         }
     }

@@ -19,10 +19,17 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
 
     public async Task<KnownColumn[]> ColumnsAsync(Step step)
     {
-        var name = Temporary(step.Table!) ?? (step.Table!.IsOld && !_altered.Contains(step.Table) ? step.Table.Name : null);
+        var table = step.Table!;
+        var isAsOnServer = table.IsOld && !_altered.Contains(table);
+        var name = Temporary(table) ?? (isAsOnServer ? table.Name : null);
+        if (name is null || !inventory.KnowsObjects)
+        {
+            return [];
+        }
+
         try
         {
-            return name is null || !inventory.KnowsObjects ? [] : await session.ColumnsAsync(step.Place, name);
+            return await session.ColumnsAsync(step.Place, name);
         }
         catch (ImportException e) when (e.Place != LeaderSession.Leader)
         {
@@ -40,10 +47,12 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
         }
 
         // Other errors may come from objects that do not exist yet: these are about syntax, character sets, variables and rights.
-        await ParseAsync(step.Sql, Remedies.Syntax, 1044, 1059, 1102, 1103, 1115, 1142, 1193, 1227, 1253, 1273);
+        await ParseAsync(
+            step.Sql, Remedies.Syntax, 1044, 1059, 1102, 1103, 1115, 1142, 1193, 1227, 1253, 1273);
         foreach (var function in step.Functions.Distinct())
         {
-            await ParseAsync(System.Text.Encoding.Latin1.GetBytes($"DO {function}()"), UnknownFunction);
+            await ParseAsync(
+                System.Text.Encoding.Latin1.GetBytes($"DO {function}()"), UnknownFunction);
         }
 
         if (step.Definition is { Creates: true } definition)
@@ -75,7 +84,8 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
         {
             await session.PrepareAsync(sql);
         }
-        catch (RefusedException e) when (!LeaderSession.IsLost(e) && !obstacles.Contains(e.Error.Number))
+        catch (RefusedException e)
+            when (!LeaderSession.IsLost(e) && !obstacles.Contains(e.Error.Number))
         {
             // The load will tell.
         }
@@ -83,8 +93,15 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
 
     private async Task CreateAsync(KnownObject table, TableDefinition definition)
     {
-        var name = Temporary(table) ?? new TableName(schema, $"mysqlha_trial_{++_created}");
-        _ = await session.SendAsync(definition.ForTrial(name.Name, inventory.Schemas[table.Name.Schema]));
+        var name = Temporary(table);
+        if (name is null)
+        {
+            _created++;
+            name = new TableName(schema, $"mysqlha_trial_{_created}");
+        }
+
+        var characters = inventory.Schemas[table.Name.Schema];
+        _ = await session.SendAsync(definition.ForTrial(name.Name, characters));
         _tables[table] = name;
         if (_tables.Count > MaxTables)
         {
@@ -95,18 +112,22 @@ internal sealed class Trial(LeaderSession session, Inventory inventory, string s
 
     private async Task AlterAsync(Step step, Tokens t)
     {
-        _ = _altered.Add(step.Table!);
-        if (step.Definition is null || !inventory.KnowsObjects || Array.Exists(["DROP", "PARTITION", "ALGORITHM", "LOCK"], t.Has))
+        var table = step.Table!;
+        _ = _altered.Add(table);
+        if (Temporary(table) is not { } name)
+        {
+            return;
+        }
+
+        var needsRealTable = Array.Exists(["DROP", "PARTITION", "ALGORITHM", "LOCK"], t.Has);
+        if (step.Definition is null || !inventory.KnowsObjects || needsRealTable)
         {
             // The temporary table differs from the real one from now on.
-            if (Temporary(step.Table!) is { } stale && _tables.Remove(step.Table!))
-            {
-                _ = await session.OwnAsync($"DROP TEMPORARY TABLE {Sql.Name(stale)}");
-            }
+            _ = _tables.Remove(table);
+            _ = await session.OwnAsync($"DROP TEMPORARY TABLE {Sql.Name(name)}");
+            return;
         }
-        else if (Temporary(step.Table!) is { } name)
-        {
-            _ = await session.SendAsync(step.Definition.ForTrial(name.Name, ""));
-        }
+
+        _ = await session.SendAsync(step.Definition.ForTrial(name.Name, ""));
     }
 }

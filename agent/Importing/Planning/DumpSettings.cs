@@ -23,7 +23,8 @@ internal sealed record DumpSettings
     /// <summary>A program has written the rows, whose own loader takes a key of 0 for a value.</summary>
     public bool HasAllKeys { get; init; }
 
-    public SqlDialect Dialect => new(HasMode("NO_BACKSLASH_ESCAPES"), HasMode("ANSI"), CharacterSet);
+    public SqlDialect Dialect =>
+        new(HasMode("NO_BACKSLASH_ESCAPES"), HasMode("ANSI"), CharacterSet);
 
     /// <summary>Tables may come in any order, and have zero dates as defaults.</summary>
     public DumpSettings ForTables() => this with { Mode = Mode ?? "", ChecksForeignKeys = false };
@@ -31,8 +32,11 @@ internal sealed record DumpSettings
     /// <summary>Dates are stored as they are written. In strict mode the server refuses every other value that it would change.</summary>
     public DumpSettings ForRows(bool isStrict, bool checksForeignKeys) => this with
     {
-        Mode = "ALLOW_INVALID_DATES" + (isStrict ? ",STRICT_ALL_TABLES" : "") + (KeepsZero ? ",NO_AUTO_VALUE_ON_ZERO" : "")
-            + (Dialect.AnsiQuotes ? ",ANSI_QUOTES" : "") + (Dialect.NoBackslashEscapes ? ",NO_BACKSLASH_ESCAPES" : ""),
+        Mode = "ALLOW_INVALID_DATES"
+            + (isStrict ? ",STRICT_ALL_TABLES" : "")
+            + (KeepsZero ? ",NO_AUTO_VALUE_ON_ZERO" : "")
+            + (Dialect.AnsiQuotes ? ",ANSI_QUOTES" : "")
+            + (Dialect.NoBackslashEscapes ? ",NO_BACKSLASH_ESCAPES" : ""),
         CharacterSet = IsUtf8 ? "utf8mb4" : CharacterSet,
         Collation = IsUtf8 ? "utf8mb4" : Collation,
         ChecksForeignKeys = checksForeignKeys,

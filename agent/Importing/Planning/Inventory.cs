@@ -13,7 +13,8 @@ internal sealed record KnownColumn(string Name, string Type, bool IsKey, string 
 
     public bool IsEnum { get; } = Type.StartsWith("enum", StringComparison.Ordinal);
 
-    public bool IsText { get; } = Type.Contains("char", StringComparison.Ordinal) || Type.EndsWith("text", StringComparison.Ordinal);
+    public bool IsText { get; } = Type.Contains("char", StringComparison.Ordinal)
+        || Type.EndsWith("text", StringComparison.Ordinal);
 }
 
 /// <summary>A table, view, routine, trigger or event of the cluster or the dump.</summary>
@@ -65,7 +66,8 @@ internal sealed class Inventory(bool ignoresCase)
     private readonly Dictionary<(string, string, string), KnownObject> _objects = [];
 
     /// <summary>Each schema, with the table option for its default character set.</summary>
-    public Dictionary<string, string> Schemas { get; } = new(ignoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
+    public Dictionary<string, string> Schemas { get; } =
+        new(ignoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
 
     /// <summary>The table option for the server's default character set.</summary>
     public string DefaultCharacters { get; init; } = "";
@@ -83,15 +85,18 @@ internal sealed class Inventory(bool ignoresCase)
 
     public IEnumerable<KnownObject> All => _objects.Values;
 
-    public IEnumerable<KnownObject> In(string schema) => All.Where(o => Schemas.Comparer.Equals(o.Name.Schema, schema));
+    public IEnumerable<KnownObject> In(string schema) =>
+        All.Where(o => Schemas.Comparer.Equals(o.Name.Schema, schema));
 
     /// <summary>Tables and views share their names.</summary>
-    public KnownObject? Find(string kind, TableName name) => _objects.GetValueOrDefault(Key(kind, name));
+    public KnownObject? Find(string kind, TableName name) =>
+        _objects.GetValueOrDefault(Key(kind, name));
 
     public KnownObject Add(KnownObject added)
     {
         added.Owner?.HasTriggers = true;
-        return _objects[Key(added.Kind, added.Name)] = added;
+        _objects[Key(added.Kind, added.Name)] = added;
+        return added;
     }
 
     public void Remove(KnownObject dropped)

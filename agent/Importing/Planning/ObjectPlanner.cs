@@ -5,16 +5,22 @@ using MySqlHa.Replication;
 namespace MySqlHa.Importing;
 
 /// <summary>Plans the statements that name one schema or object, and notes what they overwrite.</summary>
-internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step> steps, bool isByProgram)
+internal sealed class ObjectPlanner(
+    Plan plan, SetStatements settings, List<Step> steps, bool isByProgram)
 {
     private readonly Inventory _inventory = plan.Inventory;
 
     /// <summary>The dump's settings. They have no current schema while it does not exist.</summary>
-    public DumpSettings Settings => settings.Current is { Schema: { } schema } && !_inventory.Schemas.ContainsKey(schema)
-        ? settings.Current with { Schema = null } : settings.Current;
+    public DumpSettings Settings =>
+        settings.Current is { Schema: { } schema } && !_inventory.Schemas.ContainsKey(schema)
+            ? settings.Current with { Schema = null }
+            : settings.Current;
 
     public static Step Dropping(KnownObject dropped, Place place) =>
-        Own(place, $"DROP {dropped.Kind} IF EXISTS {Sql.Name(dropped.Name)}") with { Table = dropped.Kind == "TABLE" ? dropped : null };
+        Own(place, $"DROP {dropped.Kind} IF EXISTS {Sql.Name(dropped.Name)}") with
+        {
+            Table = dropped.Kind == "TABLE" ? dropped : null,
+        };
 
     /// <summary>False: the statement's effect is not known.</summary>
     public bool TryPlan(Tokens t)
@@ -33,7 +39,8 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
             (_, "DATABASE" or "SCHEMA") => Schema(t, at),
             ("ALTER", "TABLE") => !t.Has("RENAME") && !t.Has("EXCHANGE") && Alter(t, at),
             (_, "INDEX") => Alter(t, t.Find("ON") + 1),
-            (not "ALTER", "TABLE" or "VIEW" or "PROCEDURE" or "FUNCTION" or "TRIGGER" or "EVENT") =>
+            ("ALTER", _) => false,
+            (_, "TABLE" or "VIEW" or "PROCEDURE" or "FUNCTION" or "TRIGGER" or "EVENT") =>
                 t[0] == "DROP" ? Drop(t, t[kind], at) : Create(t, t[kind], at),
             _ => false,
         };
@@ -42,9 +49,10 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
     /// <summary>Creates the schema if necessary. False: its statements are left out.</summary>
     public bool Enter(string schema, Place place)
     {
-        var isLoaded = IsLoaded(schema, place);
-        if (isLoaded && _inventory.Schemas.TryAdd(schema, _inventory.DefaultCharacters))
+        var isLoaded = NoteSchema(schema, place);
+        if (isLoaded && !_inventory.Schemas.ContainsKey(schema))
         {
+            _inventory.Schemas.Add(schema, _inventory.DefaultCharacters);
             plan.Adapted.Add(place, $"the schema {Quoted.Of(schema)} is created, with the server's default character set");
             steps.Add(Own(place, $"CREATE SCHEMA IF NOT EXISTS {Sql.Name(schema)}"));
         }
@@ -52,23 +60,32 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
         return isLoaded;
     }
 
-    private static Step Own(Place place, string sql) =>
-        new(place, StepKind.Definition, Encoding.UTF8.GetBytes(sql), DumpSettings.Default.ForTables());
+    private static Step Own(Place place, string sql) => new(
+        place,
+        StepKind.Definition,
+        Encoding.UTF8.GetBytes(sql),
+        DumpSettings.Default.ForTables());
 
-    private static Step Definition(Tokens t, DumpSettings with) => new(t.Place, StepKind.Definition, t.ToBytes(), with) { Tokens = t };
+    private static Step Definition(Tokens t, DumpSettings with) =>
+        new(t.Place, StepKind.Definition, t.ToBytes(), with) { Tokens = t };
 
-    private bool IsLoaded(string schema, Place place)
+    /// <summary>Records that the dump uses a schema. False: its statements are left out.</summary>
+    private bool NoteSchema(string schema, Place place)
     {
         if (!UserSchemas.Include(schema))
         {
-            plan.Adapted.Add(place, $"left out the schema {schema}; the cluster has its own, and accounts have to be created anew");
+            plan.Adapted.Add(
+                place,
+                $"left out the schema {schema}; the cluster has its own, and accounts have to be created anew");
             return false;
         }
 
-        if (plan.Schemas.Add(schema) && plan.Target is { } target && !plan.Schemas.Comparer.Equals(schema, target))
+        var isNew = plan.Schemas.Add(schema);
+        if (isNew && plan.Target is { } target && !plan.Schemas.Comparer.Equals(schema, target))
         {
             plan.Obstacles.Add(
-                place, $"the dump names the schema {Quoted.Of(schema)}; leave out --schema, or make the dump without --databases");
+                place,
+                $"the dump names the schema {Quoted.Of(schema)}; leave out --schema, or make the dump without --databases");
         }
 
         return true;
@@ -81,9 +98,12 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
         at += t[at] == "ALGORITHM" ? 3 : 0;
         if (t[at] == "DEFINER")
         {
-            var end = t[at + 3] == "@" ? at + (t.Raw(at + 3) == "@" ? 5 : 4) : t.Skip(at + 3, "(", ")");
+            var lengthWithHost = t.Raw(at + 3) == "@" ? 5 : 4;
+            var end = t[at + 3] == "@" ? at + lengthWithHost : t.Skip(at + 3, "(", ")");
             t.Remove(at, end);
-            plan.Adapted.Add(t.PlaceOf(at), $"the importing account becomes the definer in place of {Quoted.Of(t.Name(at + 2))}");
+            plan.Adapted.Add(
+                t.PlaceOf(at),
+                $"the importing account becomes the definer in place of {Quoted.Of(t.Name(at + 2))}");
             at = end;
         }
 
@@ -93,15 +113,27 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
     /// <summary>Reads an object's name, and moves past it.</summary>
     private TableName NameAt(Tokens t, ref int at)
     {
-        var schema = t[at + 1] == "." ? t.Name((at += 2) - 2) : settings.Current.Schema;
+        var schema = settings.Current.Schema;
+        if (t[at + 1] == ".")
+        {
+            schema = t.Name(at);
+            at += 2;
+        }
+
         if (schema is null)
         {
             // With a stand-in, the rest of the dump can still be checked.
             plan.Obstacles.Add(t.Place, "the dump names no schema; pass --schema NAME");
-            settings.Current = settings.Current with { Schema = schema = "NAME" };
+            schema = "NAME";
+            settings.Current = settings.Current with { Schema = schema };
         }
 
-        return t.IsName(at) ? new TableName(schema, t.Name(at++)) : throw new ImportException(t.Place, "a name is missing; add it");
+        if (!t.IsName(at))
+        {
+            throw new ImportException(t.Place, "a name is missing; add it");
+        }
+
+        return new TableName(schema, t.Name(at++));
     }
 
     private bool Schema(Tokens t, int at)
@@ -115,8 +147,10 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
         }
 
         var name = isNamed ? t.Name(at) : settings.Current.Schema ?? "";
-        if (!(t[0] == "ALTER" ? Enter(name, t.Place) : IsLoaded(name, t.Place))
-            || _inventory.Schemas.ContainsKey(name) == (t[0] == "CREATE"))
+        var isLoaded = t[0] == "ALTER" ? Enter(name, t.Place) : NoteSchema(name, t.Place);
+        var exists = _inventory.Schemas.ContainsKey(name);
+        var hasEffect = t[0] == "CREATE" ? !exists : exists;
+        if (!isLoaded || !hasEffect)
         {
             return true;
         }
@@ -134,28 +168,43 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
         }
 
         var option = Math.Min(t.Find("COLLATE"), Math.Min(t.Find("SET"), t.Find("CHARSET")));
-        _inventory.Schemas[name] = option == t.Count ? _inventory.DefaultCharacters
-            : $"{(t[option] == "COLLATE" ? "COLLATE" : "CHARSET")} {t.Current(t.Skip(option + 1, "="))}";
+        var keyword = t[option] == "COLLATE" ? "COLLATE" : "CHARSET";
+        _inventory.Schemas[name] = option == t.Count
+            ? _inventory.DefaultCharacters
+            : $"{keyword} {t.Current(t.Skip(option + 1, "="))}";
         return true;
     }
 
     private bool Drop(Tokens t, string kind, int at)
     {
-        do
+        DropOne(kind, NameAt(t, ref at), t.Place);
+        while (t[at] == ",")
         {
-            var name = NameAt(t, ref at);
-            var found = _inventory.Find(kind, name) is { } known && known.Kind == kind ? known : null;
-            if (IsLoaded(name.Schema, t.Place) && (found is not null || !_inventory.KnowsObjects))
-            {
-                found ??= new KnownObject(kind, name);
-                Forget(found, t.Place);
-                steps.Add(Dropping(found, t.Place));
-            }
+            at++;
+            DropOne(kind, NameAt(t, ref at), t.Place);
         }
-        while (t[at++] == ",");
 
-        return t.Skip(at - 1, "CASCADE", "RESTRICT", ";") == t.Count
-            ? true : throw new ImportException(t.Place, "more than names follows DROP; end the statement with the current delimiter");
+        if (t.Skip(at, "CASCADE", "RESTRICT", ";") != t.Count)
+        {
+            throw new ImportException(
+                t.Place,
+                "more than names follows DROP; end the statement with the current delimiter");
+        }
+
+        return true;
+    }
+
+    private void DropOne(string kind, TableName name, Place place)
+    {
+        var found = _inventory.Find(kind, name) is { } known && known.Kind == kind ? known : null;
+        var mayExist = found is not null || !_inventory.KnowsObjects;
+        var isLoaded = NoteSchema(name.Schema, place);
+        if (isLoaded && mayExist)
+        {
+            found ??= new KnownObject(kind, name);
+            Forget(found, place);
+            steps.Add(Dropping(found, place));
+        }
     }
 
     /// <summary>Files of different schemas may have tables of the same name, so one file needs consent to drop another's rows.</summary>
@@ -167,7 +216,9 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
         }
 
         var loss = $"{table} loses the rows that {Quoted.Of(file)} has loaded";
-        plan.Warnings.Add(place, $"{loss}; if these are dumps of different schemas, import each with its own --schema");
+        plan.Warnings.Add(
+            place,
+            $"{loss}; if these are dumps of different schemas, import each with its own --schema");
         if (file != place.File)
         {
             plan.Overwrites.Add(place, loss);
@@ -197,7 +248,8 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
             return false;
         }
 
-        if (!Enter(name.Schema, t.Place))
+        var isLoaded = Enter(name.Schema, t.Place);
+        if (!isLoaded)
         {
             return true;
         }
@@ -207,7 +259,9 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
         {
             if (keepsExisting)
             {
-                plan.Warnings.Add(t.Place, $"{existing} exists, and is kept because of IF NOT EXISTS; drop it first to replace it");
+                plan.Warnings.Add(
+                    t.Place,
+                    $"{existing} exists, and is kept because of IF NOT EXISTS; drop it first to replace it");
                 return _inventory.KnowsObjects;
             }
 
@@ -218,49 +272,74 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
             }
             else if (_inventory.KnowsObjects)
             {
-                throw new ImportException(t.Place, $"the dump creates {existing} twice; remove one of the definitions");
+                throw new ImportException(
+                    t.Place, $"the dump creates {existing} twice; remove one of the definitions");
             }
         }
 
+        Define(t, kind, name, at);
+        return true;
+    }
+
+    private void Define(Tokens t, string kind, TableName name, int body)
+    {
         if (t[1] == "OR" && kind != "VIEW")
         {
             t.Remove(1, 3); // only MariaDB has it
         }
 
-        var on = kind == "TRIGGER" ? t.Find("ON", at) + 1 : 0;
-        var owner = on == 0 ? null : Changed(new TableName(name.Schema, t.Name(t[on + 1] == "." ? on + 2 : on)), t.Place, "gets a trigger");
+        KnownObject? owner = null;
+        if (kind == "TRIGGER")
+        {
+            var on = t.Find("ON", body) + 1;
+            var table = t.Name(t[on + 1] == "." ? on + 2 : on);
+            owner = NoteChange(new TableName(name.Schema, table), t.Place, "gets a trigger");
+        }
+
         var created = _inventory.Add(new KnownObject(kind, name) { Owner = owner });
-        var definition = kind == "TABLE" ? new TableDefinition(t, at, name) : null;
-        definition?.Adapt(plan);
+        if (kind == "TABLE")
+        {
+            var definition = new TableDefinition(t, body, name);
+            definition.Adapt(plan);
+            var step = Definition(t, Settings.ForTables());
+            steps.Add(step with { Table = created, Definition = definition });
+            return;
+        }
+
         if (kind == "EVENT" && !t.Has("DISABLE"))
         {
             _inventory.KnowsRows = false;
-            plan.Warnings.Add(t.Place, $"{created} runs as soon as it is loaded; disable it if that is too early");
+            plan.Warnings.Add(
+                t.Place,
+                $"{created} runs as soon as it is loaded; disable it if that is too early");
         }
 
-        steps.Add(definition is not null ? Definition(t, Settings.ForTables()) with { Table = created, Definition = definition }
-            : Definition(t, Settings) with { Table = owner, Functions = kind == "VIEW" ? ViewNeeds.Check(t, created, plan) : [] });
-        return true;
+        var functions = kind == "VIEW" ? ViewNeeds.Check(t, created, plan) : [];
+        steps.Add(Definition(t, Settings) with { Table = owner, Functions = functions });
     }
 
     private bool Alter(Tokens t, int at)
     {
         var name = NameAt(t, ref at);
-        if (Enter(name.Schema, t.Place))
+        var isLoaded = Enter(name.Schema, t.Place);
+        if (!isLoaded)
         {
-            var table = Changed(name, t.Place, t[0] == "TRUNCATE" ? "is emptied" : "is altered");
-            if (t[0] == "TRUNCATE")
-            {
-                NoteLostRows(table, t.Place);
-            }
-
-            var definition = t[0] == "ALTER" ? new TableDefinition(t, at, name) : null;
-            definition?.Adapt(plan);
-            _inventory.KnowsRows &= !table.IsOld && !(table.Rows > 0 && (t.Has("TRUNCATE") || t.Has("PARTITION")));
-            table.Columns = null;
-            steps.Add(Definition(t, Settings.ForTables()) with { Kind = StepKind.Alteration, Table = table, Definition = definition });
+            return true;
         }
 
+        var table = NoteChange(name, t.Place, t[0] == "TRUNCATE" ? "is emptied" : "is altered");
+        if (t[0] == "TRUNCATE")
+        {
+            NoteLostRows(table, t.Place);
+        }
+
+        var definition = t[0] == "ALTER" ? new TableDefinition(t, at, name) : null;
+        definition?.Adapt(plan);
+        var mayLoseRows = table.Rows > 0 && (t.Has("TRUNCATE") || t.Has("PARTITION"));
+        _inventory.KnowsRows &= !table.IsOld && !mayLoseRows;
+        table.Columns = null;
+        var step = Definition(t, Settings.ForTables());
+        steps.Add(step with { Kind = StepKind.Alteration, Table = table, Definition = definition });
         return true;
     }
 
@@ -268,26 +347,35 @@ internal sealed class ObjectPlanner(Plan plan, SetStatements settings, List<Step
     {
         var at = t.Skip(1, "LOW_PRIORITY", "DELAYED", "HIGH_PRIORITY", "IGNORE", "INTO");
         var name = NameAt(t, ref at);
-        if (!Enter(name.Schema, t.Place))
+        var isLoaded = Enter(name.Schema, t.Place);
+        if (!isLoaded)
         {
             return true;
         }
 
-        var table = Changed(name, t.Place, "gets the dump's rows");
-        var hasRows = t.RowsAt > 0 && (t[at] == "(" ? t.Closing(at) + 1 : at) == t.Count - 1;
+        var table = NoteChange(name, t.Place, "gets the dump's rows");
+        var afterColumns = t[at] == "(" ? t.Closing(at) + 1 : at;
+        var hasRows = t.RowsAt > 0 && afterColumns == t.Count - 1;
         if (hasRows)
         {
-            steps.Add(new Step(t.Place, StepKind.Rows, t.Statement.Text, Settings) { Table = table, Tokens = t });
+            var step = new Step(t.Place, StepKind.Rows, t.Statement.Text, Settings);
+            steps.Add(step with { Table = table, Tokens = t });
         }
 
         return hasRows;
     }
 
-    private KnownObject Changed(TableName name, Place place, string how)
+    private KnownObject NoteChange(TableName name, Place place, string how)
     {
-        var table = _inventory.Find("TABLE", name) ?? (_inventory.KnowsObjects
-            ? throw new ImportException(place, $"neither the dump nor the cluster has the table {Quoted.Of($"{name}")}; create it first")
-            : _inventory.Add(new KnownObject("TABLE", name)));
+        var table = _inventory.Find("TABLE", name);
+        if (table is null && _inventory.KnowsObjects)
+        {
+            throw new ImportException(
+                place,
+                $"neither the dump nor the cluster has the table {Quoted.Of($"{name}")}; create it first");
+        }
+
+        table ??= _inventory.Add(new KnownObject("TABLE", name));
         table.IsChanged = true;
         if (table.IsOld)
         {

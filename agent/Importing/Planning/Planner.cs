@@ -14,7 +14,8 @@ internal sealed class Planner
 
     public Planner(Plan plan, DumpFile file, bool wasUtf16)
     {
-        (_plan, _file) = (plan, file);
+        _plan = plan;
+        _file = file;
         _settings = new SetStatements(plan.Adapted, _marks, wasUtf16, plan.Inventory.DefaultMode)
         {
             Current = file.Settings with { Schema = file.Schema ?? plan.Target },
@@ -49,8 +50,10 @@ internal sealed class Planner
     /// <summary>Completes a step with rows, once the columns of its table are known.</summary>
     public Step Scan(Step step)
     {
-        var (table, rows) = (step.Table!, new RowScanner(step));
-        if (rows.Scan() is not { } scanned)
+        var table = step.Table!;
+        var rows = new RowScanner(step);
+        var scanned = rows.Scan();
+        if (scanned is null)
         {
             return Other(new Tokens(step.Tokens!.Statement, Settings.Dialect, withRows: true));
         }
@@ -58,7 +61,8 @@ internal sealed class Planner
         if (_file.Schema is not null && Array.Find(rows.Omitted, c => c.IsVisible) is { } lost)
         {
             _plan.Obstacles.Add(
-                step.Place, $"mydumper left out the values of {Quoted.Of(lost.Name)} in {table}; use a newer mydumper, or mysqldump");
+                step.Place,
+                $"mydumper left out the values of {Quoted.Of(lost.Name)} in {table}; use a newer mydumper, or mysqldump");
         }
 
         if (rows.HasGeneratedValues)
@@ -69,7 +73,8 @@ internal sealed class Planner
         if (rows.NumbersZero)
         {
             _plan.Warnings.Add(
-                step.Place, $"a key of 0 in {table} gets the next number; to keep it, begin with SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'");
+                step.Place,
+                $"a key of 0 in {table} gets the next number; to keep it, begin with SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'");
         }
 
         _plan.Appends |= table.IsOld;
@@ -77,7 +82,8 @@ internal sealed class Planner
         table.Rows += rows.Count;
         table.MergesRows |= rows.Merges;
         _plan.Inventory.KnowsRows &= !table.HasTriggers && table.Kind == "TABLE";
-        return scanned with { Settings = step.Settings.ForRows(rows.IsStrict, table.IsOld && Settings.ChecksForeignKeys) };
+        var checksForeignKeys = table.IsOld && Settings.ChecksForeignKeys;
+        return scanned with { Settings = step.Settings.ForRows(rows.IsStrict, checksForeignKeys) };
     }
 
     public void Finish(Place end)
@@ -85,7 +91,9 @@ internal sealed class Planner
         _marks.RequireAll(end);
         if (!_marks.AreKnown && _file.Schema is null)
         {
-            _plan.Warnings.Add(new Place(end.File), "it has no end mark, so a cut between statements would not show; check the row counts");
+            _plan.Warnings.Add(
+                new Place(end.File),
+                "it has no end mark, so a cut between statements would not show; check the row counts");
         }
     }
 
@@ -104,11 +112,14 @@ internal sealed class Planner
                 _marks.Expect("a COMMIT", t[0] != "COMMIT");
                 break;
             case ("CHANGE" or "START" or "STOP" or "RESET", "MASTER" or "SLAVE" or "REPLICA" or "REPLICATION" or "ALL"):
-                _plan.Adapted.Add(t.Place, "left out a statement about the old server's replication");
+                _plan.Adapted.Add(
+                    t.Place, "left out a statement about the old server's replication");
                 break;
             case ("GRANT" or "REVOKE", _):
             case ("CREATE" or "ALTER" or "DROP" or "RENAME" or "SET", "USER" or "ROLE" or "PASSWORD" or "DEFAULT"):
-                _plan.Adapted.Add(t.Place, "left out accounts and their rights; create them as docs/applications/accounts.md says");
+                _plan.Adapted.Add(
+                    t.Place,
+                    "left out accounts and their rights; create them as docs/applications/accounts.md says");
                 break;
             case ("CREATE" or "ALTER" or "DROP", "TABLESPACE" or "LOGFILE"):
                 _plan.Adapted.Add(t.Place, "left out a tablespace; each table gets its own file");
@@ -119,15 +130,17 @@ internal sealed class Planner
             case ("USE", _) when t.Skip(2, ";") == t.Count:
                 _settings.Current = Settings with { Schema = t.Name(1) };
                 break;
-            case ("CREATE" or "ALTER" or "DROP" or "INSERT" or "REPLACE" or "TRUNCATE", _) when _objects.TryPlan(t):
-                break;
-            case ("CREATE" or "ALTER" or "DROP" or "INSERT" or "REPLACE" or "UPDATE" or "DELETE" or "RENAME" or "CALL" or "DO" or "SELECT"
-                or "WITH" or "PREPARE" or "EXECUTE" or "DEALLOCATE", _):
-                if (Settings.Schema is null || _objects.Enter(Settings.Schema, t.Place))
+            case ("CREATE" or "ALTER" or "DROP" or "INSERT" or "REPLACE" or "TRUNCATE", _):
+                var isPlanned = _objects.TryPlan(t);
+                if (!isPlanned)
                 {
-                    _steps.Add(Other(t.RowsAt > 0 ? new Tokens(t.Statement, Settings.Dialect, withRows: true) : t));
+                    AddOther(t);
                 }
 
+                break;
+            case ("UPDATE" or "DELETE" or "RENAME" or "CALL" or "DO" or "SELECT" or "WITH", _):
+            case ("PREPARE" or "EXECUTE" or "DEALLOCATE", _):
+                AddOther(t);
                 break;
             default:
                 throw new ImportException(t.Place, Refusal(t));
@@ -137,19 +150,47 @@ internal sealed class Planner
     private static string Refusal(Tokens t) => t[0] switch
     {
         "USE" => "USE takes one name; put it in backticks, and end the line with ';'",
-        "SOURCE" or "\\" or "SYSTEM" => "of the mysql client's commands only 'source FILE' is run; remove the line",
+        "SOURCE" or "\\" or "SYSTEM" =>
+            "of the mysql client's commands only 'source FILE' is run; remove the line",
         "LOAD" => "the rows are in another file; make a dump with INSERT statements",
-        "ROLLBACK" or "SAVEPOINT" or "XA" => $"{t[0]} has no effect, because each statement is committed; run this script with mysql",
-        "MYSQLDUMP" or "MARIADB" or "WARNING" or "ENTER" => "a message of the dump's program is in the file; read it, and remove its line",
-        _ when t.Name(0).Contains('\u00a0') => "it has no-break spaces between its words; replace them by ordinary ones",
-        _ => $"no statement of a dump begins with {Quoted.Of(string.Concat(t.Name(0).Take(30)))}; remove it, or pass a dump in SQL",
+        "ROLLBACK" or "SAVEPOINT" or "XA" =>
+            $"{t[0]} has no effect, because each statement is committed; run this script with mysql",
+        "MYSQLDUMP" or "MARIADB" or "WARNING" or "ENTER" =>
+            "a message of the dump's program is in the file; read it, and remove its line",
+        _ when t.Name(0).Contains('\u00a0') =>
+            "it has no-break spaces between its words; replace them by ordinary ones",
+        _ =>
+            $"no statement of a dump begins with {Quoted.Of(string.Concat(t.Name(0).Take(30)))}; remove it, or pass a dump in SQL",
     };
+
+    /// <summary>Creates the current schema if necessary. False: its statements are left out.</summary>
+    private bool EnterSchema(Place place) =>
+        Settings.Schema is null || _objects.Enter(Settings.Schema, place);
+
+    private void AddOther(Tokens t)
+    {
+        var isLoaded = EnterSchema(t.Place);
+        if (isLoaded)
+        {
+            var all = t.RowsAt > 0 ? new Tokens(t.Statement, Settings.Dialect, withRows: true) : t;
+            _steps.Add(Other(all));
+        }
+    }
 
     private void Set(Tokens t)
     {
-        if (_settings.Apply(t) is { } rest && (Settings.Schema is null || _objects.Enter(Settings.Schema, t.Place)))
+        var rest = _settings.Apply(t);
+        if (rest is null)
         {
-            var step = t.Has("(") ? Other(t) : new Step(t.Place, StepKind.Other, rest, Settings) { Tokens = t };
+            return;
+        }
+
+        var isLoaded = EnterSchema(t.Place);
+        if (isLoaded)
+        {
+            var step = t.Has("(")
+                ? Other(t)
+                : new Step(t.Place, StepKind.Other, rest, Settings) { Tokens = t };
             _steps.Add(step with { BindsSession = true });
         }
     }
@@ -159,18 +200,25 @@ internal sealed class Planner
     {
         _settings.RefuseSaved(t);
         var inventory = _plan.Inventory;
-        var named = t[0] is "EXECUTE" or "CALL" ? inventory.Schemas.Keys
-            : Enumerable.Range(0, t.Count).Where(at => t[at + 1] == ".").Select(t.Name).Append(Settings.Schema ?? "");
-        foreach (var schema in named.Where(inventory.Schemas.ContainsKey).Distinct().Where(s => inventory.In(s).Any(o => o.IsOld)))
+        var qualifiers = Enumerable.Range(0, t.Count).Where(at => t[at + 1] == ".").Select(t.Name);
+        var named = t[0] is "EXECUTE" or "CALL"
+            ? inventory.Schemas.Keys
+            : qualifiers.Append(Settings.Schema ?? "");
+        var existing = named.Where(inventory.Schemas.ContainsKey).Distinct();
+        foreach (var schema in existing.Where(name => inventory.In(name).Any(o => o.IsOld)))
         {
-            _plan.Overwrites.Add(t.Place, $"{t[0]} may change what the schema {Quoted.Of(schema)} has");
+            _plan.Overwrites.Add(
+                t.Place, $"{t[0]} may change what the schema {Quoted.Of(schema)} has");
         }
 
         inventory.KnowsRows = false;
         if (t[0] is "CREATE" or "ALTER" or "DROP" or "RENAME" or "CALL" or "EXECUTE")
         {
             inventory.KnowsObjects = false;
-            inventory.All.ToList().ForEach(known => known.Columns = null);
+            foreach (var known in inventory.All)
+            {
+                known.Columns = null;
+            }
         }
 
         _plan.ReadsResults |= t.Has("LAST_INSERT_ID");

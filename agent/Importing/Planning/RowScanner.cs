@@ -9,7 +9,8 @@ namespace MySqlHa.Importing;
 /// <summary>Counts and checks the rows of an INSERT. Only values of generated columns are replaced, by DEFAULT.</summary>
 internal sealed class RowScanner
 {
-    private static readonly SearchValues<byte> Plain = SearchValues.Create("0123456789.xabcdefABCDEFNUL"u8);
+    private static readonly SearchValues<byte> Plain =
+        SearchValues.Create("0123456789.xabcdefABCDEFNUL"u8);
     private readonly Step _step;
     private readonly KnownColumn[] _columns;
     private readonly SqlDialect _dialect;
@@ -21,17 +22,24 @@ internal sealed class RowScanner
     /// <param name="step">Its table's columns are known, or empty.</param>
     public RowScanner(Step step)
     {
-        var (t, all) = (step.Tokens!, step.Table!.Columns!);
-        (_step, _dialect, HeadLength, Columns) = (step, step.Settings.Dialect, t.RowsAt, all);
-        (_hasPairs, _hasInvalidText) = (_dialect.BeginsPair(0x81), step.Settings.IsUtf8 && !Utf8.IsValid(step.Sql.Span));
-        KnownColumn Named(string name) => Array.Find(all, c => c.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-            ?? throw new ImportException(t.Place, $"{step.Table} has no column {Quoted.Of(name)}; add it, or correct the statement");
+        var t = step.Tokens!;
+        var all = step.Table!.Columns!;
+        _step = step;
+        _dialect = step.Settings.Dialect;
+        HeadLength = t.RowsAt;
+        Columns = all;
+        _hasPairs = _dialect.BeginsPair(0x81);
+        _hasInvalidText = step.Settings.IsUtf8 && !Utf8.IsValid(step.Sql.Span);
         _columns = t.Has("(") && all.Length > 0
-            ? [.. t.Items(t.Find("(") + 1, t.Count - 2).Select(item => Named(t.Name(item.To - 1)))] : Array.FindAll(all, c => c.IsVisible);
-        Omitted = _columns.Length == all.Length ? [] : [.. all.Except(_columns).Where(c => !c.IsGenerated)];
+            ? [.. t.Items(t.Find("(") + 1, t.Count - 2).Select(item => Named(t.Name(item.To - 1)))]
+            : Array.FindAll(all, c => c.IsVisible);
+        Omitted = _columns.Length == all.Length
+            ? []
+            : [.. all.Except(_columns).Where(c => !c.IsGenerated)];
         Merges = t[0] == "REPLACE" || t.Has("IGNORE");
         IsStrict = !Array.Exists(all, c => c.IsGenerated) && Omitted.Length == 0;
-        HasKeys = Array.Exists(all, c => c.IsKey) && !Array.Exists(Omitted, c => c.IsKey || c.IsNumbered);
+        HasKeys = Array.Exists(all, c => c.IsKey)
+            && !Array.Exists(Omitted, c => c.IsKey || c.IsNumbered);
     }
 
     /// <summary>The length of the text before the first row.</summary>
@@ -67,40 +75,103 @@ internal sealed class RowScanner
     public Step? Scan()
     {
         var sql = _step.Sql.Span;
-        for (var at = HeadLength; Sign(sql, ref at) == '(';)
+        var at = HeadLength;
+        int next;
+        do
         {
-            var (row, cells) = (at, 0);
-            do
+            var opening = Sign(sql, ref at);
+            at = opening == '(' ? ScanRow(sql, at) : -1;
+            if (at < 0)
             {
-                var end = CellEnd(sql, at);
-                if (end < 0)
-                {
-                    return null;
-                }
-
-                if (cells < _columns.Length)
-                {
-                    Inspect(sql, at, end, _columns[cells]);
-                }
-
-                (at, cells) = (end + 1, cells + 1);
+                return null;
             }
-            while (sql[at - 1] == ',');
 
-            Count += _columns.Length == 0 || cells == _columns.Length
-                ? 1 : throw Wrong(row, $"a row of {_step.Table} has {cells} values for {_columns.Length} columns; correct it");
-            if (Sign(sql, ref at) is not ',' and var next)
-            {
-                Numbered = Array.Exists(Omitted, c => c.IsNumbered) ? Count : Numbered;
-                _changed?.Write(sql[_copied..at]);
-                return next == 0 ? _step with { Sql = _changed?.WrittenMemory ?? _step.Sql[..at], Rows = this, Tokens = null } : null;
-            }
+            Count++;
+            next = Sign(sql, ref at);
+        }
+        while (next == ',');
+
+        if (Array.Exists(Omitted, c => c.IsNumbered))
+        {
+            Numbered = Count;
         }
 
-        return null;
+        _changed?.Write(sql[_copied..at]);
+        var text = _changed?.WrittenMemory ?? _step.Sql[..at];
+        return next == 0 ? _step with { Sql = text, Rows = this, Tokens = null } : null;
     }
 
-    private static bool IsConstantFunction(string name) => name.ToUpperInvariant() is "CONVERT" or "UNHEX" or ['S', 'T', '_', ..];
+    /// <summary>Returns the position after the row; -1: one of its values is not a constant.</summary>
+    private int ScanRow(ReadOnlySpan<byte> sql, int start)
+    {
+        var at = start;
+        var cells = 0;
+        do
+        {
+            var end = CellEnd(sql, at);
+            if (end < 0)
+            {
+                return -1;
+            }
+
+            if (cells < _columns.Length)
+            {
+                Inspect(sql, at, end, _columns[cells]);
+            }
+
+            at = end + 1;
+            cells++;
+        }
+        while (sql[at - 1] == ',');
+
+        if (_columns.Length > 0 && cells != _columns.Length)
+        {
+            throw Wrong(start, $"a row of {_step.Table} has {cells} values for {_columns.Length} columns; correct it");
+        }
+
+        return at;
+    }
+
+    private KnownColumn Named(string name) =>
+        Array.Find(Columns, c => c.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+        ?? throw new ImportException(
+            _step.Tokens!.Place,
+            $"{_step.Table} has no column {Quoted.Of(name)}; add it, or correct the statement");
+
+    private static int PrefixLength(ReadOnlySpan<byte> value)
+    {
+        if (value is [(byte)' ', ..])
+        {
+            return 1;
+        }
+
+        return value.StartsWith("_binary "u8) ? "_binary "u8.Length : 0;
+    }
+
+    private static int StringEnd(ReadOnlySpan<byte> sql, int start)
+    {
+        var quote = sql[start];
+        var at = start + 1;
+        while (at < sql.Length && sql[at..].IndexOfAny(quote, (byte)'\\') is >= 0 and var found)
+        {
+            at += found + 1;
+            if (sql[at - 1] == quote)
+            {
+                break;
+            }
+
+            at++; // the escaped byte
+        }
+
+        return at;
+    }
+
+    /// <summary>A string with an introducer may have any bytes.</summary>
+    private static bool IsInvalidText(ReadOnlySpan<byte> value) =>
+        !Utf8.IsValid(value) && value.TrimStart((byte)' ')[0] != '_';
+
+    private static bool IsConstantFunction(string name) =>
+        name.ToUpperInvariant() is "CONVERT" or "UNHEX" or ['S', 'T', '_', ..];
 
     /// <summary>Moves past the next token, and returns its first byte; 0: the statement has ended.</summary>
     private int Sign(ReadOnlySpan<byte> sql, ref int at)
@@ -121,25 +192,12 @@ internal sealed class RowScanner
     private int CellEnd(ReadOnlySpan<byte> sql, int start)
     {
         // Numbers and strings are most of a dump, and the lexer is several times slower.
-        var first = start + (sql[start..] is [(byte)' ', ..] ? 1 : sql[start..].StartsWith("_binary "u8) ? 8 : 0);
-        var at = first;
-        if (sql[at..] is [((byte)'\'' or (byte)'"') and var quote, ..] && !_hasPairs && _dialect.Escapes(quote))
-        {
-            for (at++; at < sql.Length && sql[at..].IndexOfAny(quote, (byte)'\\') is >= 0 and var found; at++)
-            {
-                at += found + 1;
-                if (sql[at - 1] == quote)
-                {
-                    break;
-                }
-            }
-        }
-        else
-        {
-            at += sql[at..].IndexOfAnyExcept(Plain);
-        }
-
-        return at > first && at < sql.Length && sql[at] is (byte)',' or (byte)')' ? at : ExpressionEnd(sql, start);
+        var first = start + PrefixLength(sql[start..]);
+        var isQuoted = sql[first..] is [(byte)'\'' or (byte)'"', ..];
+        var isString = isQuoted && !_hasPairs && _dialect.Escapes(sql[first]);
+        var at = isString ? StringEnd(sql, first) : first + sql[first..].IndexOfAnyExcept(Plain);
+        var endsCell = at > first && at < sql.Length && sql[at] is (byte)',' or (byte)')';
+        return endsCell ? at : ExpressionEnd(sql, start);
     }
 
     private int ExpressionEnd(ReadOnlySpan<byte> sql, int start)
@@ -154,14 +212,23 @@ internal sealed class RowScanner
                 return before.Token == SqlToken.End ? -1 : start + lexer.Start;
             }
 
-            if (lexer.Token is SqlToken.End or SqlToken.UserVariable || lexer.Is("|") || lexer.Is("@@")
-                || (depth == 0 && before.Token == SqlToken.Quoted && lexer.Token == SqlToken.Word)
-                || (lexer.Is("(") && !IsConstantFunction(before.Name)))
+            var isVariable = lexer.Token == SqlToken.UserVariable || lexer.Is("@@");
+            var isWordAfterString = before.Token == SqlToken.Quoted && lexer.Token == SqlToken.Word;
+            var isOperator = lexer.Is("|") || (depth == 0 && isWordAfterString);
+            var isCall = lexer.Is("(") && !IsConstantFunction(before.Name);
+            if (lexer.Token == SqlToken.End || isVariable || isOperator || isCall)
             {
                 return -1;
             }
 
-            depth += lexer.Is("(") ? 1 : lexer.Is(")") ? -1 : 0;
+            if (lexer.Is("("))
+            {
+                depth++;
+            }
+            else if (lexer.Is(")"))
+            {
+                depth--;
+            }
         }
     }
 
@@ -169,33 +236,42 @@ internal sealed class RowScanner
     {
         if (column.IsGenerated)
         {
-            (_changed ??= new ArrayBufferWriter<byte>(sql.Length)).Write(sql[_copied..from]);
+            _changed ??= new ArrayBufferWriter<byte>(sql.Length);
+            _changed.Write(sql[_copied..from]);
             _changed.Write("DEFAULT"u8);
             _copied = to;
         }
         else if (column.IsNumbered)
         {
             var number = sql[from..to].Trim(" \t\r\n'\"-"u8);
-            if (number is not [>= (byte)'0' and <= (byte)'9', ..] || (number[0] == '0' && !_step.Settings.KeepsZero))
+            var isNumber = number is [>= (byte)'0' and <= (byte)'9', ..];
+            if (!isNumber || (number[0] == '0' && !_step.Settings.KeepsZero))
             {
-                (Numbered, HasKeys) = (Numbered + 1, false);
+                Numbered++;
+                HasKeys = false;
                 NumbersZero |= number is [(byte)'0'];
             }
         }
         else if (column.IsEnum && sql[from..to].Trim(" \t\r\n'\""u8).IsEmpty)
         {
-            (EmptyEnums, IsStrict) = (EmptyEnums + 1, false);
+            EmptyEnums++;
+            IsStrict = false;
         }
-        else if (_hasInvalidText && column.IsText && !Utf8.IsValid(sql[from..to]) && sql[from..to].TrimStart((byte)' ')[0] != '_')
+        else if (_hasInvalidText && column.IsText && IsInvalidText(sql[from..to]))
         {
-            throw Wrong(from, $"a text for {_step.Table} is not UTF-8; name the file's encoding in it, for example with SET NAMES latin1");
+            throw Wrong(
+                from,
+                $"a text for {_step.Table} is not UTF-8; name the file's encoding in it, for example with SET NAMES latin1");
         }
-        else if (column.IsKey && char.IsAsciiLetter((char)sql[to - 1]) && sql[from..to].IndexOf("0x"u8) < 0)
+        else if (column.IsKey
+            && char.IsAsciiLetter((char)sql[to - 1])
+            && sql[from..to].IndexOf("0x"u8) < 0)
         {
             HasKeys = false; // a word such as DEFAULT
         }
     }
 
-    private ImportException Wrong(int at, string text) =>
-        new(_step.Place with { Line = _step.Place.Line + _step.Sql.Span[..at].Count((byte)'\n') }, text);
+    private ImportException Wrong(int at, string text) => new(
+        _step.Place with { Line = _step.Place.Line + _step.Sql.Span[..at].Count((byte)'\n') },
+        text);
 }

@@ -4,7 +4,8 @@ using MySqlHa.Model;
 namespace MySqlHa.Importing;
 
 /// <summary>Follows the SET statements of one file without a server.</summary>
-internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUtf16, string defaultMode)
+internal sealed class SetStatements(
+    Findings adapted, EndMarks marks, bool wasUtf16, string defaultMode)
 {
     private static readonly string[] Modes =
     [
@@ -12,6 +13,12 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
         "NO_AUTO_VALUE_ON_ZERO", "NO_BACKSLASH_ESCAPES", "NO_DIR_IN_CREATE", "NO_ENGINE_SUBSTITUTION", "NO_UNSIGNED_SUBTRACTION",
         "NO_ZERO_DATE", "NO_ZERO_IN_DATE", "ONLY_FULL_GROUP_BY", "PAD_CHAR_TO_FULL_LENGTH", "PIPES_AS_CONCAT", "REAL_AS_FLOAT",
         "STRICT_ALL_TABLES", "STRICT_TRANS_TABLES", "TIME_TRUNCATE_FRACTIONAL", "TRADITIONAL",
+    ];
+
+    private static readonly string[] ClusterSettings =
+    [
+        "sql_log_bin", "gtid_next", "default_storage_engine", "storage_engine",
+        "innodb_strict_mode", "sql_require_primary_key", "wsrep_on",
     ];
 
     private readonly Dictionary<string, string?> _saved = [];
@@ -24,7 +31,8 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
         var kept = 0;
         foreach (var (from, to) in t.Items(1, t.Count))
         {
-            if (t[from] == "@" ? Save(t, from, to) : Assign(t, from, to))
+            var isHandled = t[from] == "@" ? Save(t, from, to) : Assign(t, from, to);
+            if (isHandled)
             {
                 t.Remove(from, to + 1);
             }
@@ -46,7 +54,9 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
         {
             if (t.Current(at) == t.Raw(at) && _saved.ContainsKey(t.Lower(at)[1..]))
             {
-                throw new ImportException(t.Place, $"{Quoted.Of(t.Name(at))} can only restore a setting; write its value as a constant");
+                throw new ImportException(
+                    t.Place,
+                    $"{Quoted.Of(t.Name(at))} can only restore a setting; write its value as a constant");
             }
         }
     }
@@ -55,7 +65,9 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
     {
         var name = t.Lower(from)[1..];
         _ = _saved.Remove(name);
-        if (t[from + 2] != "@@" || t.Skip(from + 3, "SESSION", "GLOBAL", ".") != to - 1 || _saved.Count >= Findings.Limit)
+        var readsSetting = t[from + 2] == "@@"
+            && t.Skip(from + 3, "SESSION", "GLOBAL", ".") == to - 1;
+        if (!readsSetting || _saved.Count >= Findings.Limit)
         {
             return false;
         }
@@ -78,16 +90,20 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
         var scope = t.Skip(from, "@@");
         var at = t.Skip(scope, "SESSION", "LOCAL", "GLOBAL", "PERSIST", "PERSIST_ONLY", ".");
         var name = t.Lower(at);
-        if (t[scope] is "GLOBAL" or "PERSIST" or "PERSIST_ONLY" || name is "sql_log_bin" or "gtid_next" or "default_storage_engine"
-            or "storage_engine" or "innodb_strict_mode" or "sql_require_primary_key" or "wsrep_on")
+        var isGlobal = t[scope] is "GLOBAL" or "PERSIST" or "PERSIST_ONLY";
+        if (isGlobal || ClusterSettings.Contains(name))
         {
             adapted.Add(t.Place, $"left out the setting {Quoted.Of(name)}, which is the cluster's");
             return true;
         }
 
         string? Value() => ValueOf(t, at + 2, to);
-        string Characters(string? text) => wasUtf16 || text is null ? "utf8mb4" : text.ToLowerInvariant();
-        string Collation(string? text) => Collations.Adapt(text?.ToLowerInvariant() ?? "utf8mb4", t.Place, adapted);
+        string? Mode() => ModeOf(t, at + 2, to) is { } mode ? Known(mode, t.Place) : null;
+        bool IsOn() => Value()?.ToUpperInvariant() is not ("0" or "OFF" or "FALSE");
+        string Characters(string? text) =>
+            wasUtf16 || text is null ? "utf8mb4" : text.ToLowerInvariant();
+        string Collation(string? text) =>
+            Collations.Adapt(text?.ToLowerInvariant() ?? "utf8mb4", t.Place, adapted);
         var first = t.Skip(at + 1, "SET");
         var changed = name switch
         {
@@ -96,11 +112,12 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
                 CharacterSet = Characters(ValueOf(t, first, first + 1)),
                 Collation = Collation(ValueOf(t, to - 1, to)),
             },
-            "sql_mode" => Current with { Mode = ModeOf(t, at + 2, to) is { } mode ? Known(mode, t.Place) : null },
+            "sql_mode" => Current with { Mode = Mode() },
             "time_zone" => Current with { TimeZone = Value() },
             "character_set_client" => Current with { CharacterSet = Characters(Value()) },
-            "collation_connection" or "character_set_connection" => Current with { Collation = Collation(Value()) },
-            "foreign_key_checks" => Current with { ChecksForeignKeys = Value()?.ToUpperInvariant() is not ("0" or "OFF" or "FALSE") },
+            "collation_connection" or "character_set_connection" =>
+                Current with { Collation = Collation(Value()) },
+            "foreign_key_checks" => Current with { ChecksForeignKeys = IsOn() },
             "character_set_results" or "unique_checks" or "sql_notes" or "note_verbosity" or "autocommit" or "transaction"
                 or "restrict_fk_on_non_standard_key" => Current,
             _ => null,
@@ -118,7 +135,8 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
     private string? ModeOf(Tokens t, int from, int to)
     {
         const int MaxDepth = 20;
-        if (t[from] == "@@" && t.Skip(from + 1, "SESSION", "GLOBAL", ".") == to - 1 && t[to - 1] == "SQL_MODE")
+        var isSetting = t[from] == "@@" && t.Skip(from + 1, "SESSION", "GLOBAL", ".") == to - 1;
+        if (isSetting && t[to - 1] == "SQL_MODE")
         {
             return t[from + 1] == "GLOBAL" ? null : Current.Mode;
         }
@@ -129,7 +147,9 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
             return ValueOf(t, from, to);
         }
 
-        var values = t.Items(t.Skip(open + 1, "SELECT"), to - 1).Select(item => ModeOf(t, item.From, item.To) ?? defaultMode).ToList();
+        var values = t.Items(t.Skip(open + 1, "SELECT"), to - 1)
+            .Select(item => ModeOf(t, item.From, item.To) ?? defaultMode)
+            .ToList();
         return (open == from ? "" : t[open - 1], values) switch
         {
             ("", [var value]) => value,
@@ -152,17 +172,27 @@ internal sealed class SetStatements(Findings adapted, EndMarks marks, bool wasUt
         }
 
         var text = t.Name(from);
-        return to == from + 1 && t.IsName(from) && Ascii.IsValid(text) && !text.AsSpan().ContainsAny('\'', '\\')
-            ? t[from] == "DEFAULT" ? null : text
-            : throw new ImportException(t.Place, $"the value of this setting is unknown: {Quoted.Of(text)}; write it as a constant");
+        var isOneWord = to == from + 1 && t.IsName(from);
+        var needsNoEscapes = Ascii.IsValid(text) && !text.AsSpan().ContainsAny('\'', '\\');
+        if (!isOneWord || !needsNoEscapes)
+        {
+            throw new ImportException(
+                t.Place,
+                $"the value of this setting is unknown: {Quoted.Of(text)}; write it as a constant");
+        }
+
+        return t[from] == "DEFAULT" ? null : text;
     }
 
     private string Known(string mode, Place place)
     {
-        var all = mode.ToUpperInvariant().Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var all = mode.ToUpperInvariant()
+            .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         foreach (var unknown in all.Except(Modes))
         {
-            adapted.Add(place, $"left out the SQL mode {Quoted.Of(unknown)}, which this MySQL does not have");
+            adapted.Add(
+                place,
+                $"left out the SQL mode {Quoted.Of(unknown)}, which this MySQL does not have");
         }
 
         return string.Join(',', all.Intersect(Modes));

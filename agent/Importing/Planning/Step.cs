@@ -15,7 +15,8 @@ internal enum StepKind
 }
 
 /// <summary>One statement for the server.</summary>
-internal sealed record Step(Place Place, StepKind Kind, ReadOnlyMemory<byte> Sql, DumpSettings Settings)
+internal sealed record Step(
+    Place Place, StepKind Kind, ReadOnlyMemory<byte> Sql, DumpSettings Settings)
 {
     /// <summary>The only table that it concerns; null: it may concern any.</summary>
     public KnownObject? Table { get; init; }

@@ -10,18 +10,20 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
 
     private int Options => Creates ? t.Closing(body) + 1 : body;
 
-    private IEnumerable<(int From, int To)> Items => Creates ? t.Items(body + 1, Options - 1) : t.Items(body, t.Count);
+    private IEnumerable<(int From, int To)> Items =>
+        Creates ? t.Items(body + 1, Options - 1) : t.Items(body, t.Count);
 
     public void Adapt(Plan plan)
     {
         foreach (var (from, to) in Items)
         {
             var at = t.Skip(from, "ADD", "MODIFY", "CHANGE", "COLUMN");
+            var isIndex = t[at] is "KEY" or "INDEX" or "UNIQUE" or "FULLTEXT" or "SPATIAL";
             if (t[at] == "CONSTRAINT")
             {
                 AdaptConstraint(at + 1, plan);
             }
-            else if ((Creates || at > from) && t[at] is not ("KEY" or "INDEX" or "UNIQUE" or "FULLTEXT" or "SPATIAL" or "CHECK"))
+            else if ((Creates || at > from) && !isIndex && t[at] != "CHECK")
             {
                 AdaptColumn(at + (t[from] == "CHANGE" ? 2 : 1), to, plan.Adapted);
             }
@@ -66,14 +68,17 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
         for (var at = Options; at < t.Count; at++)
         {
             var value = t.Skip(at + 1, "=");
-            if (t[at] is "KEY_BLOCK_SIZE" or "COMPRESSION" || (t[at] == "ROW_FORMAT" && t[value] == "COMPRESSED"))
+            var isCompressed = t[at] == "ROW_FORMAT" && t[value] == "COMPRESSED";
+            if (t[at] is "KEY_BLOCK_SIZE" or "COMPRESSION" || isCompressed)
             {
                 RemoveOption(at, value);
             }
         }
 
         t.Remove(t.Find("PARTITION", Options, 0), t.Count);
-        if (Creates && Array.TrueForAll(["CHARSET", "CHARACTER", "COLLATE"], word => t.Find(word, Options) == t.Count))
+        var namesCharacters = Array.Exists(
+            ["CHARSET", "CHARACTER", "COLLATE"], word => t.Find(word, Options) != t.Count);
+        if (Creates && !namesCharacters)
         {
             t.Replace(Options - 1, $") {characters} ");
         }
@@ -83,30 +88,49 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
 
     private void AdaptConstraint(int name, Plan plan)
     {
-        var (key, taken) = ((table.Schema, t[name + 1], t.Lower(name)), plan.Inventory.Constraints);
-        if (t[name + 1] is "CHECK" or "FOREIGN" && !taken.TryAdd(key, table) && taken[key] != table)
+        if (t[name + 1] is not ("CHECK" or "FOREIGN"))
+        {
+            return;
+        }
+
+        var key = (table.Schema, t[name + 1], t.Lower(name));
+        var owners = plan.Inventory.Constraints;
+        _ = owners.TryAdd(key, table);
+        if (owners[key] != table)
         {
             t.Remove(name, name + 1);
-            plan.Adapted.Add(t.PlaceOf(name), $"the constraint {Quoted.Of(t.Name(name))} gets a new name, because another table has it");
+            plan.Adapted.Add(
+                t.PlaceOf(name),
+                $"the constraint {Quoted.Of(t.Name(name))} gets a new name, because another table has it");
         }
     }
 
     private void AdaptColumn(int type, int to, Findings adapted)
     {
-        if (t[type] switch { "UUID" => "CHAR(36)", "INET6" => "VARCHAR(45)", "INET4" => "VARCHAR(15)", _ => null } is { } text)
+        var text = t[type] switch
+        {
+            "UUID" => "CHAR(36)",
+            "INET6" => "VARCHAR(45)",
+            "INET4" => "VARCHAR(15)",
+            _ => null,
+        };
+        if (text is not null)
         {
             t.Replace(type, text);
-            adapted.Add(t.PlaceOf(type), $"MariaDB's type {t[type]} becomes {text}, which sorts as text");
+            adapted.Add(
+                t.PlaceOf(type), $"MariaDB's type {t[type]} becomes {text}, which sorts as text");
         }
 
         for (var value = type + 2; value < to; value++)
         {
-            if (t[value - 1] == "DEFAULT" && t.Depth(value) == t.Depth(type) && NeedsBrackets(t[type], value))
+            var isDefault = t[value - 1] == "DEFAULT" && t.Depth(value) == t.Depth(type);
+            if (isDefault && NeedsBrackets(t[type], value))
             {
                 var last = t[value + 1] == "(" ? t.Closing(value + 1) : t.Skip(value + 1, "'") - 1;
                 t.Replace(value, "(" + t.Current(value));
                 t.Replace(last, t.Current(last) + ")");
-                adapted.Add(t.PlaceOf(value), "a column's default is put in brackets, as MySQL needs it");
+                adapted.Add(
+                    t.PlaceOf(value), "a column's default is put in brackets, as MySQL needs it");
             }
         }
     }
@@ -114,9 +138,12 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
     private bool NeedsBrackets(string type, int value) => t[value] switch
     {
         "(" or "NULL" or "-" => false,
-        "CURRENT_TIMESTAMP" or "NOW" or "LOCALTIME" or "LOCALTIMESTAMP" => type is not ("TIMESTAMP" or "DATETIME"),
+        "CURRENT_TIMESTAMP" or "NOW" or "LOCALTIME" or "LOCALTIMESTAMP" =>
+            type is not ("TIMESTAMP" or "DATETIME"),
         "`" or "CURRENT_DATE" or "CURRENT_TIME" => true,
-        _ => t[value + 1] == "(" || type is "JSON" or [.., 'T', 'E', 'X', 'T'] or [.., 'B', 'L', 'O', 'B'],
+        _ =>
+            t[value + 1] == "("
+            || type is "JSON" or [.., 'T', 'E', 'X', 'T'] or [.., 'B', 'L', 'O', 'B'],
     };
 
     private void AdaptOption(int at, Plan plan)
@@ -133,21 +160,27 @@ internal sealed class TableDefinition(Tokens t, int body, TableName table)
                 break;
             case ("engine", var engine):
                 t.Replace(value, "InnoDB"); // so that the rest is still checked
+                var remedy = engine is "merge" or "mrg_myisam"
+                    ? "replace it by a view with UNION ALL"
+                    : "convert it to InnoDB on the old server";
                 plan.Obstacles.Add(
                     t.PlaceOf(at),
                     $"the table {Quoted.Of($"{table}")} has the engine {Quoted.Of(t.Name(value))}, whose rows a dump may lack; "
-                    + (engine is "merge" or "mrg_myisam" ? "replace it by a view with UNION ALL" : "convert it to InnoDB on the old server")
-                    + ", or leave it out with mysqldump --ignore-table");
+                    + $"{remedy}, or leave it out with mysqldump --ignore-table");
                 break;
             case ("encryption", "y") or ("encrypted", "yes"):
                 RemoveOption(at, value);
-                plan.Obstacles.Add(t.PlaceOf(at), "the cluster does not encrypt single tables; encrypt its disks, and remove the option");
+                plan.Obstacles.Add(
+                    t.PlaceOf(at),
+                    "the cluster does not encrypt single tables; encrypt its disks, and remove the option");
                 break;
             case ("row_format", "fixed" or "page"):
             case ("transactional" or "page_checksum" or "page_compressed" or "page_compression_level" or "tablespace", _):
             case ("data" or "index", _) when t[at + 1] == "DIRECTORY":
                 RemoveOption(at, value);
-                plan.Adapted.Add(t.PlaceOf(at), $"left out the storage option {t.Name(at)} {Quoted.Of(t.Name(value))}");
+                plan.Adapted.Add(
+                    t.PlaceOf(at),
+                    $"left out the storage option {t.Name(at)} {Quoted.Of(t.Name(value))}");
                 break;
         }
     }

@@ -32,21 +32,29 @@ internal sealed record DumpFile(string Name, long Length, Func<Stream> Open)
             : $"the file is damaged or cut off ({FileTrouble.Of(e)}); copy or make it again");
 
     /// <summary>Opens the unpacked content. UTF-16 becomes UTF-8; all other bytes stay as they are.</summary>
-    public (Stream Text, bool WasUtf16) Unpack(Action<int>? counter = null, CancellationToken cancellation = default)
+    public (Stream Text, bool WasUtf16) Unpack(
+        Action<int>? counter = null, CancellationToken cancellation = default)
     {
         PeekedStream? stream = null;
         try
         {
-            stream = new PeekedStream(Open()) { Counter = counter, Crc = Crc, Cancellation = cancellation };
+            stream = new PeekedStream(Open())
+            {
+                Counter = counter,
+                Crc = Crc,
+                Cancellation = cancellation,
+            };
             for (var layer = 0; layer <= MaxLayers; layer++)
             {
                 switch (stream.Peek())
                 {
                     case [0x1f, 0x8b, ..]:
-                        stream = new PeekedStream(new GZipStream(stream, CompressionMode.Decompress));
+                        stream = new PeekedStream(
+                            new GZipStream(stream, CompressionMode.Decompress));
                         break;
                     case [0x28, 0xb5, 0x2f, 0xfd, ..] or [>= 0x50 and <= 0x5f, 0x2a, 0x4d, 0x18, ..]:
-                        stream = new PeekedStream(new DecompressionStream(stream, leaveOpen: false));
+                        stream = new PeekedStream(
+                            new DecompressionStream(stream, leaveOpen: false));
                         break;
                     case var _ when ToSql is not null:
                         return (ToSql(stream), false);
@@ -61,7 +69,8 @@ internal sealed record DumpFile(string Name, long Length, Func<Stream> Open)
                 }
             }
 
-            throw new ImportException(new Place(Name), $"it is compressed more than {MaxLayers} times; unpack it first");
+            throw new ImportException(
+                new Place(Name), $"it is compressed more than {MaxLayers} times; unpack it first");
         }
         catch (Exception e) when (e is ImportException || IsUnreadable(e))
         {
@@ -70,8 +79,11 @@ internal sealed record DumpFile(string Name, long Length, Func<Stream> Open)
         }
     }
 
-    private static Stream FromUtf16(Stream stream, bool bigEndian) => Encoding.CreateTranscodingStream(
-        stream, new UnicodeEncoding(bigEndian, byteOrderMark: false, throwOnInvalidBytes: true), Encoding.UTF8);
+    private static Stream FromUtf16(Stream stream, bool bigEndian) =>
+        Encoding.CreateTranscodingStream(
+            stream,
+            new UnicodeEncoding(bigEndian, byteOrderMark: false, throwOnInvalidBytes: true),
+            Encoding.UTF8);
 
     private static string? Unsupported(ReadOnlySpan<byte> head) => head switch
     {
@@ -79,7 +91,8 @@ internal sealed record DumpFile(string Name, long Length, Func<Stream> Open)
         [0x42, 0x5a, 0x68, ..] => "it is compressed with bzip2; unpack it with bunzip2",
         [0xfd, 0x37, 0x7a, 0x58, ..] => "it is compressed with xz; unpack it with unxz",
         { Length: > 262 } when head[257..].StartsWith("ustar"u8) && head[99] == 0 => "it is a tar archive; unpack it, and pass the folder",
-        _ when head.IndexOf("-- PostgreSQL database"u8) is >= 0 and < 8 => "it is a dump of PostgreSQL; pass one of MySQL or MariaDB",
+        _ when head.IndexOf("-- PostgreSQL database"u8) is >= 0 and < 8 =>
+            "it is a dump of PostgreSQL; pass one of MySQL or MariaDB",
         _ => null,
     };
 }

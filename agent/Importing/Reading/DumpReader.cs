@@ -7,7 +7,8 @@ namespace MySqlHa.Importing;
 /// <param name="Text">Without its delimiter. It is valid until the next read.</param>
 /// <param name="IsComment">A line of comment between statements.</param>
 /// <param name="Includes">The path in a <c>source</c> line.</param>
-internal readonly record struct Statement(Place Place, ReadOnlyMemory<byte> Text, bool IsComment = false, string? Includes = null);
+internal readonly record struct Statement(
+    Place Place, ReadOnlyMemory<byte> Text, bool IsComment = false, string? Includes = null);
 
 /// <summary>Splits a dump into statements, and holds only one at a time. Throws <see cref="ImportException"/>.</summary>
 /// <param name="limit">The longest statement, in bytes.</param>
@@ -57,44 +58,71 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
             else
             {
                 var length = StatementEnd(dialect);
-                return length > limit ? throw TooLong() : new Statement(Place, Take(length + _delimiter.Length)[..length]);
+                if (length > limit)
+                {
+                    throw TooLong();
+                }
+
+                return new Statement(Place, Take(length + _delimiter.Length)[..length]);
             }
         }
 
         return null;
     }
 
-    private bool HasCommand(ReadOnlySpan<byte> name) => At(name.Length) is ' ' or '\t' && Ascii.EqualsIgnoreCase(Rest[..name.Length], name);
+    private bool HasCommand(ReadOnlySpan<byte> name) =>
+        At(name.Length) is ' ' or '\t' && Ascii.EqualsIgnoreCase(Rest[..name.Length], name);
 
     /// <summary>The path ends with its line, or at a delimiter.</summary>
     private Statement ReadInclude()
     {
         var length = Find(0, "\n"u8);
         var delimiter = Rest[..length].IndexOf(_delimiter);
-        var words = Encoding.UTF8.GetString(Take(delimiter > 0 ? delimiter : length).Span).Split([' ', '\t'], 2);
-        return new Statement(Place, default, Includes: words[^1].Trim());
+        var command = Encoding.UTF8.GetString(Take(delimiter > 0 ? delimiter : length).Span);
+        RequireOneLine(command, "source");
+        var path = command.Split([' ', '\t'], 2)[^1].Trim();
+        return new Statement(Place, default, Includes: path);
+    }
+
+    private void RequireOneLine(string command, string name)
+    {
+        if (command.AsSpan().TrimEnd().Contains('\r'))
+        {
+            throw new ImportException(
+                Place,
+                $"a '{name}' line ends with CR alone, so it hides the lines that follow; use LF or CRLF");
+        }
     }
 
     private void ChangeDelimiter()
     {
-        var words = Encoding.Latin1.GetString(Take(Find(0, "\n"u8)).Span)
-            .Split([' ', '\t', '\r'], 3, StringSplitOptions.RemoveEmptyEntries);
-        _delimiter = words is [_, var word, ..] && word.Trim('\'', '"', '`') is { Length: > 0 and <= MaxDelimiter } delimiter
-            ? Encoding.Latin1.GetBytes(delimiter)
-            : At(0) < 0 ? throw CutOff("a delimiter is missing")
-            : throw new ImportException(Place, $"a delimiter has 1 to {MaxDelimiter} characters; correct the line");
+        var command = Encoding.Latin1.GetString(Take(Find(0, "\n"u8)).Span);
+        RequireOneLine(command, "DELIMITER");
+        var words = command.Split([' ', '\t', '\r'], 3, StringSplitOptions.RemoveEmptyEntries);
+        var delimiter = words is [_, var word, ..] ? word.Trim('\'', '"', '`') : "";
+        if (delimiter.Length is 0 or > MaxDelimiter)
+        {
+            throw At(0) < 0
+                ? CutOff("a delimiter is missing")
+                : new ImportException(
+                    Place, $"a delimiter has 1 to {MaxDelimiter} characters; correct the line");
+        }
+
+        _delimiter = Encoding.Latin1.GetBytes(delimiter);
         _stops = SearchValues.Create([.. Specials, _delimiter[0]]);
     }
 
     private int StatementEnd(SqlDialect dialect)
     {
         // mydumper sets no delimiter. It writes a blank after each semicolon that ends a line within a routine.
-        var (hasPairs, endsWithLine) = (dialect.BeginsPair(0x81), file.Schema is not null && _delimiter is [(byte)';']);
+        var hasPairs = dialect.BeginsPair(0x81);
+        var endsWithLine = file.Schema is not null && _delimiter is [(byte)';'];
         for (var at = 0; ;)
         {
             at = hasPairs ? at : Advance(at, Rest[at..].IndexOfAny(_stops));
             var c = At(at);
-            if (c == _delimiter[0] && Has(at, _delimiter) && (!endsWithLine || At(at + 1) is '\n' or < 0 || EndsWindowsLine(at)))
+            var isDelimiter = c == _delimiter[0] && Has(at, _delimiter);
+            if (isDelimiter && (!endsWithLine || At(at + 1) is '\n' or < 0 || EndsWindowsLine(at)))
             {
                 return at;
             }
@@ -102,7 +130,9 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
             at = c switch
             {
                 < 0 => throw CutOff($"this statement has no '{Encoding.Latin1.GetString(_delimiter)}' at its end"),
-                0 => throw new ImportException(Place, "this is not SQL, or it is damaged: it has a zero byte; pass an intact dump"),
+                0 => throw new ImportException(
+                    Place,
+                    "this is not SQL, or it is damaged: it has a zero byte; pass an intact dump"),
                 '\'' or '"' or '`' => QuoteEnd(at, dialect, hasPairs),
                 '#' => Find(at, "\n"u8),
                 '-' when At(at + 1) == '-' && At(at + 2) <= ' ' => Find(at, "\n"u8),
@@ -128,11 +158,17 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
                 return at + 1;
             }
 
-            at += At(at + 1) < 0 ? throw CutOff("a quote in this statement is not closed") : c == escape || IsPair(at, dialect) ? 2 : 1;
+            if (At(at + 1) < 0)
+            {
+                throw CutOff("a quote in this statement is not closed");
+            }
+
+            at += c == escape || IsPair(at, dialect) ? 2 : 1;
         }
     }
 
-    private bool IsPair(int at, SqlDialect dialect) => dialect.BeginsPair(Rest[at]) && At(at + 1) >= 0x40;
+    private bool IsPair(int at, SqlDialect dialect) =>
+        dialect.BeginsPair(Rest[at]) && At(at + 1) >= 0x40;
 
     private int CommentEnd(int at)
     {
@@ -142,9 +178,12 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
             throw CutOff("a comment is not closed");
         }
 
-        foreach (ref var c in Rest[at + 2] == '!' ? Rest[at..end] : [])
+        if (Rest[at + 2] == '!')
         {
-            c = c == '\n' ? c : (byte)' ';
+            foreach (ref var c in Rest[at..end])
+            {
+                c = c == '\n' ? c : (byte)' ';
+            }
         }
 
         return end;
@@ -174,7 +213,8 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
         return at;
     }
 
-    private bool Has(int at, ReadOnlySpan<byte> text) => At(at) == text[0] && At(at + text.Length - 1) >= 0 && Rest[at..].StartsWith(text);
+    private bool Has(int at, ReadOnlySpan<byte> text) =>
+        At(at) == text[0] && At(at + text.Length - 1) >= 0 && Rest[at..].StartsWith(text);
 
     /// <summary>The byte at a position in the current statement; -1: the file ends before it.</summary>
     private int At(int at) => _start + at < _end || Fill(at) ? _buffer[_start + at] : -1;
@@ -185,16 +225,14 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
         {
             if (_end == _buffer.Length)
             {
-                var next = at > limit + MaxDelimiter ? throw TooLong()
-                    : _start > 0 ? _buffer : new byte[Math.Min(2L * _buffer.Length, limit + (2L * MaxDelimiter))];
-                Rest.CopyTo(next);
-                (_buffer, _start, _end) = (next, 0, _end - _start);
+                MakeRoom(at);
             }
 
             try
             {
                 var count = stream.Read(_buffer, _end, _buffer.Length - _end);
-                (_end, _hasEnded) = (_end + count, count == 0);
+                _end += count;
+                _hasEnded = count == 0;
             }
             catch (Exception e) when (DumpFile.IsUnreadable(e))
             {
@@ -205,16 +243,35 @@ internal sealed class DumpReader(Stream stream, DumpFile file, int limit, int ve
         return _start + at < _end;
     }
 
+    /// <summary>Moves the current statement to the front of the buffer, or into a larger one.</summary>
+    private void MakeRoom(int needed)
+    {
+        if (needed > limit + MaxDelimiter)
+        {
+            throw TooLong();
+        }
+
+        var larger = Math.Min(2L * _buffer.Length, limit + (2L * MaxDelimiter));
+        var next = _start > 0 ? _buffer : new byte[larger];
+        Rest.CopyTo(next);
+        _buffer = next;
+        _end -= _start;
+        _start = 0;
+    }
+
     private ReadOnlyMemory<byte> Take(int count)
     {
         var taken = _buffer.AsMemory(_start, count);
         _hasWindowsLines |= taken.Span is [(byte)'\r'];
-        (_start, _line) = (_start + count, _line + taken.Span.Count((byte)'\n'));
+        _start += count;
+        _line += taken.Span.Count((byte)'\n');
         return taken;
     }
 
-    private ImportException CutOff(string why) => new(Place, $"the dump is cut off: {why}; copy or make it again, or complete it");
+    private ImportException CutOff(string why) =>
+        new(Place, $"the dump is cut off: {why}; copy or make it again, or complete it");
 
     private ImportException TooLong() => new(
-        Place, $"this statement is longer than the {limit} bytes that the server accepts; run 'mysqlha config set max_allowed_packet=1G'");
+        Place,
+        $"this statement is longer than the {limit} bytes that the server accepts; run 'mysqlha config set max_allowed_packet=1G'");
 }

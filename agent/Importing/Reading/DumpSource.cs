@@ -28,7 +28,8 @@ internal sealed partial class DumpSource(string name) : IDisposable
     /// <summary>It can be read only once, so it cannot be checked in advance.</summary>
     public bool IsPipe { get; private init; }
 
-    public static DumpSource OfPipe(string name, Stream pipe) => new(name) { IsPipe = true, Files = [new DumpFile(name, 0, () => pipe)] };
+    public static DumpSource OfPipe(string name, Stream pipe) =>
+        new(name) { IsPipe = true, Files = [new DumpFile(name, 0, () => pipe)] };
 
     /// <summary>Throws <see cref="ImportException"/>.</summary>
     public static DumpSource Open(string path)
@@ -36,28 +37,35 @@ internal sealed partial class DumpSource(string name) : IDisposable
         var source = new DumpSource(Path.GetFileName(Path.TrimEndingDirectorySeparator(path)));
         try
         {
-            var root = Directory.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!;
+            var root = Directory.Exists(path)
+                ? path
+                : Path.GetDirectoryName(Path.GetFullPath(path))!;
             source._find = relative => FileIn(root, relative);
             if (Directory.Exists(path))
             {
-                source.Ignored.AddRange(new DirectoryInfo(path).EnumerateDirectories().Select(folder => folder.Name));
-                source.Arrange(new DirectoryInfo(path).EnumerateFiles().Select(f => new DumpFile(f.Name, f.Length, f.OpenRead)));
+                var folder = new DirectoryInfo(path);
+                source.Ignored.AddRange(folder.EnumerateDirectories().Select(inner => inner.Name));
+                var files = folder.EnumerateFiles();
+                source.Arrange(files.Select(f => new DumpFile(f.Name, f.Length, f.OpenRead)));
                 return source;
             }
 
-            var stream = source._archive = File.OpenRead(path);
+            var stream = File.OpenRead(path);
+            source._archive = stream;
             if (!stream.CanSeek)
             {
                 return OfPipe(path, stream);
             }
 
-            if (stream.ReadByte() == 'P' && stream.ReadByte() == 'K')
+            var isZip = stream.ReadByte() == 'P' && stream.ReadByte() == 'K';
+            if (isZip)
             {
                 source.AddZip(stream);
             }
             else
             {
-                source.Files.Add(new DumpFile(source.Name, stream.Length, () => File.OpenRead(path)));
+                source.Files.Add(
+                    new DumpFile(source.Name, stream.Length, () => File.OpenRead(path)));
             }
 
             return source;
@@ -71,15 +79,18 @@ internal sealed partial class DumpSource(string name) : IDisposable
 
     public void AddZip(Stream stream)
     {
-        var entries = new ZipArchive(stream).Entries.Where(entry => entry.Name is [not '.', ..]).ToList();
+        var entries = new ZipArchive(stream).Entries.Where(entry => entry.Name is [not '.', ..])
+            .ToList();
         if (entries.Exists(entry => entry.IsEncrypted))
         {
-            throw new ImportException(new Place(name), "the archive has a password; unpack it first");
+            throw new ImportException(
+                new Place(name), "the archive has a password; unpack it first");
         }
 
         Files = [.. entries.Select(entry => new DumpFile(entry.FullName, entry.Length, entry.Open) { Crc = entry.Crc32 })];
         var all = Files;
-        var top = all.Select(file => Path.GetDirectoryName(file.Name) ?? "").MinBy(folder => folder.Length) ?? "";
+        var folders = all.Select(file => Path.GetDirectoryName(file.Name) ?? "");
+        var top = folders.MinBy(folder => folder.Length) ?? "";
         _find = relative => all.Find(file => file.Name == Path.Combine(top, relative));
         if (Files.Count != 1)
         {
@@ -90,11 +101,19 @@ internal sealed partial class DumpSource(string name) : IDisposable
     /// <summary>Returns the file that a <c>source</c> line names. Throws <see cref="ImportException"/>.</summary>
     public DumpFile Include(Place place, string path, int depth)
     {
-        var file = Find(path) ?? throw new ImportException(
-            place, $"{Quoted.Of(path)} is no file in the dump's folder; put it there, and name it without '..' or a symbolic link");
+        var file = Find(path)
+            ?? throw new ImportException(
+                place,
+                $"{Quoted.Of(path)} is no file in the dump's folder; put it there, and name it without '..' or a symbolic link");
         var isLoadedAnyway = Files.Exists(other => other.Name == file.Name);
-        return depth < MaxDepth && !isLoadedAnyway ? file
-            : throw new ImportException(place, $"{Quoted.Of(path)} would be loaded again; remove the line, or pass only the main file");
+        if (depth >= MaxDepth || isLoadedAnyway)
+        {
+            throw new ImportException(
+                place,
+                $"{Quoted.Of(path)} would be loaded again; remove the line, or pass only the main file");
+        }
+
+        return file;
     }
 
     public void Dispose() => _archive?.Dispose();
@@ -103,7 +122,8 @@ internal sealed partial class DumpSource(string name) : IDisposable
     {
         for (var part = relative; part.Length > 0; part = Path.GetDirectoryName(part)!)
         {
-            if (!Path.Exists(Path.Combine(root, part)) || new FileInfo(Path.Combine(root, part)).LinkTarget is not null)
+            var path = Path.Combine(root, part);
+            if (!Path.Exists(path) || new FileInfo(path).LinkTarget is not null)
             {
                 return null;
             }
@@ -122,7 +142,9 @@ internal sealed partial class DumpSource(string name) : IDisposable
 
     /// <summary>The name without its folder and the ending of its compression.</summary>
     private static string Plain(DumpFile file) =>
-        Path.GetExtension(file.Name) is ".gz" or ".zst" ? Path.GetFileNameWithoutExtension(file.Name) : Path.GetFileName(file.Name);
+        Path.GetExtension(file.Name) is ".gz" or ".zst"
+            ? Path.GetFileNameWithoutExtension(file.Name)
+            : Path.GetFileName(file.Name);
 
     /// <summary>Views may call routines, and triggers must not fire for the dump's rows.</summary>
     private static int Rank(DumpFile file) => Kind().Match(Plain(file)).Groups[1].Value switch
@@ -138,7 +160,8 @@ internal sealed partial class DumpSource(string name) : IDisposable
     private static string TextOf(DumpFile file)
     {
         using var reader = new StreamReader(file.Unpack().Text);
-        var (text, piece) = (new StringBuilder(), new char[4096]);
+        var text = new StringBuilder();
+        var piece = new char[4096];
         while (text.Length < MaxMetadata && reader.Read(piece) is > 0 and var count)
         {
             _ = text.Append(piece, 0, count);
@@ -156,36 +179,70 @@ internal sealed partial class DumpSource(string name) : IDisposable
             return;
         }
 
-        Files =
-        [
-            .. all.Where(file => Plain(file).EndsWith(".sql", StringComparison.OrdinalIgnoreCase)).OrderBy(Rank)
-                .ThenBy(file => Digits().Replace(file.Name, number => number.Value.PadLeft(20, '0')), StringComparer.Ordinal),
-        ];
-        var (others, names) = (all.Except(Files).ToList(), Files.Select(Plain).ToHashSet());
-        bool HasRows(string file) =>
-            (Path.GetExtension(file) is ".txt" or ".dat" or ".csv" && names.Contains(Path.ChangeExtension(file, ".sql")))
-            || (Path.GetExtension(file) == ".tsv" && file.Contains('@'));
-        if (others.Find(file => HasRows(Plain(file))) is { } rows)
-        {
-            throw new ImportException(new Place(rows.Name), "the rows of this dump are not SQL; make a dump with INSERT statements");
-        }
+        var scripts = all.Where(
+            file => Plain(file).EndsWith(".sql", StringComparison.OrdinalIgnoreCase));
+        Files = [.. scripts.OrderBy(Rank).ThenBy(PaddedName, StringComparer.Ordinal)];
+        var others = all.Except(Files).ToList();
+        RefuseTextRows(others);
+        RefuseDuplicates();
 
-        if (Files.CountBy(file => (Path.GetDirectoryName(file.Name), Plain(file))).FirstOrDefault(n => n.Value > 1).Key is (_, { } twice))
+        var names = others.Select(file => file.Name);
+        Ignored.AddRange(names.Where(file => !file.EndsWith("metadata", StringComparison.Ordinal)));
+        var hasMetadata = others.Exists(file => Plain(file) is "metadata" or "metadata.partial");
+        if (hasMetadata || Files.Exists(file => Rank(file) == 0))
         {
-            throw new ImportException(new Place(twice), "it is there both packed and unpacked; remove one of the files");
-        }
-
-        Ignored.AddRange(others.Select(file => file.Name).Where(file => !file.EndsWith("metadata", StringComparison.Ordinal)));
-        if (others.Exists(file => Plain(file) is "metadata" or "metadata.partial") || Files.Exists(file => Rank(file) == 0))
-        {
-            ReadMydumper(others.Find(file => Plain(file) == "metadata") is { } metadata ? TextOf(metadata) : "");
+            var metadata = others.Find(file => Plain(file) == "metadata");
+            ReadMydumper(metadata is null ? "" : TextOf(metadata));
             return;
         }
 
+        OrderByNeeds();
+    }
+
+    /// <summary>Makes numbers in names sort by their values.</summary>
+    private static string PaddedName(DumpFile file) =>
+        Digits().Replace(file.Name, number => number.Value.PadLeft(20, '0'));
+
+    private void RefuseTextRows(List<DumpFile> others)
+    {
+        var scripts = Files.Select(Plain).ToHashSet();
+        if (others.Find(file => HasRows(Plain(file))) is { } rows)
+        {
+            throw new ImportException(
+                new Place(rows.Name),
+                "the rows of this dump are not SQL; make a dump with INSERT statements");
+        }
+
+        bool HasRows(string file) => Path.GetExtension(file) switch
+        {
+            ".txt" or ".dat" or ".csv" => scripts.Contains(Path.ChangeExtension(file, ".sql")),
+            ".tsv" => file.Contains('@'),
+            _ => false,
+        };
+    }
+
+    private void RefuseDuplicates()
+    {
+        var counts = Files.CountBy(file => (Path.GetDirectoryName(file.Name), Plain(file)));
+        if (counts.FirstOrDefault(count => count.Value > 1).Key is (_, { } twice))
+        {
+            throw new ImportException(
+                new Place(twice), "it is there both packed and unpacked; remove one of the files");
+        }
+    }
+
+    /// <summary>A file that another one includes is loaded only there.</summary>
+    private void OrderByNeeds()
+    {
         var outlines = Files.ConvertAll(file => new FileOutline(file));
-        var included = outlines.SelectMany(outline => outline.Includes).Select(path => Find(path)?.Name).OfType<string>().ToHashSet();
-        _ = Ignored.RemoveAll(ignored => included.Any(path => path == ignored || path.Split('/')[0] == ignored));
-        Files = FileOutline.InOrder(outlines.FindAll(outline => !included.Contains(outline.File.Name)));
+        var included = outlines.SelectMany(outline => outline.Includes)
+            .Select(path => Find(path)?.Name)
+            .OfType<string>()
+            .ToHashSet();
+        _ = Ignored.RemoveAll(
+            ignored => included.Any(path => path == ignored || path.Split('/')[0] == ignored));
+        var independent = outlines.FindAll(outline => !included.Contains(outline.File.Name));
+        Files = FileOutline.InOrder(independent);
     }
 
     private void ReadMydumper(string metadata)
@@ -193,12 +250,14 @@ internal sealed partial class DumpSource(string name) : IDisposable
         if (!metadata.Contains("Finished dump at", StringComparison.Ordinal))
         {
             throw new ImportException(
-                new Place(name), "the dump is cut off: it has no file 'metadata' that says that mydumper finished; copy or make it again");
+                new Place(name),
+                "the dump is cut off: it has no file 'metadata' that says that mydumper finished; copy or make it again");
         }
 
-        foreach (Match table in Section().Matches(metadata))
+        foreach (Match section in Section().Matches(metadata))
         {
-            StatedRows[new TableName(table.Groups[1].Value, table.Groups[2].Value)] = long.Parse(table.Groups[3].ValueSpan, provider: null);
+            var table = new TableName(section.Groups[1].Value, section.Groups[2].Value);
+            StatedRows[table] = long.Parse(section.Groups[3].ValueSpan, provider: null);
         }
 
         // File names have a substitute for a schema's name with special characters.
@@ -211,7 +270,11 @@ internal sealed partial class DumpSource(string name) : IDisposable
                 schemas[key] = created.Groups[1].Value.Replace("``", "`", StringComparison.Ordinal);
             }
 
-            Files[number] = file with { Schema = schemas.GetValueOrDefault(key, key), Settings = new() { HasAllKeys = true } };
+            Files[number] = file with
+            {
+                Schema = schemas.GetValueOrDefault(key, key),
+                Settings = new() { HasAllKeys = true },
+            };
         }
     }
 

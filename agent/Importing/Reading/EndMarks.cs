@@ -16,10 +16,13 @@ internal sealed class EndMarks
     {
         if (comment.Place.Line == 1 && comment.Text.Span.TrimEnd((byte)'\r').Contains((byte)'\r'))
         {
-            throw new ImportException(comment.Place, "a line ends with CR alone, so this comment hides what follows; use LF or CRLF");
+            throw new ImportException(
+                comment.Place,
+                "a line ends with CR alone, so this comment hides what follows; use LF or CRLF");
         }
 
-        var text = Encoding.Latin1.GetString(comment.Text.Span[..Math.Min(comment.Text.Length, 40)]);
+        var text = Encoding.Latin1.GetString(
+            comment.Text.Span[..Math.Min(comment.Text.Length, 40)]);
         bool Begins(string words) => text.StartsWith(words, StringComparison.Ordinal);
         if (Begins("-- MySQL dump 1") || Begins("-- MariaDB dump 1"))
         {
@@ -58,7 +61,8 @@ internal sealed class EndMarks
         if (_missing.Count > 0)
         {
             throw new ImportException(
-                end, $"the dump is cut off: it lacks {_missing[0]}; copy or make it again, or append {LastLine} if a part is all you want");
+                end,
+                $"the dump is cut off: it lacks {_missing[0]}; copy or make it again, or append {LastLine} if a part is all you want");
         }
     }
 }

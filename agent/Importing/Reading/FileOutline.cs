@@ -16,9 +16,11 @@ internal sealed class FileOutline
         {
             using var text = file.Unpack().Text;
             var reader = new DumpReader(text, file, 16 * Length, int.MaxValue);
-            for (var read = 0; read < Length && reader.Next(default) is { } statement; read += statement.Text.Length + 1)
+            var read = 0;
+            while (read < Length && reader.Next(default) is { } statement)
             {
                 See(statement);
+                read += statement.Text.Length + 1;
             }
         }
         catch (ImportException)
@@ -34,7 +36,8 @@ internal sealed class FileOutline
     /// <summary>Keeps the order, except that a file waits for the first one that creates a table which it needs.</summary>
     public static List<DumpFile> InOrder(List<FileOutline> left)
     {
-        var missing = left.SelectMany(outline => outline._creates).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var missing = left.SelectMany(outline => outline._creates)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
         var ordered = new List<DumpFile>();
         while (left.Count > 0)
         {
@@ -49,13 +52,18 @@ internal sealed class FileOutline
 
     private void See(Statement statement)
     {
-        Includes.AddRange(statement.Includes is { } path ? [path] : []);
+        if (statement.Includes is { } path)
+        {
+            Includes.Add(path);
+        }
+
         var t = new SqlTokens(statement.Text, default, withRows: false);
         var ddl = TableStatement.Read("", t);
         var table = (ddl?.Table ?? LoggedStatement.WrittenTable("", t))?.Name;
         if (table is not null && t[0] != "DROP" && !_creates.Contains(table))
         {
-            _ = (ddl?.Verb == "CREATE TABLE" ? _creates : _needs).Add(table);
+            var tables = ddl?.Verb == "CREATE TABLE" ? _creates : _needs;
+            _ = tables.Add(table);
         }
     }
 }

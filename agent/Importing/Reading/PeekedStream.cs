@@ -1,12 +1,12 @@
-using MySqlHa.Binlogs;
+using System.IO.Hashing;
 
 namespace MySqlHa.Importing;
 
 /// <summary>A stream whose first bytes can be inspected before it is read.</summary>
 internal sealed class PeekedStream(Stream inner) : FilterStream(inner)
 {
+    private readonly Crc32 _crc = new();
     private ReadOnlyMemory<byte> _head;
-    private uint _crc = Crc32.Start;
 
     /// <summary>Gets the size of each read.</summary>
     public Action<int>? Counter { get; init; }
@@ -35,10 +35,23 @@ internal sealed class PeekedStream(Stream inner) : FilterStream(inner)
         }
 
         var read = Cancellation.CanBeCanceled && !Inner.CanSeek
-            ? Inner.ReadAsync(buffer, offset, count, Cancellation).WaitAsync(Cancellation).GetAwaiter().GetResult()
+            ? Inner.ReadAsync(buffer, offset, count, Cancellation)
+                .WaitAsync(Cancellation)
+                .GetAwaiter()
+                .GetResult()
             : Inner.Read(buffer, offset, count);
         Counter?.Invoke(read);
-        _crc = Crc is null ? 0 : Crc32.Append(_crc, buffer.AsSpan(offset, read));
-        return read > 0 || Crc is null || ~_crc == Crc ? read : throw new InvalidDataException("the checksum is wrong");
+        if (Crc is null)
+        {
+            return read;
+        }
+
+        _crc.Append(buffer.AsSpan(offset, read));
+        if (read == 0 && _crc.GetCurrentHashAsUInt32() != Crc)
+        {
+            throw new InvalidDataException("the checksum is wrong");
+        }
+
+        return read;
     }
 }

@@ -9,7 +9,8 @@ namespace MySqlHa.Importing;
 internal sealed partial class ShellDump(List<DumpFile> all, Func<DumpFile, string> textOf)
 {
     public const string Index = "@.json";
-    private readonly ILookup<string, DumpFile> _files = all.ToLookup(file => Path.GetFileName(file.Name));
+    private readonly ILookup<string, DumpFile> _files =
+        all.ToLookup(file => Path.GetFileName(file.Name));
     private readonly List<(Stage Stage, DumpFile File)> _found = [];
     private Dictionary<string, long> _lengths = [];
     private ILookup<string, string> _chunks = null!;
@@ -36,45 +37,65 @@ internal sealed partial class ShellDump(List<DumpFile> all, Func<DumpFile, strin
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException
             or ArgumentException)
         {
-            throw new ImportException(new Place(_reading), "this is not the metadata that MySQL Shell writes; copy or make the dump again");
+            throw new ImportException(
+                new Place(_reading),
+                "this is not the metadata that MySQL Shell writes; copy or make the dump again");
         }
     }
 
-    public static string Text(JsonElement parent, string name) => parent.GetProperty(name).GetString() ?? "";
+    public static string Text(JsonElement parent, string name) =>
+        parent.GetProperty(name).GetString() ?? "";
 
     public static IEnumerable<string> List(JsonElement parent, string name) =>
-        parent.TryGetProperty(name, out var list) ? list.EnumerateArray().Select(item => item.ToString()) : [];
+        parent.TryGetProperty(name, out var list)
+            ? list.EnumerateArray().Select(item => item.ToString())
+            : [];
 
     public static IEnumerable<JsonProperty> Map(JsonElement parent, string name) =>
-        parent.TryGetProperty(name, out var map) ? map.EnumerateObject() : Enumerable.Empty<JsonProperty>();
+        parent.TryGetProperty(name, out var map)
+            ? map.EnumerateObject()
+            : Enumerable.Empty<JsonProperty>();
 
-    private static bool Holds(JsonElement parent, string name) => !parent.TryGetProperty(name, out var flag) || flag.GetBoolean();
+    private static bool Holds(JsonElement parent, string name) =>
+        !parent.TryGetProperty(name, out var flag) || flag.GetBoolean();
 
     private static IEnumerable<string> BaseNames(JsonElement parent, string list) =>
         List(parent, list).Select(name => Text(parent.GetProperty("basenames"), name));
 
     private void ReadIndex()
     {
-        _lengths = Map(Json("@.done.json"), "chunkFileBytes").ToDictionary(file => file.Name, file => file.Value.GetInt64());
+        _lengths = Map(Json("@.done.json"), "chunkFileBytes")
+            .ToDictionary(file => file.Name, file => file.Value.GetInt64());
         var names = _files.Select(file => file.Key).Union(_lengths.Keys)
             .OrderBy(name => name.Length).ThenBy(n => n, StringComparer.Ordinal);
         _chunks = names.ToLookup(name => ChunkNumber().Replace(name, ""));
         var index = Json(Index);
         var characters = Text(index, "defaultCharacterSet");
-        if (!characters.All(char.IsAsciiLetterOrDigit) || new SqlDialect(CharacterSet: characters).BeginsPair(0x81))
+        var isName = characters.All(char.IsAsciiLetterOrDigit);
+        if (!isName || new SqlDialect(CharacterSet: characters).BeginsPair(0x81))
         {
-            throw new ImportException(new Place(Index), $"the dump has the character set {Quoted.Of(characters)}; make it with utf8mb4");
+            throw new ImportException(
+                new Place(Index),
+                $"the dump has the character set {Quoted.Of(characters)}; make it with utf8mb4");
         }
 
-        _settings = new DumpSettings { HasAllKeys = true, TimeZone = Holds(index, "tzUtc") ? "+00:00" : null, ChecksForeignKeys = false };
+        _settings = new DumpSettings
+        {
+            HasAllKeys = true,
+            TimeZone = Holds(index, "tzUtc") ? "+00:00" : null,
+            ChecksForeignKeys = false,
+        };
         foreach (var name in BaseNames(index, "schemas"))
         {
             ReadSchema(name, characters);
         }
 
-        if (_lengths.Keys.Except(_found.Select(found => Path.GetFileName(found.File.Name))).FirstOrDefault() is { } stray)
+        var named = _found.Select(found => Path.GetFileName(found.File.Name));
+        if (_lengths.Keys.Except(named).FirstOrDefault() is { } stray)
         {
-            throw new ImportException(new Place(stray), "no table of the dump names these rows; copy or make the dump again");
+            throw new ImportException(
+                new Place(stray),
+                "no table of the dump names these rows; copy or make the dump again");
         }
 
         if (_files.Contains("@.users.sql"))
@@ -123,7 +144,8 @@ internal sealed partial class ShellDump(List<DumpFile> all, Func<DumpFile, strin
         }
 
         var format = new TextRows.Format(facts.GetProperty("options"), characters);
-        foreach (var partition in Map(facts, "basenames").Select(partition => partition.Value.ToString()).DefaultIfEmpty(baseName))
+        var partitions = Map(facts, "basenames").Select(partition => partition.Value.ToString());
+        foreach (var partition in partitions.DefaultIfEmpty(baseName))
         {
             var whole = $"{partition}.{Text(facts, "extension")}";
             var isChunked = Holds(facts, "chunking") && _chunks.Contains(whole);
@@ -135,11 +157,16 @@ internal sealed partial class ShellDump(List<DumpFile> all, Func<DumpFile, strin
         }
     }
 
-    private void Add(Stage stage, string name, string? schema, Func<Stream, Stream>? toSql = null) =>
-        _found.Add((stage, Required(name) with { Schema = schema, Settings = _settings, ToSql = toSql }));
+    private void Add(
+        Stage stage, string name, string? schema, Func<Stream, Stream>? toSql = null) =>
+        _found.Add(
+            (stage, Required(name) with { Schema = schema, Settings = _settings, ToSql = toSql }));
 
-    private DumpFile Required(string name) => _files[name].SingleOrDefault()
-        ?? throw new ImportException(new Place(name), "the dump is cut off: this file is missing; copy or make the dump again");
+    private DumpFile Required(string name) =>
+        _files[name].SingleOrDefault()
+        ?? throw new ImportException(
+            new Place(name),
+            "the dump is cut off: this file is missing; copy or make the dump again");
 
     private JsonElement Json(string name)
     {

@@ -7,7 +7,8 @@ namespace MySqlHa.Importing;
 
 /// <summary>Turns rows in the format of LOAD DATA into INSERT statements, with one line for each row.</summary>
 /// <param name="length">The number of bytes that the text must have; null: it is unknown.</param>
-internal sealed class TextRows(Stream text, TextRows.Format format, long? length) : FilterStream(text)
+internal sealed class TextRows(Stream text, TextRows.Format format, long? length)
+    : FilterStream(text)
 {
     private const int StatementLength = 1 << 16;
     private const int LongestValue = 1 << 28;
@@ -19,7 +20,11 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
 
     public override int Read(byte[] buffer, int offset, int count)
     {
-        _sql = _sql.IsEmpty ? NextStatement() : _sql;
+        if (_sql.IsEmpty)
+        {
+            _sql = NextStatement();
+        }
+
         count = Math.Min(count, _sql.Length);
         _sql[..count].CopyTo(buffer.AsMemory(offset));
         _sql = _sql[count..];
@@ -30,7 +35,12 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
     {
         if (!Has(1))
         {
-            return length is null || _total == length ? [] : throw new InvalidDataException($"it has {_total} of {length} bytes");
+            if (length is not null && _total != length)
+            {
+                throw new InvalidDataException($"it has {_total} of {length} bytes");
+            }
+
+            return [];
         }
 
         var sql = new StringBuilder(format.Head).Append(NextRow());
@@ -48,9 +58,12 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
         foreach (var encoding in format.Encodings)
         {
             cells.Add(CellWriter.Literal(NextCell(encoding)));
-            if (!Skip(cells.Count < format.Encodings.Count ? format.FieldEnd : format.LineEnd))
+            var isLast = cells.Count == format.Encodings.Count;
+            var isTerminated = Skip(isLast ? format.LineEnd : format.FieldEnd);
+            if (!isTerminated)
             {
-                throw new InvalidDataException($"a row does not have {format.Encodings.Count} values");
+                throw new InvalidDataException(
+                    $"a row does not have {format.Encodings.Count} values");
             }
         }
 
@@ -60,7 +73,8 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
     private Cell NextCell(string? encoding)
     {
         _value.Clear();
-        var (isEnclosed, hasEscape) = (Skip(format.Quote), false);
+        var isEnclosed = Skip(format.Quote);
+        var hasEscape = false;
         while (isEnclosed ? !Sees(format.Quote) : !Sees(format.FieldEnd) && !Sees(format.LineEnd))
         {
             var isEscaped = Skip(format.Escape);
@@ -74,7 +88,11 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
             hasEscape |= isEscaped;
         }
 
-        _ = Skip(isEnclosed ? format.Quote : []);
+        if (isEnclosed)
+        {
+            _ = Skip(format.Quote);
+        }
+
         var value = _value.ToArray();
         var isNull = !isEnclosed && hasEscape && value is [(byte)'N'];
         try
@@ -82,7 +100,8 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
             return encoding switch
             {
                 _ when isNull => Cell.Null,
-                "FROM_BASE64" => new Cell.Bytes(Convert.FromBase64String(Encoding.Latin1.GetString(value)), null),
+                "FROM_BASE64" => new Cell.Bytes(
+                    Convert.FromBase64String(Encoding.Latin1.GetString(value)), null),
                 "UNHEX" => new Cell.Bytes(Convert.FromHexString(value), null),
                 _ => new Cell.Bytes(value, format.CharacterSet),
             };
@@ -93,12 +112,17 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
         }
     }
 
-    private bool Sees(byte[] mark) => mark.Length > 0 && Has(mark.Length) && _unread.Span.StartsWith(mark);
+    private bool Sees(byte[] mark) =>
+        mark.Length > 0 && Has(mark.Length) && _unread.Span.StartsWith(mark);
 
     private bool Skip(byte[] mark)
     {
         var isThere = Sees(mark);
-        _unread = isThere ? _unread[mark.Length..] : _unread;
+        if (isThere)
+        {
+            _unread = _unread[mark.Length..];
+        }
+
         return isThere;
     }
 
@@ -107,7 +131,8 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
         if (_unread.Length < count)
         {
             _unread.CopyTo(_input);
-            var read = Inner.ReadAtLeast(_input.AsSpan(_unread.Length), count, throwOnEndOfStream: false);
+            var read = Inner.ReadAtLeast(
+                _input.AsSpan(_unread.Length), count, throwOnEndOfStream: false);
             _unread = _input.AsMemory(0, _unread.Length + read);
             _total += read;
         }
@@ -123,18 +148,26 @@ internal sealed class TextRows(Stream text, TextRows.Format format, long? length
         public Format(JsonElement options, string characterSet)
         {
             var columns = ShellDump.List(options, "columns").ToList();
-            var encoded = ShellDump.Map(options, "decodeColumns").ToDictionary(column => column.Name, column => column.Value.GetString());
+            var encoded = ShellDump.Map(options, "decodeColumns")
+                .ToDictionary(column => column.Name, column => column.Value.GetString());
             var table = ShellDump.Text(options, "table");
             Head = $"INSERT INTO {Sql.Name(table)} ({string.Join(", ", columns.Select(Sql.Name))}) VALUES ";
             Encodings = columns.ConvertAll(column => encoded.GetValueOrDefault(column));
             CharacterSet = characterSet;
-            (FieldEnd, LineEnd) = (Mark("fieldsTerminatedBy"), Mark("linesTerminatedBy"));
-            (Quote, Escape) = (Mark("fieldsEnclosedBy"), Mark("fieldsEscapedBy"));
-            var hasMarks = FieldEnd.Length is > 0 and <= LongestMark && LineEnd.Length is > 0 and <= LongestMark && Quote.Length <= 1;
-            var isKnown = Escape is [(byte)'\\'] && Encodings.TrueForAll(encoding => encoding is null or "FROM_BASE64" or "UNHEX");
+            FieldEnd = Mark("fieldsTerminatedBy");
+            LineEnd = Mark("linesTerminatedBy");
+            Quote = Mark("fieldsEnclosedBy");
+            Escape = Mark("fieldsEscapedBy");
+            var hasMarks = FieldEnd.Length is > 0 and <= LongestMark
+                && LineEnd.Length is > 0 and <= LongestMark
+                && Quote.Length <= 1;
+            var isKnown = Escape is [(byte)'\\']
+                && Encodings.TrueForAll(encoding => encoding is null or "FROM_BASE64" or "UNHEX");
             if (columns.Count == 0 || !hasMarks || !isKnown)
             {
-                throw new ImportException(new Place(table), "its rows have an unknown format; make the dump with the default dialect");
+                throw new ImportException(
+                    new Place(table),
+                    "its rows have an unknown format; make the dump with the default dialect");
             }
 
             byte[] Mark(string name) => Encoding.UTF8.GetBytes(ShellDump.Text(options, name));

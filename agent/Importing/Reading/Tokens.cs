@@ -12,7 +12,8 @@ internal sealed class Tokens : SqlTokens
         Statement = statement;
         if (IsCutOff)
         {
-            throw new ImportException(Place, $"this statement has more than {Limit} words and signs; split it");
+            throw new ImportException(
+                Place, $"this statement has more than {Limit} words and signs; split it");
         }
     }
 
@@ -20,5 +21,6 @@ internal sealed class Tokens : SqlTokens
 
     public Place Place => Statement.Place;
 
-    public Place PlaceOf(int at) => Place with { Line = Place.Line + Statement.Text.Span[..StartOf(at)].Count((byte)'\n') };
+    public Place PlaceOf(int at) =>
+        Place with { Line = Place.Line + Statement.Text.Span[..StartOf(at)].Count((byte)'\n') };
 }

@@ -77,6 +77,9 @@ public sealed class DumpReadingTests
 
     [Theory]
     [InlineData("-- a dump\rDO 1;\r", "CR alone")]
+    [InlineData("source a.sql\rsource b.sql\r", "CR alone")]
+    [InlineData("DO 1;\rsource a.sql\rDO 2;\r", "CR alone")]
+    [InlineData("DO 1;\rDELIMITER ;;\rDO 2;;\r", "CR alone")]
     [InlineData("DO\u00a01;", "no-break spaces")]
     [InlineData("SET @zone = @@time_zone; DO @zone;", "as a constant")]
     public void What_would_be_misread_is_refused_with_its_cause(string dump, string why) => Refuses(Encoding.UTF8.GetBytes(dump), why);

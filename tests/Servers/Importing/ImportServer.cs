@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using MySqlHa.Cli;
 using MySqlHa.Importing;
 using MySqlHa.Replication;
@@ -48,12 +49,27 @@ public sealed class ImportServer : IAsyncLifetime
         return await RunAsync(exit, source, schema, yes: false);
     }
 
-    private async Task<string> RunAsync(int exit, DumpSource source, string? schema, bool yes)
+    /// <summary>Asserts the exit code and the outcome, and returns the document of --json.</summary>
+    internal async Task<JsonNode> ReportAsync(int exit, string outcome, string dump, bool isDry = false)
+    {
+        using var folder = new TemporaryDirectory();
+        await File.WriteAllTextAsync(folder.File("d"), dump);
+        using var source = DumpSource.Open(folder.File("d"));
+        var report = new ImportReport();
+        _ = await RunAsync(exit, source, "reported", yes: false, isDry, report);
+        var json = JsonNode.Parse(report.ToJson())!;
+        Assert.Equal(outcome, (string)json["outcome"]!);
+        return json;
+    }
+
+    private async Task<string> RunAsync(
+        int exit, DumpSource source, string? schema, bool yes, bool isDry = false, ImportReport? report = null)
     {
         var access = ServerAccess.At(Node.Options.Host, Node.Options.Port, MysqldTemplate.Accounts.Application!);
         using var said = new StringWriter();
         var import = new DumpImport(source, schema, _ => Task.FromResult<ServerAccess?>(access));
-        var code = await new ImportRun(import, source, said, said) { MayOverwrite = yes }.RunAsync(TestNode.Within(600));
+        var run = new ImportRun(import, source, said, said) { MayOverwrite = yes, IsDry = isDry, Report = report ?? new() };
+        var code = await run.RunAsync(TestNode.Within(600));
         Assert.True(code == exit, $"exit code {code}: {said}");
         return said.ToString();
     }

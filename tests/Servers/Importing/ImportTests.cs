@@ -1,6 +1,8 @@
 using System.Data.Common;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MySqlHa.ApiClient;
+using MySqlHa.Cli;
 using MySqlHa.Importing;
 using MySqlHa.Replication;
 using MySqlHa.Tests.Fixtures.Importing;
@@ -42,6 +44,47 @@ public sealed class ImportTests(ImportServer server) : IClassFixture<ImportServe
             ],
             line => Assert.True(Regex.IsMatch(said, $"adapted: d:{line}"), said));
         Assert.Matches(@"a\.c +1 +1\na\.p +1 +1\n", said);
+    }
+
+    [Fact]
+    public async Task The_json_report_has_the_outcome_the_findings_and_the_tables()
+    {
+        const string Dump = "CREATE TABLE t (id INT PRIMARY KEY)\nENGINE = MyISAM; INSERT t VALUES (1), (2);";
+        var dry = await server.ReportAsync(ExitCodes.Ok, "possible", Dump, isDry: true);
+        Assert.False((bool)dry["written"]!);
+        Assert.Equal(
+            """{"message":"the engine MyISAM becomes InnoDB","places":[{"file":"d","line":2}],"count":1}""",
+            dry["adapted"]![1]!.ToJsonString());
+
+        var done = await server.ReportAsync(ExitCodes.Ok, "done", Dump);
+        Assert.Equal(
+            """[{"schema":"reported","table":"t","rows":2,"rowsInDump":2,"differs":false}]""",
+            done["tables"]!.ToJsonString());
+
+        var unconfirmed = await server.ReportAsync(ExitCodes.Refused, "refused", Dump);
+        _ = Assert.Single(unconfirmed["overwrites"]!.AsArray());
+
+        var refused = await server.ReportAsync(ExitCodes.Refused, "refused", "INSERT missing VALUES (1);");
+        _ = Assert.Single(refused["obstacles"]!.AsArray());
+
+        var failed = await server.ReportAsync(
+            ExitCodes.Error, "failed", "CREATE TABLE u (id INT PRIMARY KEY); INSERT u VALUES (1), (1);");
+        Assert.True((bool)failed["written"]!);
+        Assert.Contains("error 1062", (string)failed["message"]!, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task With_json_a_missing_dump_is_refused_in_one_document()
+    {
+        using var folder = new TemporaryDirectory();
+        using var output = new StringWriter();
+        var parse = ImportCommand.Build().Parse(
+            [folder.File("missing"), "--json", "--plain", "--address", server.Node.Options.Host]);
+
+        var code = await parse.InvokeAsync(new() { Output = output, Error = TextWriter.Null });
+
+        Assert.Equal(ExitCodes.Usage, code);
+        Assert.Equal("refused", (string)JsonNode.Parse(output.ToString())!["outcome"]!);
     }
 
     [Fact]

@@ -1,5 +1,8 @@
+using System.Text.Json.Nodes;
+using MySqlHa.ApiClient;
 using MySqlHa.Backups;
 using MySqlHa.Binlogs;
+using MySqlHa.Cli;
 using MySqlHa.Model;
 using MySqlHa.Replication;
 using MySqlHa.Tables;
@@ -178,6 +181,53 @@ public sealed class UndoTests(MysqldTemplate template) : IClassFixture<MysqldTem
         Assert.Equal(($"{gtid}", new RowCounts(0, 0, 100_000)), (found.Transaction.Gtid, found.Content.Counts.Single().Value));
         Assert.Empty((await UndoAsync(server, gtid)).Changed);
         Assert.Equal(before, await ChecksumAsync(server, "s.t"));
+    }
+
+    [Fact]
+    public async Task With_json_the_script_the_result_and_each_refusal_are_one_document()
+    {
+        await using var server = await ArchivedServer.StartAsync(template, 81);
+        _ = await server.DoAsync(
+            "CREATE DATABASE s", "CREATE TABLE s.t (id INT PRIMARY KEY)", "INSERT s.t VALUES (1), (2), (3)");
+        var before = await ChecksumAsync(server, "s.t");
+        var gtid = await CommitAsync(server, "DELETE FROM s.t");
+        _ = await CommitAsync(server, "INSERT s.t VALUES (3)");
+
+        var script = await ReportAsync(ExitCodes.Ok, "possible");
+        Assert.Equal(3, (int)script["transaction"]!["tables"]![0]!["deleted"]!);
+        var statements = string.Concat(script["statements"]!.AsArray().Select(sql => $"{sql};\n"));
+        Assert.Matches("(?s)^SET .*START TRANSACTION;.INSERT .*COMMIT;", statements);
+        Assert.Equal(statements, (await PrintedAsync(ExitCodes.Ok)).Split('\n', 2)[1]);
+
+        var refused = await ReportAsync(ExitCodes.Refused, "refused", "--apply", "--yes");
+        _ = Assert.Single(refused["changedSince"]!.AsArray());
+
+        var done = await ReportAsync(ExitCodes.Ok, "done", "--apply", "--yes", "--skip-changed");
+        Assert.Equal(2, (int)done["rows"]!);
+        Assert.Equal(before, await ChecksumAsync(server, "s.t"));
+
+        gtid = await CommitAsync(server, "TRUNCATE s.t");
+        var advice = await ReportAsync(ExitCodes.Refused, "refused");
+        Assert.Matches("^mysqlha restore-schema s --table t ", (string)advice["restoreCommands"]![0]!);
+
+        async Task<JsonNode> ReportAsync(int exit, string outcome, params string[] options)
+        {
+            var report = JsonNode.Parse(await PrintedAsync(exit, ["--json", .. options]))!;
+            Assert.Equal(outcome, (string)report["outcome"]!);
+            return report;
+        }
+
+        async Task<string> PrintedAsync(int exit, params string[] options)
+        {
+            using var output = new StringWriter();
+            var parse = UndoCommand.Build().Parse([$"{gtid}", .. options]);
+            parse.InvocationConfiguration.Output = output;
+            parse.InvocationConfiguration.Error = TextWriter.Null;
+            await using var client = await server.Node.ClientAsync();
+            var run = new UndoRun(parse, gtid, default);
+            Assert.Equal(exit, await run.ReportAsync(() => run.ReverseAsync(server.Vault(), client)));
+            return output.ToString();
+        }
     }
 
     private static async Task<GtidSet> CommitAsync(ArchivedServer server, params string[] statements)
