@@ -7,7 +7,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// The web application from docs/applications/clients.md loses its connection at each message of an order, and once more at a
+/// The web application from client/README.md loses its connection at each message of an order, and once more at a
 /// random later one.
 /// </summary>
 [Collection(AgentCollection.Name)]

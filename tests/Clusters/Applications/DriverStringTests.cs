@@ -25,28 +25,32 @@ public sealed class DriverStringTests(SandboxCluster cluster)
         ["mysql"] = "sh -c \"$DSN -e \\\"\\$ASKED\\\"\"",
     };
 
-    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
-    public async Task Each_string_of_mysqlha_dsn_opens_an_encrypted_connection()
+    [Theory(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [InlineData(6450)]
+    [InlineData(6446)]
+    public async Task Each_string_of_mysqlha_dsn_opens_an_encrypted_connection(int port)
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
         foreach (var driver in Code.Keys.Where(d => d != "node" || Has.NodeDriver))
         {
-            await terminal.SetDsnAsync(cluster, driver);
+            await terminal.SetDsnAsync(cluster, driver, Dsn.OptionsFor(port));
             Assert.Contains("TLS_", await terminal.RunAsync(Code[driver]), StringComparison.Ordinal);
         }
     }
 
     /// <summary>Excludes the Node.js driver, which verifies host names but not IP addresses.</summary>
-    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
-    public async Task Each_string_with_a_CA_file_rejects_a_server_signed_by_another_CA()
+    [Theory(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [InlineData(6450)]
+    [InlineData(6446)]
+    public async Task Each_string_with_a_CA_file_rejects_a_server_signed_by_another_CA(int port)
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
         var authority = Path.Combine(terminal.Folder, "ca.pem");
         foreach (var driver in Code.Keys.Where(d => d != "node"))
         {
-            await terminal.SetDsnAsync(cluster, driver, "--write-ca", authority);
+            await terminal.SetDsnAsync(cluster, driver, [.. Dsn.OptionsFor(port), "--write-ca", authority]);
             Assert.Contains("TLS_", await terminal.RunAsync(Code[driver]), StringComparison.Ordinal);
             await File.WriteAllTextAsync(authority, Dsn.AnotherAuthority());
             var (_, output, errors) = await terminal.TryAsync(Code[driver]);
@@ -80,18 +84,21 @@ public sealed class DriverStringTests(SandboxCluster cluster)
     }
 
     /// <summary>The first error that most users get. docs/applications/clients.md lists it by number.</summary>
-    [Fact(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
-    public async Task Drivers_that_do_not_encrypt_by_default_get_error_3159()
+    [Theory(Skip = "needs tools/fetch-applications", SkipUnless = nameof(Has.Applications), SkipType = typeof(Has))]
+    [InlineData(6450)]
+    [InlineData(6446)]
+    public async Task Drivers_that_do_not_encrypt_by_default_get_error_3159(int port)
     {
         _ = await cluster.ReadyAsync();
         using var terminal = ClusterTerminal.Of(cluster);
         (terminal["H"], terminal["U"], terminal["P"]) = (ClusterTerminal.Host, cluster.Client!.User, cluster.Client.Password);
         string[] programs =
         [
-            "php -r 'new mysqli(getenv(\"H\"), getenv(\"U\"), getenv(\"P\"), null, 6446);'",
-            "php -r 'new PDO(\"mysql:port=6446;host=\" . getenv(\"H\"), getenv(\"U\"), getenv(\"P\"));'",
-            "python3 -c 'import os, MySQLdb as m; e = os.environ; m.connect(host=e[\"H\"], port=6446, user=e[\"U\"], password=e[\"P\"])'",
-            "ruby -rmysql2 -e 'Mysql2::Client.new(host: ENV[\"H\"], port: 6446, username: ENV[\"U\"], password: ENV[\"P\"])'",
+            $"php -r 'new mysqli(getenv(\"H\"), getenv(\"U\"), getenv(\"P\"), null, {port});'",
+            $"php -r 'new PDO(\"mysql:port={port};host=\" . getenv(\"H\"), getenv(\"U\"), getenv(\"P\"));'",
+            "python3 -c 'import os, MySQLdb as m; e = os.environ;"
+                + $" m.connect(host=e[\"H\"], port={port}, user=e[\"U\"], password=e[\"P\"])'",
+            $"ruby -rmysql2 -e 'Mysql2::Client.new(host: ENV[\"H\"], port: {port}, username: ENV[\"U\"], password: ENV[\"P\"])'",
         ];
         foreach (var program in programs)
         {

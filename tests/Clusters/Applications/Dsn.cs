@@ -24,6 +24,9 @@ internal static class Dsn
             .Replace($"DB_{client.Password}", "DB_PASSWORD", StringComparison.Ordinal); // WordPress' constant
     }
 
+    /// <summary>The options with which <c>dsn</c> prints this port of the leader: 6450, or its default 6446.</summary>
+    public static string[] OptionsFor(int port) => port == 6450 ? ["--sessions"] : [];
+
     public static string AnotherAuthority()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

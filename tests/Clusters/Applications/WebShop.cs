@@ -7,7 +7,7 @@ using MySqlHa.Client;
 
 namespace MySqlHa.Tests.Clusters.Applications;
 
-/// <summary>The program of docs/applications/clients.md, word for word.</summary>
+/// <summary>The program of client/README.md, word for word.</summary>
 internal static class WebShop
 {
     public static WebApplication Build(string[] args)

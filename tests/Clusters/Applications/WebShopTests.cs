@@ -10,7 +10,7 @@ using Xunit;
 namespace MySqlHa.Tests.Clusters.Applications;
 
 /// <summary>
-/// The web application from docs/applications/clients.md takes orders with MySqlConnector and EF Core while the leader changes.
+/// The web application from client/README.md takes orders with MySqlConnector and EF Core while the leader changes.
 /// Customers see no error, every confirmed order is on every node, and none is written twice, which would be a duplicate key
 /// error.
 /// </summary>
@@ -21,12 +21,15 @@ public sealed class WebShopTests(SandboxCluster cluster)
     // As web servers do, each customer sends one order after the other.
     private const int Customers = 4;
 
-    [Fact]
-    public async Task Customers_of_a_web_application_notice_neither_a_switchover_nor_a_killed_leader()
+    [Theory]
+    [InlineData(6450)]
+    [InlineData(6446)]
+    public async Task Customers_of_a_web_application_notice_neither_a_switchover_nor_a_killed_leader(int port)
     {
         var first = (await cluster.ReadyAsync()).LeaderNumber;
         using var terminal = ClusterTerminal.Of(cluster);
-        var connections = await ConnectionStringAsync(Path.Combine(terminal.Folder, "mysqlha-ca.pem"));
+        var connections = await ConnectionStringAsync(Path.Combine(terminal.Folder, "mysqlha-ca.pem"), port);
+        Assert.Contains($"Port={port};", connections, StringComparison.Ordinal);
         _ = await terminal.SqlAsync("app.cnf", "CREATE DATABASE shop; CREATE TABLE shop.orders (id BIGINT PRIMARY KEY)");
         await using var app = WebShop.Build(Arguments(connections));
         await app.StartAsync();
@@ -91,11 +94,14 @@ public sealed class WebShopTests(SandboxCluster cluster)
     }
 
     /// <summary>The output of <c>mysqlha dsn</c>, plus the option that EF Core needs.</summary>
-    private async Task<string> ConnectionStringAsync(string authority)
+    private async Task<string> ConnectionStringAsync(string authority, int port)
     {
         var account = cluster.Client!;
         var (exit, printed, errors) = await MysqlhaProgram.RunAsync(
-            ["dsn", "--driver", "mysqlconnector", "--user", account.User, "--database", "shop", "--write-ca", authority]);
+        [
+            "dsn", .. Dsn.OptionsFor(port), "--driver", "mysqlconnector",
+            "--user", account.User, "--database", "shop", "--write-ca", authority,
+        ]);
         Assert.True(exit == 0, errors);
         return $"{printed.Trim().Replace("PASSWORD", account.Password, StringComparison.Ordinal)};Allow User Variables=True";
     }
